@@ -54,7 +54,8 @@ def bridge_after(request: str) -> tuple[StageBridge, int]:
 
 def words_of(frame: dict) -> list[str]:
     """What the browser draws in a wide window, as far as it fits in the client's box."""
-    return [one["status"][:12] for one in (*frame["members"], *frame["clients"][-1:])]
+    clients = frame["clients"][-1:] if frame["shows_client"] else []
+    return [one["status"][:12] for one in (*frame["members"], *clients)]
 
 
 def terminal_rows(controller: Controller, width: int, height: int) -> list[str]:
@@ -88,6 +89,7 @@ def test_all_views_use_the_same_words_for_a_request(request_text: str):
 
     own = [beat for beat in beats if beat["kind"] in ("request", "response")]
     assert {beat["topic"] for beat in own} == set(reasons)
+    assert all(beat["after"]["shows_client"] for beat in own)
     kinds = {meter["kind"] for beat in beats for meter in beat["after"]["meters"]}
     assert ("read" in kinds) == (reasons == ("read",))
 

@@ -329,9 +329,10 @@ class Frame:
 
     @property
     def shown_votes(self) -> tuple[int, ...]:
-        """The members whose votes are drawn: those of a tally's term, or of an open election."""
-        terms = {meter.term for meter in self.meters if meter.kind == "votes"}
-        if not terms:
+        """The members whose votes are drawn: those of the tally's term, or of an open election."""
+        if tally := next((meter for meter in self.meters if meter.kind == "votes"), None):
+            terms = {tally.term}
+        else:
             terms = {max((member.term for member in self.members), default=0)}
             for member in self.members:
                 if member.role == "leader" or member.has_led or member.was_leader:

@@ -89,9 +89,12 @@ def _has_any(owner: int, entries: Collection[Tile], frame: Frame) -> bool:
 
 
 def _has_traffic(meter: Meter, messages: Collection[Message]) -> bool:
-    """Whether a meter's owner has sent or received any of the messages that it counts."""
-    own = (one for one in messages if meter.owner in (one.sender, one.receiver))
-    return any(message.kind in COUNTED_MESSAGES[meter.kind] for message in own)
+    """Whether any of some messages is a request that a meter counts the replies to, or a reply."""
+    for message in messages:
+        owner = message.sender if message.kind in ("vote-request", "entry") else message.receiver
+        if owner == meter.owner and message.kind in COUNTED_MESSAGES[meter.kind]:
+            return True
+    return False
 
 
 def with_relevant_client(beat: Beat, subjects: Collection[str], entries: Collection[Tile]) -> Beat:

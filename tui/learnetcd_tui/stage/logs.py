@@ -39,7 +39,7 @@ MAX_EVEN_LENGTH = 8
 """Commands up to this length get cells of one width."""
 EVEN_PADDING = 2
 
-MIN_DEPARTURES_WIDTH = 16
+MIN_MESSAGES_WIDTH = 16
 
 INDEX_NAMES = ("commit", "match", "next")
 INDEX_WIDTH = 7
@@ -88,23 +88,34 @@ def draw_logs(state: StageState, width: int) -> list[Line]:
     return lines
 
 
-def draw_logs_with_departures(state: StageState, width: int) -> list[Line]:
-    """Each log, followed by what its member sends in this step, for a picture without a diagram."""
+def draw_logs_with_messages(state: StageState, width: int) -> list[Line]:
+    """Each log, followed by its member's messages in this step, for a picture without a diagram."""
     # Without their headings, the commit and match indexes would be bare numbers.
     _headings, *lines = draw_logs(state, min(width, WIDTH_WITH_INDEXES - 1))
     members = sorted(state.frame.members, key=lambda one: lane_of(one.id, state.history.order))
     for member, line in zip(members, lines, strict=True):
-        receivers: dict[str, list[str]] = {}
-        for sent in state.view.beat.occurrences:
-            if not isinstance(sent, Transit) or sent.phase != "sent" or sent.is_routine:
-                continue
-            if sent.sender == member.id and isinstance(sent.receiver, int):
-                receivers.setdefault(sent.label, []).append(state.frame.name(sent.receiver))
-        text = ", ".join(f"{label} to {' '.join(names)}" for label, names in receivers.items())
+        text = _traffic(member, state)
         room = width - line.trim().width - 3
-        if text and room >= MIN_DEPARTURES_WIDTH:
-            line.right(clip_text(f"sends {text}", room), width - 1, "strong")
+        if text and room >= MIN_MESSAGES_WIDTH:
+            line.right(clip_text(text, room), width - 1, "strong")
     return lines
+
+
+def _traffic(member: Member, state: StageState) -> str:
+    """`sends x=1 to S2 S3`, or else `gets ack 2 from S2`."""
+    sent: dict[str, list[str]] = {}
+    received: dict[str, list[str]] = {}
+    for transit in state.view.beat.occurrences:
+        match transit:
+            case Transit(sender=int(sender), receiver=int(receiver), is_routine=False):
+                if transit.phase == "sent" and sender == member.id:
+                    sent.setdefault(transit.label, []).append(state.frame.name(receiver))
+                elif transit.phase == "arrived" and receiver == member.id:
+                    received.setdefault(transit.label, []).append(state.frame.name(sender))
+    verb, preposition = ("sends", "to") if sent else ("gets", "from")
+    messages = sent or received
+    parts = [f"{label} {preposition} {' '.join(names)}" for label, names in messages.items()]
+    return f"{verb} {', '.join(parts)}" if parts else ""
 
 
 def _commit_text(member: Member) -> str:

@@ -10,7 +10,7 @@ from learnetcd_tui.stage.diagram.cards import CARD_ROWS, draw_cards
 from learnetcd_tui.stage.diagram.drawing import Viewport
 from learnetcd_tui.stage.diagram.lanes import Lanes
 from learnetcd_tui.stage.log_grid import draw_log_grid
-from learnetcd_tui.stage.logs import draw_logs, draw_logs_with_departures
+from learnetcd_tui.stage.logs import draw_logs, draw_logs_with_messages
 from learnetcd_tui.stage.meters import draw_meter, meters_of
 from learnetcd_tui.stage.state import StageState
 from learnetcd_tui.stage.timing import duration_s
@@ -70,7 +70,7 @@ def draw_panel_picture(state: StageState, width: int, height: int) -> list[Line]
     logs = draw_logs(state, width)
     meters = [draw_meter(meter, state.frame, width) for meter in meters_of(state.frame)]
     if len(logs) + max(1, len(meters)) > room:
-        logs = draw_logs_with_departures(state, width)
+        logs = draw_logs_with_messages(state, width)
     return [*lines[:CARD_ROWS], *logs, *meters][:height]
 
 
@@ -121,7 +121,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     cards = draw_cards(frame, clients, lanes, state.selected_member)
     heights = _divide_height(state, height)
     if not heights.logs and state.shows_code and _prefers_logs(state, height - CARD_ROWS):
-        logs = draw_logs_with_departures(state, width)
+        logs = draw_logs_with_messages(state, width)
         return [*cards, *Viewport(state, height - CARD_ROWS - len(logs)).draw(lanes), *logs]
     lines = [*cards, *Viewport(state, heights.diagram).draw(lanes)]
     if heights.logs:

@@ -70,7 +70,7 @@ def check_tallies(beat, expect):
 
 
 def check_votes(frame, expect):
-    headings = " ".join(meter.heading for meter in frame.meters if meter.kind == "votes")
+    headings = " ".join(meter.heading for meter in frame.tally if meter.kind == "votes")
     terms = set(map(int, re.findall(r"in term (\d+)", headings)))
     for member, text in card_texts(frame):
         if headings and "voted" in text:
