@@ -49,6 +49,7 @@ TOPIC_EVENTS: dict[str, tuple[type[TraceEvent], ...]] = {
     "request": PROPOSAL_EVENTS,
     "quorum-read": PROPOSAL_EVENTS,
     "watch": (clients.WatchBegan,),
+    "unknown": (clients.RequestTimedOut,),
     "apply": (storage.EntryApplied,),
     "read": (clients.RequestAnswered, membership.ReadForwarded, membership.ReadWaits),
     "resend": (replication.EntriesAccepted, replication.AppendSent),
