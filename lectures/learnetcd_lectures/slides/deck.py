@@ -24,7 +24,7 @@ from learnetcd.views.figures.stage.caption import caption
 from learnetcd.views.figures.stage.colors import COMMITTED, DIM, FAULT, GROUND
 from learnetcd.views.figures.stage.stage_layout import MIN_WIDE_WIDTH, PixelBox
 from learnetcd.views.figures.stage.stage_sprites import SANS, draw_rectangle
-from learnetcd.views.figures.stage.stage_still import draw_beat, placed
+from learnetcd.views.figures.stage.stage_still import draw_beat
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart
@@ -47,7 +47,8 @@ PICTURE_SCALE = 1.75
 """A picture is laid out for this enlargement, although a tall one gets less."""
 TEXT_SIZE = 36
 PANEL_TEXT_SIZE = 26
-CAPTION_SIZE = 26
+CAPTION_SIZE = 15
+"""Before `PICTURE_SCALE` enlarges it."""
 CAPTION_HEIGHT = 100
 """The room for two lines. A shorter caption gets it too, so that the picture does not move."""
 
@@ -140,10 +141,13 @@ def _draw_picture(beat: Beat, width: float) -> Markup:
     """The end of a beat, between any violation and its caption, at the left of a slide."""
     if not beat.board:  # as on the projector, where a pale entry or message cannot be read
         beat = replace(beat, subjects=())
+    if beat.after.client is None:  # its empty box would only keep a place in an animation
+        beat = replace(beat, after=replace(beat.after, clients=()))
     shapes, layout = draw_beat(beat, max(MIN_WIDE_WIDTH, width / PICTURE_SCALE))
-    sentence, needed = caption(beat.caption, replace(layout, width=width, height=0), CAPTION_SIZE)
-    bottom = HEIGHT - (max(CAPTION_HEIGHT, needed) if beat.caption else MARGIN)
-    parts = [placed(PixelBox(0, bottom), sentence)]
+    strip = replace(layout, width=width / PICTURE_SCALE, height=0)
+    sentence, needed = caption(beat.caption, strip, CAPTION_SIZE, beat.after.marks)
+    bottom = HEIGHT - max(needed * PICTURE_SCALE, CAPTION_HEIGHT if beat.caption else MARGIN)
+    parts = [_enlarged(sentence, 0, bottom, PICTURE_SCALE)]
     top: float = MARGIN
     if violation := beat.after.violation:
         banner = Paragraph(violation, color=FAULT, is_bold=True)
@@ -154,8 +158,11 @@ def _draw_picture(beat: Beat, width: float) -> Markup:
     y = (top + bottom - scale * layout.height) / 2
     if beat.board:  # it gains rows from slide to slide, and the earlier ones should stay put
         y = top
-    picture = element("g", shapes, transform=f"translate({x:.1f} {y:.1f}) scale({scale:.3f})")
-    return element("g", picture, *parts)
+    return element("g", _enlarged(shapes, x, y, scale), *parts)
+
+
+def _enlarged(shapes: Markup, x: float, y: float, scale: float) -> Markup:
+    return element("g", shapes, transform=f"translate({x:.1f} {y:.1f}) scale({scale:.3f})")
 
 
 def _words_of(paragraphs: list[Paragraph]) -> str:

@@ -22,7 +22,7 @@ from learnetcd.util.graphemes import graphemes
 
 CHARACTER_WIDTH = 7.9
 """The width of one character at 13 px."""
-LETTER_WIDTHS = {"ijl'|": 0.22, "ftI .,:;!/[]": 0.28, "r()-": 0.33, "cksvxyzJ": 0.5, "mwMW": 0.83}
+LETTER_WIDTHS = {"ijl'|": 0.22, "ftI .,:;!/[]": 0.28, "r()-": 0.33, "cksvxyzJ": 0.5, "mwMW✕": 0.83}
 """The letters of Arial that are not of the usual width, in em."""
 METER_HEIGHT = 62
 METER_PITCH = 54

@@ -203,9 +203,7 @@ def _draw_member_text(
     """Its name, above its status and its term. A small disc has room for only one of those."""
     rows = [] if _has_status_tag(member, radius) else [member.status]
     if shows_term and member.has_started:
-        has_old_term = member.was_term and radius >= FULL_CROWN_RADIUS
-        old_term = f"{struck(str(member.was_term))} " if has_old_term else ""
-        rows.append(Markup(f"term {old_term}{member.term}"))
+        rows.append(f"term {member.term}")
     if radius <= SMALL_RADIUS:
         rows = rows[-1:]
     name = fit_label(member.name, cells_in(radius * 1.1))
@@ -214,7 +212,18 @@ def _draw_member_text(
     yield text(0, name_y, name, ink, font_size=radius / 4 + 11, font_weight=BOLD)
     pitch = radius * 0.4
     for number, row in enumerate(rows):
-        yield text(0, top + pitch * number, row, ink)
+        y = top + pitch * number
+        if row.startswith("term") and member.was_term and radius >= FULL_CROWN_RADIUS:
+            yield _draw_new_term(member, y, ink)
+        else:
+            yield text(0, y, row, ink)
+
+
+def _draw_new_term(member: Member, y: float, ink: str) -> Markup:
+    """Its term, after the previous one. LibreOffice cannot center a text that has several parts."""
+    width = prose_width(f"term {member.was_term} {member.term}")
+    words = Markup(f"term {struck(str(member.was_term))} {member.term}")
+    return text(-width / 2, y, words, ink, **{"text_anchor": "start", "xml:space": "preserve"})
 
 
 def _draw_crown(radius: float, fill: str, dashes: str | None = None) -> Markup:
@@ -257,8 +266,8 @@ def draw_timer_arc(radius: float, left: float, color: str = WIRE) -> Markup:
         stroke=color,
         stroke_width=TIMER_WIDTH,
         transform="rotate(-90)",
-        stroke_dasharray=circumference,
-        stroke_dashoffset=circumference * (1 - left) or None,
+        # LibreOffice ignores `stroke-dashoffset`, and would show every timer as full.
+        stroke_dasharray=f"{circumference * left:.1f} {circumference:.1f}",
     )
 
 
