@@ -106,7 +106,7 @@ def _answer_paragraphs(part: AnswerPart) -> list[Paragraph]:
     for index, option in enumerate(part.question.options):
         letter = ascii_uppercase[index]
         if index == part.right:
-            paragraphs.append(Paragraph(f"{option} ✓", letter, color=COMMITTED, is_bold=True))
+            paragraphs.append(Paragraph(option, "✓", color=COMMITTED, is_bold=True))
             reason = part.explanation
         else:
             paragraphs.append(Paragraph(option, letter))
