@@ -24,7 +24,7 @@ def _install_output_scroller(_: object) -> None:
         output_scroller.install()
 
 
-if _shell := get_ipython():  # type: ignore[no-untyped-call]
+if _shell := get_ipython():
     _shell.events.register("pre_run_cell", _install_output_scroller)
 
 
