@@ -171,7 +171,8 @@ ELECTIONS = (
         "ignores a PreVote with a lower term",
         LIVENESS,
         module="etcd.raft.raft",
-        old="        elif isinstance(message, RequestPreVote):\n"
+        old="        elif isinstance(message, RequestPreVote):"
+        "  # or its sender might never learn the term\n"
         "            self.send_promise(\n"
         "                RequestPreVoteReply(self.id, message.sender, self.term, "
         "granted=False)\n"
@@ -185,8 +186,8 @@ ELECTIONS = (
         "ignores messages with an older term, so a stuck candidate can never rejoin",
         LIVENESS,
         module="etcd.raft.raft",
-        old="lenient = config.check_quorum or config.pre_vote or config.answer_old_terms",
-        new="lenient = config.answer_old_terms",
+        old="config.check_quorum or config.pre_vote or config.answer_old_terms",
+        new="config.answer_old_terms",
         hint="check-quorum",
     ),
     Mutant(

@@ -194,7 +194,7 @@ class Member:
         self.now_ms = input.at
         # No heartbeat leaves during a step, so limit the work for watchers.
         self.v3.watchers.budget = self.config.step_work
-        if not disk_wait.is_waiting(self):  # only a simulated member waits, to imitate etcd
+        if not disk_wait.is_waiting(self):  # always true in a server
             raft.elapse_to((input.at - self.started_at) // self.config.tick_ms)
         match input:
             case RequestSubmitted():

@@ -105,7 +105,8 @@ def hold_reason(member: Member) -> str:
         return "it does not know of a leader"
     if reason := rejection_reason(member.raft):
         return reason
-    if member.unsaved and not member.config.wait_for_disk:  # otherwise the core batches
+    # With `wait_for_disk`, the core is not polled during an fsync, which batches them anyway.
+    if member.unsaved and not member.config.wait_for_disk:
         return "its disk is busy"
     return ""
 

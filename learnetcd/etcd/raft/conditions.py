@@ -62,10 +62,11 @@ def has_previous_entry(facts: AppendFacts) -> bool:
 
 
 def previous_term_matches(facts: AppendFacts) -> bool:
-    """Whether that entry, if the follower has it, is the same as the leader's (§5.3).
+    """Whether that entry is the same as the leader's (§5.3).
 
     A leader creates at most one entry for each index, and every append passes this check. Two logs
-    that agree on an index and its term are therefore identical up to there.
+    that agree on an index and its term are therefore identical up to there. A missing entry is left
+    to `has_previous_entry`, so that each rejection has one reason.
     """
     return facts.term_there is None or facts.term_there == facts.previous_term
 
@@ -85,8 +86,9 @@ def terms_conflict(facts: TruncateFacts) -> bool:
 def from_current_term(facts: CommitFacts) -> bool:
     """Whether the leader may commit this entry by counting its replicas (§5.4.2).
 
-    An entry of an earlier term can be on a majority and still be overwritten, by a leader whose log
-    ends in a later term (Figure 8). It is committed only along with an entry of the current term.
+    A majority has the entry, which `replication.quorum_index` has established. But an entry of an
+    earlier term can be on a majority and still be overwritten, by a leader whose log ends in a
+    later term (Figure 8). It is committed only along with an entry of the current term.
     """
     return facts.entry_term == facts.current_term
 

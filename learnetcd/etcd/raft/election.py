@@ -11,7 +11,8 @@ vote unlikely.
 Source: Raft §5.2, §5.4.1, Figure 2; Thesis §9.6 for pre-vote, §6.2 for check-quorum.
 
 Without these rules, one term could have two leaders, or a leader could lack a committed entry.
-There is a scene for each. Left out: priorities.
+
+Left out: preferring some members as leaders.
 """
 
 from __future__ import annotations
@@ -111,7 +112,6 @@ def campaign(raft: Raft, reason: str, term: int, transfer: bool) -> None:
     raft.trace(ElectionStarted(term, pre_vote, reason, votes_needed(raft)))
     for voter in voters(raft):
         if voter == raft.id:
-            # Even its own vote counts only once it is on disk.
             raft.send_promise(reply_type(raft.id, raft.id, term, granted=True))
         else:
             raft.send(
@@ -153,6 +153,9 @@ def handle_vote_request(raft: Raft, request: RequestVote | RequestPreVote) -> No
 
     Learners vote too. A learner may have been promoted without knowing it yet, and if it refused to
     vote, the members that do know could wait forever.
+
+    The request's term and ours differ only in a pre-vote. A grant names the term that was asked
+    for, and a rejection names ours, so that a candidate that is behind catches up.
     """
     pre_vote = isinstance(request, RequestPreVote)
     reply_type = RequestPreVoteReply if pre_vote else RequestVoteReply

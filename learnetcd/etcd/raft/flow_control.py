@@ -31,7 +31,8 @@ def next_entries(raft: Raft, progress: Progress) -> tuple[Entry, ...]:
 
 def can_bump_commit(raft: Raft, progress: Progress) -> bool:
     """Whether a member has not been sent the latest commit index that it could use."""
-    return raft.log.commit_index > progress.sent_commit < progress.next_index - 1
+    # A member can commit no more than the entries that it has been sent.
+    return progress.sent_commit < min(raft.log.commit_index, progress.next_index - 1)
 
 
 def speed_up(raft: Raft, member: int, progress: Progress, index: int) -> None:

@@ -5,7 +5,7 @@
        4     |  5@2   6@2   7@2   8@3   9@3   10@3   11@3
                  ^           ^           ^             ^ saving_index: submitted to the disk
                  |           |           durable_index: synced to this member's disk
-                 |           commit_index: stored on a quorum
+                 |           commit_index: can no longer be lost
                  applied_index: applied to the store
 
 Indexes start at 1 (Raft Figure 2). The snapshot's index and term represent all entries before the

@@ -6,10 +6,12 @@
         ...                              # send work.send; save work.save, then raft.saved(batch);
                                          # apply work.apply, then raft.applied(index)
 
-The core has no thread, clock, socket, disk or random source, so the same calls always produce the
-same work. This module holds the state common to all roles and checks each message's term
-(Raft §5.1). The rest of the protocol is in the modules that it calls: `send_after_sync`,
-`election`, `replication`, `flow_control`, `compaction`, `membership`, `transfer` and `reads`.
+The caller, or *host*, is a `Member`. The core has no thread, clock, socket, disk or random source,
+so the same calls always produce the same work.
+
+This module holds the state common to all roles and checks each message's term (Raft §5.1). The rest
+of the protocol is in the modules that it calls: `send_after_sync`, `election`, `replication`,
+`flow_control`, `compaction`, `membership`, `transfer` and `reads`.
 
 Time is measured in ticks. `elapse_to(now)` advances the clock without firing timers, `deadline()`
 returns when the next timer is due, and `fire_timer()` fires the due timers. A host can also call
@@ -327,21 +329,23 @@ class Raft:
     def handle_stale_term(self, message: Message) -> None:
         """Reject or ignore a message from an older term.
 
-        With check-quorum or pre-vote, a member can get stuck in a higher term while the others
-        ignore its vote requests. Responding to their leader's messages resolves this (etcd/raft
-        Step).
+        In the paper, every such request is rejected (`answer_old_terms`), and the term in the
+        response makes its sender a follower. etcd ignores most, since the sender will hear of the
+        new term anyway. But with check-quorum or pre-vote, a member can get stuck in a higher term
+        while the others ignore its vote requests, so it must respond to their leader (etcd/raft
+        Step). Only the term of such a response matters.
         """
         if message.sender == self.id:
             return  # its own vote or acknowledgment, from a term that has ended
         config = self.config
-        lenient = config.check_quorum or config.pre_vote or config.answer_old_terms
+        informs_old_leader = config.check_quorum or config.pre_vote or config.answer_old_terms
         responded = True
-        if isinstance(message, AppendEntries | Heartbeat) and lenient:
+        if isinstance(message, AppendEntries | Heartbeat) and informs_old_leader:
             self.send_promise(AppendEntriesReply(self.id, message.sender, self.term, 0))
         elif isinstance(message, InstallSnapshot) and config.answer_old_terms:
             # Raft Figure 13, step 1. etcd waits for the next heartbeat instead.
             self.send_promise(AppendEntriesReply(self.id, message.sender, self.term, 0))
-        elif isinstance(message, RequestPreVote):
+        elif isinstance(message, RequestPreVote):  # or its sender might never learn the term
             self.send_promise(
                 RequestPreVoteReply(self.id, message.sender, self.term, granted=False)
             )

@@ -82,7 +82,7 @@ def propose(raft: Raft, payloads: Payloads) -> None:
 
 
 def drop_proposal(raft: Raft, reason: str) -> None:
-    """Raise `ProposalDroppedError`."""
+    """Report why a proposal is dropped, and raise `ProposalDroppedError`."""
     raft.trace(ProposalDropped(reason))
     raise ProposalDroppedError(reason)
 
@@ -191,7 +191,7 @@ def send_append(raft: Raft, member: int, even_if_empty: bool = True) -> bool:
 def broadcast_heartbeat(raft: Raft) -> None:
     """Send a heartbeat to every other member (Raft §5.2).
 
-    Unlike an empty AppendEntries, it has no consistency check to limit what the follower commits.
+    The follower adopts its commit index without a consistency check, so the leader limits it.
     """
     assert isinstance(raft.role, Leader), "only a leader sends heartbeats"
     read_round = raft.role.read_round if raft.role.pending_reads else 0
@@ -267,9 +267,9 @@ def truncate_on_conflict(raft: Raft, entries: Sequence[Entry]) -> None:
     for entry in entries:
         if entry.index > raft.log.last_index:
             return
-        conflict = raft.config.rules.truncate.verdict(collect_truncate_facts(raft, entry))
-        if conflict.allowed:
-            raft.trace(EntriesRemoved(entry.index, raft.log.last_index, conflict))
+        truncation = raft.config.rules.truncate.verdict(collect_truncate_facts(raft, entry))
+        if truncation.allowed:
+            raft.trace(EntriesRemoved(entry.index, raft.log.last_index, truncation))
             raft.log.remove_from(entry.index)
             return
 
@@ -330,7 +330,8 @@ def handle_append_response(raft: Raft, reply: AppendEntriesReply) -> None:
     if advanced:
         raft.trace(MatchAdvanced(reply.sender, reply.index))
     # Even an old acknowledgment ends a probe, since the logs match.
-    if advanced or (progress.match_index == reply.index and progress.mode is Mode.PROBE):
+    ends_probe = progress.mode is Mode.PROBE and progress.match_index == reply.index
+    if advanced or ends_probe:
         handle_append_success(raft, reply, progress)
 
 
@@ -397,7 +398,7 @@ def quorum_index(raft: Raft, stored: Mapping[int, int]) -> int:
 
 
 def collect_commit_facts(raft: Raft, index: int) -> CommitFacts:
-    """Collect the inputs to the commit rule for the entry at `index`."""
+    """Collect the inputs to the commit rule. Only the terms decide; the rest explains the count."""
     assert isinstance(raft.role, Leader), "only a leader commits by counting"
     configuration, progress = raft.configuration, raft.role.progress
     copies = tuple(

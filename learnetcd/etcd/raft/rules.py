@@ -6,7 +6,7 @@
     TRUNCATE        a received entry overlaps the local log      acknowledged entries are lost
     COMMIT          a leader advances its commit index           Figure 8 of the paper
 
-The core decides with these four, and Why explains a decision by evaluating the same clauses. Only
+The core decides with these four, and the TUI explains a decision with the same clauses. Only
 COMMIT's first clause never decides, because the leader considers only an index that a quorum has.
 It is there to explain why another entry is not committed yet.
 

@@ -86,14 +86,16 @@ def must_sync(before: State, after: State, entries: tuple[Entry, ...]) -> bool:
     The term, the vote and the log are persistent state (Raft Figure 2). The commit index is not,
     because it can always be relearned (etcd/raft MustSync).
     """
-    return bool(entries) or before[:2] != after[:2]
+    term_or_vote_changed = before[:2] != after[:2]
+    return bool(entries) or term_or_vote_changed
 
 
 def handle_saved(raft: Raft, batch: int) -> None:
     """Record that this batch and all earlier ones are durable.
 
-    Comparing a batch's last entry with the log is not enough. While the disk was busy, one leader
-    may have overwritten that entry, and the next one restored it, with both writes still pending.
+    A batch from an earlier term proves nothing. Suppose that batch 1 writes entry 5, a new leader
+    replaces it in batch 2, and a third restores it in batch 3. When batch 1 is saved, the log has
+    its entry 5 again, but batch 2 is about to overwrite that on disk.
     """
     log = raft.log
     durable_index = log.durable_index

@@ -8,12 +8,14 @@ This is the same loop as in the simulator, but with a real disk, clock and netwo
 steps the member, so no locks are needed. Blocking disk operations run in other threads and report
 completion as inputs: see `group_commit` for the log, and `database` for snapshots and the v3 store.
 
-Start with `run`, `feed` and `_perform`. The rest turns clients, peers and timers into inputs.
+Start with `run`, `feed` and `_perform`. Unlike the tiny edition, there is no inbox: whichever task
+has an input calls `feed`, which never awaits. The rest turns clients, peers and timers into inputs.
 
 **Effects run in order**, even when one of them causes another input at once (`effect_queue`).
 
 **Steps are short**, because a member cannot send heartbeats while it is computing. Large entries go
-through the `applier`, and the timer fires every millisecond while there is a backlog.
+through the `applier`, and the timer fires every millisecond while the member has a *backlog* of
+work that it has put off, such as a compaction.
 
 **A disk error stops the member**, because it leaves the disk in an unknown state.
 
@@ -142,13 +144,13 @@ class MemberDriver:
         self._stopped = trio.Event()
         self._nursery: trio.Nursery
 
-    # -- the loop -----------------------------------------------------------------------------
+    # -- stepping -----------------------------------------------------------------------------
 
     async def run(self, begun: trio.Event) -> None:
         """Drive the member until cancelled, or until it fails; `failure` has the error."""
         async with trio.open_nursery() as self._nursery:
             self._begin()
-            self._applier.is_paced = True
+            self._applier.is_paced = True  # the log is replayed, so keep steps short from now on
             begun.set()
             for work in (
                 self._run_timers,
@@ -210,7 +212,7 @@ class MemberDriver:
 
     async def _save_snapshot(self, effect: SaveSnapshot) -> None:
         await self.database.save_snapshot(effect.snapshot)
-        if effect.own:  # the leader's snapshot is synced with the writes that follow it
+        if effect.own:  # unlike one from the leader, it has no write after it that causes a sync
             self._group_commit.request_snapshot_sync(effect.snapshot.index)
         self._effects.finish_snapshot()
 
@@ -220,7 +222,7 @@ class MemberDriver:
         """Submit a request and wait for the response."""
         client = LocalClient()
         request_id = self.next_request_id()
-        announce_request = LOCAL_CLIENT_HOOK.get()
+        announce_request = LOCAL_CLIENT_HOOK.get()  # for the TUI
         announce_request(request_id, request)
         self.submit(request_id, request, client)
         try:

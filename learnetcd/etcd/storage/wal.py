@@ -189,7 +189,7 @@ class Wal:
     # --- writing ---------------------------------------------------------------------------
 
     def _write(self, window: Window) -> None:
-        """Write one window and sync it.
+        """Write a window, which is the records that share one fsync, and sync it.
 
         Until `file.sync()` returns, a power failure may keep all, some or none of its sectors.
         """
