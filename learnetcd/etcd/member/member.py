@@ -194,7 +194,8 @@ class Member:
         self.now_ms = input.at
         # No heartbeat leaves during a step, so limit the work for watchers.
         self.v3.watchers.budget = self.config.step_work
-        if not disk_wait.is_waiting(self):  # always true in a server
+        # Like etcd, a simulated member may count no ticks during an fsync.
+        if not disk_wait.is_waiting(self):
             raft.elapse_to((input.at - self.started_at) // self.config.tick_ms)
         match input:
             case RequestSubmitted():
@@ -265,7 +266,7 @@ class Member:
         """Turn the core's work into effects, until it has no more."""
         disk_wait.defer_messages(self)
         while not disk_wait.is_waiting(self) and (work := self.raft.poll()) is not None:
-            # These promise nothing, so they can leave before the write (Thesis §10.2.1).
+            # None of these depends on the write, so they leave first (Thesis §10.2.1).
             for message in work.send:
                 effects.append(SendMessage(message))
             if work.save is not None:

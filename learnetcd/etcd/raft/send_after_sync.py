@@ -8,8 +8,8 @@ batch of writes that contains its data. The same applies to a member's promises 
 vote, and its own copy of an entry. Requests promise nothing, so a leader can replicate entries
 while its own disk is still writing them (Thesis §10.2.1).
 
-Batches are handed out and confirmed in order. A confirmation counts only in the term in which its
-batch was handed out, because a later leader may have overwritten the same entries.
+Batches are handed out and confirmed in order. A batch makes entries count as durable only in the
+term in which it was handed out, because a later leader may have overwritten them.
 
 Source: Raft Figure 2 ("updated on stable storage before responding to RPCs"); etcd/raft's
 asynchronous storage writes.
@@ -93,7 +93,7 @@ def must_sync(before: State, after: State, entries: tuple[Entry, ...]) -> bool:
 def handle_saved(raft: Raft, batch: int) -> None:
     """Record that this batch and all earlier ones are durable.
 
-    A batch from an earlier term proves nothing. Suppose that batch 1 writes entry 5, a new leader
+    An earlier term's batch marks no entry durable. Suppose batch 1 writes entry 5, a new leader
     replaces it in batch 2, and a third restores it in batch 3. When batch 1 is saved, the log has
     its entry 5 again, but batch 2 is about to overwrite that on disk.
     """
