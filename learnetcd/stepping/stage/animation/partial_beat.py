@@ -20,9 +20,10 @@ def beat_until(beat: Beat, item: OutlineItem) -> Beat:
 
 def _without_messages(beat: Beat, ids: frozenset[str]) -> Beat:
     messages = tuple(message for message in beat.after.messages if message.id not in ids)
+    lost = tuple(message for message in beat.after.lost if message.id not in ids)
     return replace(
         beat,
-        after=replace(beat.after, messages=messages),
+        after=replace(beat.after, messages=messages, lost=lost),
         flights=tuple(flight for flight in beat.flights if flight.message.id not in ids),
         occurrences=tuple(one for one in beat.occurrences if one.id not in ids),
     )
@@ -56,6 +57,7 @@ def _unchanged_frame(beat: Beat) -> Frame:
         now_ms=new.now_ms,
         members=tuple(replace(member, was_term=0, was_leader=False) for member in old.members),
         messages=new.messages,
+        lost=new.lost,
         clients=tuple(old_clients.get(client.id, client) for client in new.clients),
         shows_client=new.shows_client,
     )

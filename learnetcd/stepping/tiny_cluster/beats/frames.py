@@ -9,6 +9,7 @@ from learnetcd.stepping import stage
 from learnetcd.stepping.stage.animation.journeys import client_message
 from learnetcd.stepping.stage.drawing import MIDWAY, Animation, arrival, departure
 from learnetcd.stepping.stage.frames.members import with_outdated_leaders
+from learnetcd.stepping.stage.memory import LOST_POSITION
 from learnetcd.stepping.stage.meters import empty_meter
 from learnetcd.stepping.tiny_cluster.beats.cards import draw_members
 from learnetcd.stepping.tiny_cluster.client import Request
@@ -84,6 +85,13 @@ def clients(
         if request.id in waiting or request.response.state == "waiting" or request is requests[-1]
     ]
     return tuple(_client(request) for request in shown[-MAX_CLIENTS:])
+
+
+def with_lost_messages(frame: stage.Frame, sent: Sequence[stage.Message], name: str) -> stage.Frame:
+    """Show the messages that a member sends in this step, but that cannot arrive."""
+    lost = (one for one in sent if one.sender == IDS.get(name) and one not in frame.messages)
+    stopped = (replace(message, position=LOST_POSITION) for message in lost if message.label)
+    return replace(frame, lost=tuple(stopped))
 
 
 def message_flights(

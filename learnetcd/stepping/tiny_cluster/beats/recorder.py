@@ -211,12 +211,10 @@ class Recorder(Stepper):
         frame = with_earlier_commits(frame, before)
         is_delivery = step.cause == "message" and not step.gate
         delivered = [step.packet] if step.packet and is_delivery else []
-        flights = frames.message_flights(
-            before,
-            frame,
-            [frames.drawn(animation, packet) for packet in delivered],
-            [frames.drawn(animation, packet) for packet in step.sent if not packet.is_routine],
-        )
+        sent = [frames.drawn(animation, packet) for packet in step.sent if not packet.is_routine]
+        frame = frames.with_lost_messages(frame, sent, step.name)
+        arrived = [frames.drawn(animation, packet) for packet in delivered]
+        flights = frames.message_flights(before, frame, arrived, sent)
         words = describe(step, [[frame.name(id_) for id_ in group] for group in frame.groups])
         if step.cause == "start" and not step.failures and (note := _server_note(world)):
             words = words._replace(caption="Three members start, but with our server.py.", why=note)

@@ -154,6 +154,14 @@ def test_a_timeout_is_not_hidden_by_what_an_isolated_leader_loses():
     assert any("times out" in line.text for line in draw_picture(state, 80, 7))
 
 
+def test_the_tiny_edition_shows_a_message_that_cannot_arrive_for_one_step():
+    run = open_run()
+    act(run, "Crash S3")
+    play_until(run, "It sends a vote request")
+    assert [(one.label, one.receiver) for one in run.view().beat.after.lost] == [("vote?", 3)]
+    assert run.next().beat.after.lost == ()
+
+
 def test_a_written_caption_has_the_card_of_the_write_that_it_mentions():
     cards = {
         str(beat.caption): beat.after.client
