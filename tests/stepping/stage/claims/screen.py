@@ -150,9 +150,9 @@ def check_drawn_timers(beat, expect):
             drawn_ms = float(number) * (1000 if unit == "s" else 1)
             expect("a card has the timer", abs(drawn_ms - member.timer_ms) <= 51, text, member)
     svg = picture(frame, lay_out([frame], WIDE), beat.subjects)
-    arcs = re.findall(r'rotate\(-90\)" stroke-dasharray="([\d.]+)"(?: \S+offset="([\d.]+)")?', svg)
-    for member, (length, gap) in zip(timed, arcs, strict=True):
-        drawn = 1 - float(gap or 0) / float(length)
+    arcs = re.findall(r'rotate\(-90\)" stroke-dasharray="([\d.]+) ([\d.]+)"', svg)
+    for member, (length, circumference) in zip(timed, arcs, strict=True):
+        drawn = float(length) / float(circumference)
         share = member.timer_ms / max(one.timeout_ms for one in frame.members)
         expect("a ring has the timer", abs(drawn - share) < 0.01, drawn, member)
 
