@@ -78,8 +78,8 @@ class Connection:
 
     async def finish_response(self, body: object) -> None:
         """Send the body as JSON."""
-        data = b"" if self.method == b"HEAD" else json.dumps(body).encode() + b"\n"
-        await self.send(h11.Data(data), h11.EndOfMessage())
+        text = "" if self.method == b"HEAD" else json.dumps(body, ensure_ascii=False) + "\n"
+        await self.send(h11.Data(text.encode(errors="backslashreplace")), h11.EndOfMessage())
 
     async def respond(self, status: int, body: object, headers: Headers | None = None) -> None:
         """Send a whole response."""

@@ -3,6 +3,8 @@
 import json
 import socket
 from contextlib import closing
+from http.client import HTTPConnection
+from urllib.parse import quote
 
 import pytest
 
@@ -82,6 +84,12 @@ def test_a_boolean_has_the_spellings_that_etcd_accepts(member, yes, no):
     assert member.request("PUT", key, f"value=1&prevExist={yes}")[0] == 404
     assert member.request("PUT", key, f"value=1&prevExist={no}&dir={no}&ttl=")[0] == 201
     assert member.request("GET", f"{key}?quorum={yes}&wait={no}&recursive={no}")[0] == 200
+
+
+def test_a_response_has_the_characters_of_its_value(member):
+    with closing(HTTPConnection("127.0.0.1", member.port, timeout=TIMEOUT_S)) as client:
+        client.request("PUT", f"/v2/keys/greeting?value={quote('你好')}")
+        assert '"你好"' in client.getresponse().read().decode()
 
 
 def message(body, **changes):
