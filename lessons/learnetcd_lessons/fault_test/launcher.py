@@ -15,6 +15,8 @@ def main() -> None:
     """Import the folder as a package, and run its `__main__.py`."""
     folder = Path(sys.argv.pop(1))
     sys.path.append(str(folder.parent))
+    advice = f"pdb cannot run in a fault test. Use `learnetcd check tiny {folder.name}`."
+    sys.breakpointhook = lambda *_arguments, **_options: sys.exit(advice)
     spec = PathFinder.find_spec(folder.name, [str(folder.parent)])
     if spec is None:
         sys.exit(f"Python cannot import a folder named {folder.name!r}. Rename it.")
