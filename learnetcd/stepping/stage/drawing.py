@@ -17,14 +17,14 @@ from typing import Any, Protocol
 
 from learnetcd.stepping.labels import Label, abbreviation, key_label, option, pair_label
 from learnetcd.stepping.stage import model
-from learnetcd.stepping.stage.meters import vote_meters, with_commit_meters
-from learnetcd.stepping.stage.model import EntryState, Fate, MessageKind, Waypoint
-from learnetcd.stepping.stage.occurrences import MISMATCH, NO_VOTE, OLD_TERM
-from learnetcd.stepping.stage.relevance import (
+from learnetcd.stepping.stage.frames.relevance import (
     moved_messages,
     with_relevant_client,
     with_relevant_meters,
 )
+from learnetcd.stepping.stage.meters import vote_meters, with_commit_meters
+from learnetcd.stepping.stage.model import EntryState, Fate, MessageKind, Waypoint
+from learnetcd.stepping.stage.occurrences import MISMATCH, NO_VOTE, OLD_TERM
 from learnetcd.stepping.stage.subjects import with_subject_entry
 from learnetcd.tiny.raft import Entry, Message, Snapshot
 

@@ -17,6 +17,12 @@ from learnetcd.etcd.tracing import replication as log
 from learnetcd.etcd.tracing.elections import BecameLeader, ElectionLost, VoteCounted
 from learnetcd.stepping.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet, message_id
+from learnetcd.stepping.stage.frames.relevance import (
+    moved_messages,
+    with_mentioned_client,
+    with_relevant_client,
+    with_relevant_meters,
+)
 from learnetcd.stepping.stage.meters import counted_index, with_commit_meters
 from learnetcd.stepping.stage.model import (
     CLIENT,
@@ -30,12 +36,6 @@ from learnetcd.stepping.stage.model import (
 )
 from learnetcd.stepping.stage.nouns import colored, element_looks, link_words, names_in_frame
 from learnetcd.stepping.stage.occurrences import OLD_TERM, Transit
-from learnetcd.stepping.stage.relevance import (
-    moved_messages,
-    with_mentioned_client,
-    with_relevant_client,
-    with_relevant_meters,
-)
 from learnetcd.stepping.stage.sentence import Sentence
 from learnetcd.stepping.stage.spans import Span
 from learnetcd.stepping.stage.steps import KINDS, Cause
