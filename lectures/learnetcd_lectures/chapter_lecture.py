@@ -29,7 +29,6 @@ QUIZZES = 3
 
 PREDICTIONS = {
     "at_a_follower": "forwarding",
-    "the_second_member": "grow-from-one",
     "guaranteed_failover": "unlucky-forever",
 }
 """Quizzes that a scene answers. A reader sees the scene first, but a class predicts it."""

@@ -247,7 +247,8 @@ def summarize(parent: Path) -> str:
     own = [
         methods()[id_].function for id_ in by_id if by_id[id_] in ("answered", "edited", "outdated")
     ]
-    summary = f"Your methods: {join_with_and(own)}." if own else "All methods are still ours."
+    no_methods = "Your etcd has none of your methods yet, so it runs ours."
+    summary = f"Your methods: {join_with_and(own)}." if own else no_methods
     rows = [_row(id_, by_id[id_]) for id_ in by_id if by_id[id_] in ("left out", "outdated")]
     return "\n".join([summary, *rows, *_warnings(directory)])
 

@@ -415,21 +415,22 @@ case the request may or may not have taken effect, and the next one goes to anot
 
 WHO_COMPARES = Quiz(
     name="who_compares",
-    question="Two clients send a compare-and-swap for the same key to two different members. The "
-    "comparison holds in both members' stores when the requests arrive. What happens?",
+    question="A key has version 1 on all three members. The leader has appended a put of that key, "
+    "but has not committed it yet. Now a transaction that requires version 2 arrives at a "
+    "follower, and reaches the leader before the commit. Nothing fails. Does its comparison hold?",
     options=(
         Right(
-            "Both requests enter the log, and the second one's comparison fails.",
+            "Yes, although no member had version 2 when it arrived.",
             why="comparisons are evaluated when an entry is applied, after the entries before it",
         ),
         Wrong(
-            "Both succeed, because each member found the expected state.",
+            "No, because the follower had version 1 when it arrived.",
             belief="M20",
             refuted_by="one-transaction-wins",
             because="The member that receives a request only forwards it to the leader.",
         ),
         Wrong(
-            "Only one enters the log, because the leader rejects the other.",
+            "No, because the leader still had version 1.",
             belief="M30",
             refuted_by="one-transaction-wins",
             because="The leader appends both requests without evaluating them.",

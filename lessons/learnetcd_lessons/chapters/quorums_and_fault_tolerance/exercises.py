@@ -137,8 +137,8 @@ can commit writes afterward.
             why="two of four is only half, and a quorum is more than half",
         ),
         Round(
-            "Three of five members are down. A client sent x=2 to S1 and timed out, but S1 is "
-            "still the leader. Now one member restarts. What happens to x=2?",
+            "Three of five members are down. A client sent x=2 to S1, which is still the leader, "
+            "and gave up waiting for a response. Now one member restarts. What happens to x=2?",
             (
                 Option("nothing, because the client gave up", "not S3 applied x=2"),
                 Option("it is committed after all", "S3 applied x=2"),

@@ -59,8 +59,9 @@ Predict what becomes of that entry. These leaders append no no-op entry.
             why="S3 needs S2's vote, and S2 rejects a log that is less up to date",
         ),
         Round(
-            "S1 leads term 3. S1 and S2 have x=1 from term 1, and S3 has an entry from term 2. "
-            "Next, S1 is partitioned, and S3 times out.",
+            "S1 leads term 3. S1 and S2 have x=1 from term 1. S3 has an entry from term 2, and "
+            "still believes that it leads. Next, S1 is partitioned. S3 hears of term 3 "
+            "from S2, steps down, and then times out.",
             ENTRY_OUTCOMES,
             start=FIGURE_8,
             then="cut 1|23; run until S3 term 3; time out S3; settle",
@@ -68,7 +69,7 @@ Predict what becomes of that entry. These leaders append no no-op entry.
         ),
         Round(
             "The same, except that S1 first replicates a new write, z=3, to S2. Then S1 is "
-            "partitioned, and S3 times out, followed by S2.",
+            "partitioned. S3 steps down and times out, and after that, S2 times out.",
             ENTRY_OUTCOMES,
             start=FIGURE_8,
             then="put S1 z=3; settle; cut 1|23; run until S3 term 3; time out S3; settle; "

@@ -45,7 +45,7 @@ ENTRIES_OR_SNAPSHOT = Predict(
     task="""
 In these clusters, a member takes a snapshot after every fifth entry. It then discards the entries
 that the snapshot covers, except for the last two. After entry 5, for example, its log starts at
-entry 4, and the picture shows "snapshot" in place of the discarded entries.
+entry 4. The discarded entries appear as "snapshot" in a picture, and as "..." in plain text.
 
 S1 is the leader unless the question says otherwise. What does the lagging member receive when it
 reconnects?
