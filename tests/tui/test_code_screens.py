@@ -24,16 +24,16 @@ EXPLANATIONS = {
     r"(S\d).* to disk and acknowledge": ["log.append(", "send_promise("],
     r"(S\d) commits": ["match_indexes(", "quorum_index(", "from_current_term:", "commit_to("],
     r"(S\d).* from the leader that .* committed": ["commit_to("],
-    r"(S\d) applies .* responds": ["reply("],
+    r"(S\d) applies .* responds": ["execute(", "finish("],
     r"(S\d), which forwards it": ["ForwardRead("],
     r"(S\d) still leads": ["leadership_confirmed", "send_read_index("],
-    r"(S\d) responds to get": ["read("],
+    r"(S\d) responds to get": ["read(", "respond_if_waiting("],
     r"election timers? of (S\d)": ["election_started_at = "],
     r"(S\d) sends a heartbeat": ["send(Heartbeat("],
     r"S3 still acts as leader": ["election_started_at = "],  # a hint, in place of a heartbeat
-    r"(S\d) restarts": ["Raft(member_id, config, stored"],
+    r"(S\d) restarts": ["Follower()", "RaftLog(stored)", "self.term = ", "self.vote = "],
     r"(S\d) (?:accepts|learns of term)": ["message.term > self.term", "become_follower("],
-    r"(S\d) discards": ["terms_conflict:", "remove_from("],
+    r"(S\d) discards": ["terms_conflict:", "log.append("],
     r"(S\d) sends a snapshot": ["send(InstallSnapshot("],
     r"(S\d) installs the snapshot": ["log.restore("],
     r"request .* times out": ["timeout_error("],
@@ -94,3 +94,11 @@ def test_every_screen_of_a_story_explains_its_caption():
         rows = marked_rows_in_sight(page)
         assert [text for text in EXPLANATIONS[pattern] if text not in rows] == [], caption
     assert unseen == set()
+
+
+def test_a_candidate_shows_its_timeout_and_its_term():
+    stage = Stage(Session(new_cluster()))
+    layout = lay_out(catalog.build("code", Subject(stage, stage.next())), PANE_WIDTH)
+    top = layout.first_visible_row(PANE_HEIGHT)
+    rows = [line.text for line in layout.lines[top : top + PANE_HEIGHT]]
+    assert "reason = 'its election timer expired', term = 1" in "\n".join(rows)

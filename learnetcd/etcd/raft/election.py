@@ -106,10 +106,8 @@ def campaign(raft: Raft, reason: str, term: int, transfer: bool) -> None:
     could crash, restart and vote for another member in the same term.
     """
     assert isinstance(raft.role, Candidate), "only a candidate asks for votes"
-    pre_vote = raft.role.pre_vote
-    request_type = RequestPreVote if pre_vote else RequestVote
-    reply_type = RequestPreVoteReply if pre_vote else RequestVoteReply
-    raft.trace(ElectionStarted(term, pre_vote, reason, votes_needed(raft)))
+    request_type, reply_type = vote_message_types(raft.role)
+    raft.trace(ElectionStarted(term, raft.role.pre_vote, reason, votes_needed(raft)))
     for voter in voters(raft):
         if voter == raft.id:
             raft.send_promise(reply_type(raft.id, raft.id, term, granted=True))
@@ -119,6 +117,15 @@ def campaign(raft: Raft, reason: str, term: int, transfer: bool) -> None:
                     raft.id, voter, term, raft.log.last_index, raft.log.last_term, transfer
                 )
             )
+
+
+def vote_message_types(
+    candidate: Candidate,
+) -> tuple[type[RequestVote | RequestPreVote], type[RequestVoteReply | RequestPreVoteReply]]:
+    """The types of request and reply for the phase that a candidate is in."""
+    if candidate.pre_vote:
+        return RequestPreVote, RequestPreVoteReply
+    return RequestVote, RequestVoteReply
 
 
 def voters(raft: Raft) -> list[int]:

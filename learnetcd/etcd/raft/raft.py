@@ -115,8 +115,10 @@ class Raft:
         self.seed = seed
         self.draws = first_draw
         self.tracer = tracer
-        self.log = RaftLog(stored)
         self.configuration = stored.snapshot.configuration
+        self.role: Role = Follower()
+        # Only what is in the snapshot and the WAL survives a restart.
+        self.log = RaftLog(stored)
         on_disk = stored.hard_state
         self.term = on_disk.term
         # Raft Figure 2: votedFor is persistent. Otherwise a voter could crash and vote twice.
@@ -130,7 +132,6 @@ class Raft:
         self.looked_to = self.log.commit_index
         """How far `membership.commit_index_to_persist` has searched the log."""
 
-        self.role: Role = Follower()
         self.now = 0
         """Ticks since startup."""
         self.election_started_at = 0

@@ -249,6 +249,7 @@ def append_entries(raft: Raft, append: AppendEntries) -> None:
     )
     # Step 5: entries after `last_new` may differ from the leader's.
     update_commit_index(raft, min(append.commit_index, last_new))
+    # A promise waits for the fsync: the leader counts this copy.
     raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, last_new))
 
 
@@ -429,16 +430,16 @@ def advance_commit(raft: Raft) -> bool:
     """Commit the highest entry that a majority has, if `conditions.from_current_term` holds."""
     if (exercise := raft.config.parts.advance_commit) and not raft.configuration.joint:
         return exercise(raft)
-    committed = raft.log.commit_index
+    first_uncommitted = raft.log.commit_index + 1
     stored_by_member = match_indexes(raft)
     on_majority = quorum_index(raft, stored_by_member)
-    if on_majority <= committed:
-        return False
+    if on_majority <= raft.log.commit_index:
+        return False  # already committed
     # Figure 8: an earlier term's entry could still be overwritten.
     verdict = raft.config.rules.commit.verdict(collect_commit_facts(raft, on_majority))
     if not verdict.allowed:
         raft.trace(CommitHeldBack(on_majority, verdict))
         return False
     raft.log.commit_to(on_majority)
-    raft.trace(EntryCommitted(committed + 1, on_majority, verdict))
+    raft.trace(EntryCommitted(first_uncommitted, on_majority, verdict))
     return True

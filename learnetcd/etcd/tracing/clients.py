@@ -59,7 +59,7 @@ class RequestAnswered(TraceEvent):
     """A response was sent to a client."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.clients:reply"
-    work: ClassVar[Work] = ("read", "reply")
+    work: ClassVar[Work] = ("read", "reply", "respond_if_waiting")
     citation: ClassVar[str] = "Raft §5.3: the result is returned once the entry is applied"
     request_id: int
     request: object

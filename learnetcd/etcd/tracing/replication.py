@@ -147,7 +147,7 @@ class EntriesRemoved(TraceEvent):
     """A follower removed entries that conflicted with its leader's log."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:truncate_on_conflict"
-    work: ClassVar[Work] = ("remove_from",)
+    work: ClassVar[Work] = ("truncate_on_conflict", "log.append")
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries step 3"
     first: int
     last: int

@@ -15,7 +15,7 @@ class MemberStarted(TraceEvent):
     """A member started and loaded its persistent state from disk."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.member:Member.__init__"
-    work: ClassVar[Work] = ("Raft",)
+    work: ClassVar[Work] = ("self.log", "self.role", "self.term", "self.vote")
     citation: ClassVar[str] = "Raft Figure 2, persistent state"
     snapshot_index: int
     last_index: int

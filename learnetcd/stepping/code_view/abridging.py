@@ -1,8 +1,9 @@
 """A function's text, abridged so that the few rows of a pane go to the statements that matter.
 
 The docstring is left out, as are the branches for lessons that did not run, and the full edition's
-calls of `trace`, which only repeat the caption. The gaps in the line numbers show where they are.
-A branch that did not run becomes `…` if it would separate the marked statements.
+assertions and calls of `trace`, which only repeat the caption. The gaps in the line numbers show
+where they are. A branch that did not run becomes `…` if it would separate the marked statements,
+and so does a `case` above them.
 """
 
 from __future__ import annotations
@@ -69,14 +70,15 @@ def _end_of(statement: ast.stmt) -> int:
 
 def _branches_in_the_way(
     call: Call, marked: Collection[ast.AST]
-) -> Iterator[ast.If | ast.match_case]:
-    """The branches that were not taken, between the first marked statement and the last."""
+) -> Iterator[ast.If | ast.ExceptHandler | ast.match_case]:
+    """The branches that were not taken, between the marked statements or in an earlier `case`."""
     starts = [own_lines(statement).start for statement in marked]
     between = range(min(starts, default=0), max(starts, default=0))
     for node in ast.walk(call.definition):
-        if isinstance(node, ast.If | ast.match_case):
+        if isinstance(node, ast.If | ast.ExceptHandler | ast.match_case):
             first = node.body[0]
-            if first not in call.ran and first.lineno in between:
+            is_earlier_case = isinstance(node, ast.match_case) and first.lineno < between.start
+            if first not in call.ran and (first.lineno in between or is_earlier_case):
                 yield node
 
 
@@ -104,7 +106,7 @@ def _is_unused_teaching_branch(call: Call, branch: ast.If) -> bool:
 
 
 def _traces_in(block: list[ast.stmt], marked: Collection[ast.AST]) -> list[ast.stmt]:
-    """The statements that only trace, unless the block would be empty without them."""
+    """The statements that only trace or assert, unless the block would be empty without them."""
     traces = [statement for statement in block if _only_traces(statement, marked)]
     return traces if len(traces) < len(block) else []
 
@@ -113,6 +115,8 @@ def _only_traces(statement: ast.stmt, marked: Collection[ast.AST]) -> bool:
     if statement in marked:
         return False
     match statement:
+        case ast.Assert():
+            return True
         case ast.Expr(value=ast.Call(func=function)):
             return ast.unparse(function) in TRACE_FUNCTIONS
         case ast.If(body=body, orelse=orelse):

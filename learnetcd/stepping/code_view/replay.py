@@ -17,9 +17,9 @@ import sys
 from collections.abc import Iterator, Sequence
 from traceback import walk_stack
 from types import CodeType
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from learnetcd.etcd.tracing import TraceEvent, member_name
+from learnetcd.etcd.tracing import TraceEvent, Verdict, member_name
 from learnetcd.stepping.code_view.tracer import Call, Selection, call_of, record
 from learnetcd.stepping.code_view.view import CodeLine, CodeView, view_of, view_of_work
 from learnetcd.stepping.simulator.timeline import Timeline
@@ -39,12 +39,18 @@ class _Emission(NamedTuple):
     """How many calls the step had made by then."""
 
 
-def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent) -> CodeView:
-    """The call that did the work of an event, or else the one that emitted it."""
+def code_of_event(
+    timeline: Timeline, step: int, member: int, event: TraceEvent, *more_work: str
+) -> CodeView:
+    """The call that did the work of an event, or else the one that emitted it.
+
+    `more_work` is for a caption that reports more than the event. It is searched for first.
+    """
     name = member_name(member)
     if compiled.is_enabled():
         return listing(name, event.source, COMPILED)
-    names = {work.rpartition(".")[2] for work in event.work}
+    work = (*more_work, *event.work)
+    names = {each.rpartition(".")[2] for each in work}
 
     def is_wanted(code: CodeType) -> bool:
         return not names.isdisjoint(code.co_names) or event.source.endswith(f":{code.co_qualname}")
@@ -57,23 +63,35 @@ def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent)
             continue
         if repr(emission.event) == repr(event):  # an error in an event equals only itself
             finished = reversed(calls[start : emission.call_count])
-            if view := _view_of_emission(emission, [*finished], name):
+            if view := _view_of_emission(emission, [*finished], name, work):
                 return view
         start = emission.call_count
     return listing(name, event.source, reason="")
 
 
-def _view_of_emission(emission: _Emission, finished: list[Call], member: str) -> CodeView | None:
-    """Search for the event's first work, then for its second: on the stack, then earlier."""
-    event = emission.event
-    verdict = getattr(event, "verdict", None)
-    for work in event.work:
+def _view_of_emission(
+    emission: _Emission, finished: list[Call], member: str, work: Sequence[str]
+) -> CodeView | None:
+    """Search for the first work, then for the second: on the stack, then earlier."""
+    verdict = getattr(emission.event, "verdict", None)
+    if verdict is not None:
+        _share_with_callers(verdict, emission.running)
+    for name in work:
         for call in (*emission.running, *finished):
-            if _statements_doing(call, [work]):
-                return view_of_work(call, member, _statements_doing(call, event.work), verdict)
+            if _statements_doing(call, [name]):
+                return view_of_work(call, member, _statements_doing(call, work), verdict)
     for call, statement in emission.running.items():
         return view_of_work(call, member, [statement], verdict)
     return None
+
+
+def _share_with_callers(verdict: Verdict[Any], running: dict[Call, ast.AST]) -> None:
+    """Have each caller of the function that evaluated a rule show its conditions, too."""
+    is_caller = False
+    for call, statement in running.items():
+        if is_caller:
+            call.verdicts.setdefault(statement, [verdict])
+        is_caller = is_caller or any(verdict in each for each in call.verdicts.values())
 
 
 def code_of_call(timeline: Timeline, step: int, member: int, symbol: str, *work: str) -> CodeView:

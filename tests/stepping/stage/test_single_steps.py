@@ -135,7 +135,7 @@ def test_every_kind_of_change_has_a_note():
             "S1's ack.* commits x=1.* responds: OK",
             "advance_commit",
         ),
-        ([ELECTION, "put S2 x=1", "...."], "S3 ack.* already committed", "handle_append_response"),
+        ([ELECTION, "put S2 x=1", "...."], "S3 ack.* already committed", "advance_commit"),
         ([ELECTION, "→→→."], "S2's heartbeat resets S1's election timer", "follow"),
         ([ELECTION, "put S2 x=1", "→X..."], "asks whether S1 has x=1", "handle_heartbeat_response"),
         ([ELECTION, "put S2 x=1", "→X→"], "heartbeat, S1 acknowledges x=1 again", "advance_commit"),

@@ -66,15 +66,15 @@ class PageLayout:
             return count_visible(self.ran, top)
 
         def rank(top: int) -> tuple[int, int, int]:
-            following = {max(self.decisive) + 1}
+            following = {min(max(self.decisive) + 1, len(self.lines) - 1)}
             return count_visible(self.decisive, top), count_visible(following, top), count_ran(top)
 
+        tops = [top for top in range(len(self.lines)) if top not in self.continued]
         if self.decisive:
-            tops = range(max(self.decisive) + 1)
-            return max((top for top in tops if top not in self.continued), key=rank)
+            return max((top for top in tops if top <= max(self.decisive)), key=rank)
         if 3 * count_ran(0) >= 2 * len(self.ran):
             return 0  # the summary is worth more than the last few lines
-        return max(range(len(self.lines)), key=count_ran)
+        return max(tops, key=count_ran)
 
 
 def lay_out(page: Page, width: int) -> PageLayout:

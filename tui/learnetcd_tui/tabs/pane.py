@@ -19,7 +19,7 @@ from learnetcd.views.pages import catalog
 from learnetcd.views.pages.catalog import SECTIONS, TABS
 from learnetcd.views.pages.page import Page
 from learnetcd.views.pages.subject import Subject
-from learnetcd_tui.canvas import Target, wrap
+from learnetcd_tui.canvas import Line, Target, wrap
 from learnetcd_tui.drawing import Drawing, TextView
 from learnetcd_tui.tabs.layout import PageLayout, lay_out, target_of
 from learnetcd_tui.tabs.outline import draw_outline
@@ -275,8 +275,13 @@ class DetailsPane(Widget):
         if has_cursor and not layout.is_anchor_at_top:
             self._list.scroll_to_highlight()
             return
-        top = layout.first_visible_row(self._body.scrollable_content_region.height)
-        self._body.scroll_to(0, top, animate=False, immediate=True)
+        height = self._body.scrollable_content_region.height
+        top = layout.first_visible_row(height)
+        missing = top + height - len(layout.lines)
+        needs_padding = bool(layout.ran) and top > 0 and missing > 0
+        if needs_padding:  # or else scrolling would stop early, in the middle of a wrapped line
+            self._body.set_lines([*layout.lines, *[Line(" ")] * missing])
+        self._body.scroll_to(0, top, animate=False, immediate=not needs_padding)
 
     @on(events.DescendantFocus)
     @on(events.DescendantBlur)

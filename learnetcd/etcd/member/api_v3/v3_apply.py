@@ -47,7 +47,9 @@ def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect
     if entry.index <= store.consistent_index:
         member.trace(EntryApplied(entry.index, entry.term, command.request, None))
     else:
-        finish(member, entry, execute(store, entry.index, command), effects)
+        execution = execute(store, entry.index, command)
+        # All members apply it. The one with the client responds.
+        finish(member, entry, execution, effects)
 
 
 def finish(member: Member, entry: Entry, execution: Execution, effects: list[Effect]) -> None:
