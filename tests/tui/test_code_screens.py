@@ -102,3 +102,13 @@ def test_a_candidate_shows_its_timeout_and_its_term():
     top = layout.first_visible_row(PANE_HEIGHT)
     rows = [line.text for line in layout.lines[top : top + PANE_HEIGHT]]
     assert "reason = 'its election timer expired', term = 1" in "\n".join(rows)
+
+
+def test_a_read_at_the_leader_opens_above_its_conditions():
+    stage = Stage(Session(new_cluster()))
+    while stage.next().beat.kind != "heartbeat":
+        pass
+    stage.session.get(2, "x", "linearizable")
+    rows = marked_rows_in_sight(catalog.build("code", Subject(stage, stage.view())))
+    assert "leadership_confirmed" in rows
+    assert "broadcast_heartbeat(" in rows

@@ -64,17 +64,20 @@ def handle_read_request(raft: Raft, requester: int, context: int) -> None:
     if verdict.allowed:
         send_read_index(raft, requester, context, raft.log.commit_index, verdict)
     elif needs_only_confirmation(raft):
-        leader.read_round += 1
-        commit_index = raft.log.commit_index
-        leader.pending_reads.append(
-            PendingRead(leader.read_round, requester, context, commit_index)
-        )
-        leader.confirmed_rounds[raft.id] = leader.read_round
+        queue_for_next_round(raft, leader, requester, context)
         raft.trace(ReadWaits(verdict, leader.read_round))
         replication.broadcast_heartbeat(raft)
     else:
         leader.early_reads.append((requester, context))
         raft.trace(ReadWaits(verdict, 0))
+
+
+def queue_for_next_round(raft: Raft, leader: Leader, requester: int, context: int) -> None:
+    """Note a read's commit index, and hold the read until a quorum confirms a new round."""
+    leader.read_round += 1
+    commit_index = raft.log.commit_index
+    leader.pending_reads.append(PendingRead(leader.read_round, requester, context, commit_index))
+    leader.confirmed_rounds[raft.id] = leader.read_round
 
 
 def needs_only_confirmation(raft: Raft) -> bool:

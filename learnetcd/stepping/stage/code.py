@@ -75,7 +75,7 @@ STORE_EVENTS: dict[type[TraceEvent], int] = {
 AFTER_FSYNC = ("learnetcd.etcd.raft.send_after_sync:handle_saved", *replication.EntriesDurable.work)
 LEARNER_CHECK = "learnetcd.etcd.api_v3.state:needs_voter"
 COMMIT_CHECK = "learnetcd.etcd.raft.replication:advance_commit"
-APPLY_WORK = ("execute", "result_of", "change_applied", "finish")
+APPLY_WORK = ("result_of", "execute", "change_applied", "finish")
 
 FOLLOW = ("raft.election:follow", "election_started_at")
 

@@ -44,7 +44,7 @@ class DrawnCode(NamedTuple):
     ran: list[int]
     """The rows of the lines that ran, and of a comment on the decisive one."""
     continued: list[int]
-    """The rows that continue a line."""
+    """The rows that continue a line, including those of its clauses."""
 
 
 def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> DrawnCode:
@@ -64,7 +64,7 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
         is_dim = has_run and not (line.ran or line.is_decisive)
         start = len(lines)
         lines += _draw_line(line, width, is_dim=is_dim)
-        continued += range(start + 1, len(lines))
+        continued += range(start if line.clauses else start + 1, len(lines))
         if line.ran or line.is_decisive or line in comments:
             ran += range(start, len(lines))
         if line.is_decisive:
