@@ -70,12 +70,9 @@ function drawQuestion({ text, options }, result) {
   find("question").textContent = text;
   const rows = options.map((option, index) => {
     const isRight = index === result?.right;
-    const row = element(
-      "li",
-      isRight ? "right" : "",
-      element("b", "", isRight ? "✓" : String.fromCharCode(65 + index)),
-    );
+    const row = element("li", isRight ? "right" : "", element("b", "", String.fromCharCode(65 + index)));
     row.append(element("span", "", option));
+    if (isRight) row.append(element("b", "", "✓"));
     if (result && total) {
       row.append(element("strong", "", String(result.counts[index])));
       row.style.setProperty("--share", `${(100 * result.counts[index]) / total}%`);

@@ -17,7 +17,7 @@ from itertools import chain, pairwise
 from pathlib import Path
 from typing import NamedTuple
 
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, did_you_mean
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import ClusterView, Narration
 from learnetcd.stepping.simulator.language import conditions, library, quotes
@@ -38,6 +38,7 @@ from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.lists import LISTS
 from learnetcd_lectures.giveaways import find_giveaways, find_stray_marks
 from learnetcd_lectures.lecture import InvalidLectureError
+from learnetcd_lectures.lecture_lines import CORRECT_MARK, looks_like_condition
 from learnetcd_lectures.parts import (
     ActionPart,
     AnswerPart,
@@ -48,6 +49,7 @@ from learnetcd_lectures.parts import (
     Part,
     QuestionPart,
     ScenePart,
+    latest_question,
 )
 from learnetcd_lectures.spoilers import METER_KINDS, Spoilers
 from learnetcd_lectures.storyboards import StoryboardWriter, assign_final_storyboards
@@ -61,7 +63,9 @@ MAX_NEAREST_LINES = 3
 SPACE_MS = 1000
 """How long the cluster runs for one `space`. It is fixed so that every class sees the same."""
 
-OPTION_HINT = "Expected one such as `S2 leads`, or the word `correct`."
+OPTION_HINT = (
+    "Otherwise, a colon must precede a condition such as `S2 leads`, or the word `correct`."
+)
 COLON_HINT = "If the colon is part of the text, end the option with another colon."
 
 
@@ -115,7 +119,14 @@ class RehearsedLecture:
             is_voting=is_voting,
             warnings=bool(questions) and not is_answering,
             earlier_violations=True,
+            caption=self._is_answer_without_steps(position),
         )
+
+    def _is_answer_without_steps(self, position: int) -> bool:
+        """Whether this is the answer to a question that the run does not decide."""
+        question = latest_question(self.parts, position)
+        is_answer = isinstance(self.parts[position], AnswerPart)
+        return is_answer and question is not None and not question.is_prediction
 
     def _decisive_meters(self, questions: list[int], answers: list[int]) -> frozenset[str]:
         """The kinds of meters that first reach a majority between a question and its answer.
@@ -216,6 +227,20 @@ def perform(
             press(controller, action.line, show)
     if part.stop_step is not None:
         controller.session.seek(part.stop_step)
+
+
+def _describe_invalid_option(option: Option, question: QuestionPart, error: UserError) -> str:
+    """Explain an ending that is no condition, beginning with the most likely correction."""
+    ending = option.condition.lower()
+    suggestion = did_you_mean(ending, [CORRECT_MARK])
+    if suggestion and " " not in ending and ending != "incorrect":
+        return f"unknown mark {option.condition!r}. {suggestion}"
+    line = f"`- {option.text}: {option.condition}:`"
+    correction = f"the colon is part of the text, end the option with another colon: {line}."
+    if any(looks_like_condition(one.condition) for one in question.options if one.condition):
+        fault, _, _ = str(error).partition(" For example: ")
+        return f"{fault} If {correction}"
+    return f"if {correction} {OPTION_HINT}"
 
 
 class Rehearsal:
@@ -421,7 +446,7 @@ class Rehearsal:
         is_true = []
         for option in part.options:
             try:
-                is_true.append(self._holds_for(option))
+                is_true.append(self._holds_for(option, part))
             except UserError as error:
                 self.errors.append((option.number, str(error)))
                 self.open_question = None
@@ -433,14 +458,13 @@ class Rehearsal:
         if self.open_question:
             self.at_vote = _AtVote(self.cluster.session.view(), is_true)
 
-    def _holds_for(self, option: Option) -> bool:
+    def _holds_for(self, option: Option, question: QuestionPart) -> bool:
         if not option.condition:
             return False
         try:
             conditions.parse(option.condition)
         except UserError as error:
-            fault, _, _ = str(error).partition(" For example: ")
-            raise UserError(f"{fault} {OPTION_HINT} {COLON_HINT}") from None
+            raise UserError(_describe_invalid_option(option, question, error)) from None
         return self.holds(option.condition)
 
     def resolve_question(self, caption: str) -> None:

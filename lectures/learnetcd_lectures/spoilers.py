@@ -7,6 +7,7 @@ always shows the facts, but it withholds these comments:
     the meters that count votes, or copies              until a vote on their first majority closes
     warnings: a red card, a violated invariant          until the next vote has closed
     all meters, and the caption                         while the class votes
+    the caption                                         at an answer that the run did not decide
     labels, and a board's note on a failed request      while the class votes
     the mark on an outdated leader                      while the class votes
     on a board, the violation of an earlier step        always
@@ -53,6 +54,8 @@ class Spoilers:
     """Whether a board shows a violation only as it happens. Its evidence is in Raft's picture."""
     is_detour: bool = False
     """The lecturer has left the script, so only the title is withheld."""
+    caption: bool = False
+    """Whether to hide the caption after a vote too, where it would seem to explain the answer."""
 
     def remove_from_view(self, view: StageView) -> StageView:
         """The same view without the spoilers."""
@@ -66,6 +69,8 @@ class Spoilers:
         """The same beat without the spoilers."""
         if self.is_voting:
             beat = replace(beat, caption="", why="", citation="", subjects=(), verdicts=None)
+        elif self.caption:
+            beat = replace(beat, caption="", subjects=())
         if self.earlier_violations and beat.board and beat.before.violation == beat.after.violation:
             beat = map_frames(beat, lambda frame: replace(frame, violation=""))
         return replace(

@@ -163,7 +163,7 @@ def test_a_clicker_controls_a_lecture_on_the_projector(
     expect(page.locator(".candidate .name")).to_have_text("S2")
     expect(page.locator("#options .right")).to_have_count(0)
     page.keyboard.press("PageDown")
-    expect(page.locator("#options li")).to_have_text(["AS10", "✓S20", "CS31"])
+    expect(page.locator("#options li")).to_have_text(["AS10", "BS2✓0", "CS31"])
     expect(phone.locator("#card")).to_contain_text("✕ your answer")
     expect(phone.locator("#card .why")).to_contain_text("Not C:")
     expect(page.locator("#why")).to_contain_text("Not C:")

@@ -139,7 +139,8 @@ def test_unbulleted_text_gives_a_short_error_suggesting_a_bullet():
         (f"{HEADER}{QUESTION}- S1: correct\n- S2: correct", 5, "only one option"),
         (f"{HEADER}{QUESTION}- S1: correct\n- S2: S2 leads\nN\nN", 3, "has both"),
         (f"{HEADER}{QUESTION}- S1: right\n- S2", 4, "the word `correct`"),
-        (f"{HEADER}{QUESTION}- Raft: a log\n- S2", 4, "with another colon"),
+        (f"{HEADER}{QUESTION}- Raft: a log\n- S2", 4, "another colon: `- Raft: a log:`"),
+        (f"{HEADER}{QUESTION}- S1: korrect\n- S2", 4, "Did you mean 'correct'?"),
         (f"{HEADER}{QUESTION}- S2: S2 leads\n- one: leader\nN\nN", 7, "are both correct"),
     ],
 )

@@ -8,9 +8,11 @@ from learnetcd.stepping.session.session import Session
 from learnetcd_lectures.class_recordings import save_recordings
 from learnetcd_lectures.command import print_comparison
 from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.lecturer.cues import notes_at
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.rehearsal import rehearse
+from learnetcd_lectures.spoilers import LectureStage
 from learnetcd_lectures.terminal.slides import answer_lines
 from tests.lectures.helpers import start_presentation
 
@@ -61,6 +63,21 @@ def test_the_counts_follow_the_question(
     print_comparison([str(tmp_path / "mine.txt")])
     (row,) = (line for line in capsys.readouterr().out.splitlines() if "2   67%" in line)
     assert row.startswith("▸") == (right is not None)
+
+
+def test_the_caption_of_the_step_before_does_not_return_with_the_answer(tmp_path):
+    lecture = at_question(tmp_path, f"{SCENE}{MARKED}.\n").presentation
+    has_caption = []
+    for position in range(1, len(lecture.parts)):
+        lecture.go_to(position)
+        stage = LectureStage(lecture.controller.session.full(), lecture.spoilers)
+        has_caption.append(bool(stage.view().beat.caption))
+    assert has_caption == [True, False, False, True]
+
+
+def test_the_note_of_a_question_stays_during_the_vote(tmp_path):
+    lecture = at_question(tmp_path, f"{SCENE}# Wait a minute.\n{POLL}").presentation
+    assert notes_at(lecture.parts, lecture.position) == ("Wait a minute.", "")
 
 
 def test_a_recording_keeps_the_counts_of_a_poll(tmp_path):

@@ -57,11 +57,30 @@ def test_each_part_is_a_slide_without_notes_or_spoilers():
     assert "candidate" in question
     assert "votes" not in question
     assert "leader" in outcome
-    assert answer == "When does S2 lead? ✓ soon Two votes are enough. B late"
+    assert "majority" in outcome
+    assert "Time until election timeout" not in question
+    assert answer == "When does S2 lead? A soon ✓ Two votes are enough. B late"
     assert index.count("<img ") == len(images)
     assert not any(text in "".join(files().values()) for text in ("secret", "<script", "<i>"))
     assert "dashoffset" not in "".join(images), "LibreOffice would show every timer as full"
     assert not Path("state").exists(), "no class took place"
+
+
+def test_a_slide_has_the_labels_and_marks_of_the_projector():
+    steps = "run until S2 leads\nrun 500 ms\nrule own-term off\nput S2 x=1\nrun 500 ms\n"
+    assert write(f"title: Mine\nscene: first-leader\n{steps}") == 0
+    *images, _ = files().values()
+    *_, idle, _, _, written = map(words_of, images)
+    assert "Time until election timeout" in idle
+    assert "S2 leader: no timer" in idle
+    assert "log" in written.split()
+    assert "rule off: own-term" in written
+    assert "line-through" not in "".join(images)
+
+
+def test_a_poll_has_one_slide():
+    assert write("title: Mine\nask: Pace?\n- slow\n- fast\n") == 0
+    assert list(files()) == ["01.svg", "index.html"]
 
 
 def test_long_text_stays_on_its_slide():

@@ -28,10 +28,13 @@ def hands_example(option_count: int) -> str:
 def notes_at(parts: Sequence[Part], position: int) -> tuple[str, str]:
     """The note to say before the next part, and the note after that one."""
     # A note is shown one part early. The first part has no predecessor, so it also shows its own.
-    first = parts[0].speaker_note if position == 0 else ""
+    # So does a question that is followed directly by its answer, which has no note.
+    part = parts[position]
+    keeps_note = position == 0 or (isinstance(part, QuestionPart) and not part.is_prediction)
+    own = part.speaker_note if keeps_note else ""
     next_note = parts[position + 1].speaker_note if position + 1 < len(parts) else ""
     later = next((part.speaker_note for part in parts[position + 2 :] if part.speaker_note), "")
-    return f"{first} {next_note}".strip(), later
+    return f"{own} {next_note}".strip(), later
 
 
 def format_time_left(seconds: float) -> str:

@@ -4,6 +4,7 @@
     a step                                             the picture, above its caption
     any other question                                 the picture, beside the words
     an answer                                          words, with the reason for each option
+    the counts of a poll                               no slide
 
 The pictures are stills of what the class sees, so they too lack the `spoilers`. The images use no
 style sheet, which many programs would ignore.
@@ -22,7 +23,7 @@ from learnetcd.stepping.stage import Beat
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.figures.stage.caption import caption
 from learnetcd.views.figures.stage.colors import COMMITTED, DIM, FAULT, GROUND
-from learnetcd.views.figures.stage.stage_layout import MIN_WIDE_WIDTH, PixelBox
+from learnetcd.views.figures.stage.stage_layout import MIN_WIDE_WIDTH, PixelBox, RingLayout
 from learnetcd.views.figures.stage.stage_sprites import SANS, draw_rectangle
 from learnetcd.views.figures.stage.stage_still import draw_beat
 from learnetcd.views.figures.svg import Markup, element
@@ -32,6 +33,7 @@ from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import RehearsedLecture
 from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_files import COLORS
+from learnetcd_lectures.slides.ring_details import draw_ring_details
 from learnetcd_lectures.slides.text_block import Paragraph, draw_text_block
 from learnetcd_lectures.spoilers import LectureStage
 
@@ -67,7 +69,9 @@ def draw_slides(rehearsed: RehearsedLecture, folder: Path) -> Iterator[Slide]:
     for part in rehearsed.parts:
         stage = LectureStage(presentation.controller.session.full(), presentation.spoilers)
         stage.chosen_picture = presentation.controller.stage.chosen_picture
-        yield _draw_part(part, stage)
+        is_poll_result = isinstance(part, AnswerPart) and part.right is None
+        if not is_poll_result:
+            yield _draw_part(part, stage)
         presentation.go_forward()
 
 
@@ -106,15 +110,13 @@ def _answer_paragraphs(part: AnswerPart) -> list[Paragraph]:
     for index, option in enumerate(part.question.options):
         letter = ascii_uppercase[index]
         if index == part.right:
-            paragraphs.append(Paragraph(option, "✓", color=COMMITTED, is_bold=True))
+            paragraphs.append(Paragraph(f"{option} ✓", letter, color=COMMITTED, is_bold=True))
             reason = part.explanation
         else:
             paragraphs.append(Paragraph(option, letter))
             reason = part.reasons[index]
         if reason:
             paragraphs.append(Paragraph(reason, label="", size=0.75, space_above=0.1, color=DIM))
-    if part.right is None:
-        paragraphs.append(Paragraph("This is a poll, with no correct answer.", color=DIM))
     return paragraphs
 
 
@@ -143,7 +145,12 @@ def _draw_picture(beat: Beat, width: float) -> Markup:
         beat = replace(beat, subjects=())
     if beat.after.client is None:  # its empty box would only keep a place in an animation
         beat = replace(beat, after=replace(beat.after, clients=()))
+    # On paper, a struck term 1 before term 2 reads as "term 12".
+    members = tuple(replace(member, was_term=0) for member in beat.after.members)
+    beat = replace(beat, after=replace(beat.after, members=members))
     shapes, layout = draw_beat(beat, max(MIN_WIDE_WIDTH, width / PICTURE_SCALE))
+    if isinstance(layout, RingLayout):
+        shapes = element("g", shapes, *draw_ring_details(beat, layout))
     strip = replace(layout, width=width / PICTURE_SCALE, height=0)
     sentence, needed = caption(beat.caption, strip, CAPTION_SIZE, beat.after.marks)
     bottom = HEIGHT - max(needed * PICTURE_SCALE, CAPTION_HEIGHT if beat.caption else MARGIN)

@@ -116,6 +116,13 @@ def build_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -
 
 
 def _meter_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -> Iterator[Sprite]:
+    for count, at in stack_meters(frame, layout):
+        name = f"meter-{count.kind}-{count.owner}"
+        markup = in_focus(meter(count, frame, layout), name, subjects)
+        yield Sprite(Layer.METER, markup, at, count.owner)
+
+
+def stack_meters(frame: Frame, layout: RingLayout) -> Iterator[tuple[Meter, PixelBox]]:
     """Stack as many meters (counts toward a majority) as fit, the most relevant first."""
     ids = [count.id for count in frame.meters]
 
@@ -130,9 +137,7 @@ def _meter_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) 
     meters = sorted(fitting, key=lambda count: count.group == "new")
     for row, count in enumerate(meters):
         at = PixelBox(layout.meters.x, layout.meters.y + pitch * (row - (len(meters) - 1) / 2) + 6)
-        name = f"meter-{count.kind}-{count.owner}"
-        markup = in_focus(meter(count, frame, layout), name, subjects)
-        yield Sprite(Layer.METER, markup, at, count.owner)
+        yield count, at
 
 
 def draw_link(link: Link, layout: RingLayout) -> Markup:
@@ -333,9 +338,7 @@ def meter(count: Meter, frame: Frame, layout: RingLayout) -> Markup:
     color = _meter_color(count)
     letter_width = 7.6
     label = count.wording(layout.meters.width / letter_width)
-    pitch = min(MAX_SLOT_PITCH, (layout.meters.width - MAJORITY_GAP) / count.slots)
-    left = -(pitch * count.slots + MAJORITY_GAP) / 2
-    mark_x = left + count.needed * pitch + MAJORITY_GAP / 2
+    left, pitch, mark_x = measure_meter(count, layout)
     mark = f"M{mark_x:.1f},-10v32"  # a little taller than the slots
     parts = [
         text(x=0, y=-20, content=label, fill=color, font_size=14, font_weight=BOLD),
@@ -348,6 +351,13 @@ def meter(count: Meter, frame: Frame, layout: RingLayout) -> Markup:
         box = PixelBox(x, y=6, width=pitch - SLOT_GAP, height=26)
         parts += _draw_meter_slot(count, slot, box, frame)
     return Markup("".join(parts))
+
+
+def measure_meter(count: Meter, layout: RingLayout) -> tuple[float, float, float]:
+    """Return a meter's left edge, the pitch of its slots, and the x of its mark at the majority."""
+    pitch = min(MAX_SLOT_PITCH, (layout.meters.width - MAJORITY_GAP) / count.slots)
+    left = -(pitch * count.slots + MAJORITY_GAP) / 2
+    return left, pitch, left + count.needed * pitch + MAJORITY_GAP / 2
 
 
 def _draw_meter_slot(count: Meter, slot: int, box: PixelBox, frame: Frame) -> Iterator[Markup]:
