@@ -348,8 +348,9 @@ def test_lost_heartbeats_fold_while_a_read_waits():
     assert sum("♥ leader?" in row for row in rows) <= 5
 
 
-def test_an_arrow_that_ends_at_a_wall_names_a_distant_receiver():
-    rows = rows_of(played("partition 3|12", "time out S3"))
+@pytest.mark.parametrize("sides", ["3|12", "1|23"])
+def test_an_arrow_that_ends_at_a_wall_names_a_distant_receiver(sides):
+    rows = rows_of(played(f"partition {sides}", "time out S3"))
     assert [row for row in rows if re.search("to S1 ✕.*vote\\?", row)]
 
 

@@ -66,7 +66,7 @@ METERS: dict[type[TraceEvent], str] = {
 }
 """The kind of meter that shows a trace event."""
 
-_ARRIVED_POSITION = 0.75
+ARRIVED_POSITION = 0.75
 """Where a delivered message is drawn on its link: 0 is the sender, and 1 the receiver."""
 
 
@@ -253,7 +253,7 @@ def _arrivals(beat: Beat, members: Sequence[Member]) -> tuple[Message, ...]:
         if message.receiver in deposed and label != OLD_TERM:  # the term made it step down
             label = deposed[message.receiver]
         if CLIENT not in link:
-            last[link] = replace(message, label=label, position=_ARRIVED_POSITION, held=False)
+            last[link] = replace(message, label=label, position=ARRIVED_POSITION, held=False)
     return tuple(last.values())
 
 

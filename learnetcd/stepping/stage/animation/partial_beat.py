@@ -58,6 +58,7 @@ def _unchanged_frame(beat: Beat) -> Frame:
         members=tuple(replace(member, was_term=0, was_leader=False) for member in old.members),
         messages=new.messages,
         lost=new.lost,
+        arrived=new.arrived,
         clients=tuple(old_clients.get(client.id, client) for client in new.clients),
         shows_client=new.shows_client,
     )

@@ -100,23 +100,34 @@ def _has_traffic(meter: Meter, messages: Collection[Message]) -> bool:
 def with_relevant_client(beat: Beat, subjects: Collection[str], entries: Collection[Tile]) -> Beat:
     """Put the request that a computed caption is about on the card, or else one that waits.
 
-    An earlier response is not shown, and neither is a request beside another request's entry.
+    An earlier response is not shown, and neither is a request beside another request's entry,
+    nor one that its client has left behind.
     """
     writes = {text for text in _texts(entries) if text.pairs}
     active = _active_requests(beat)
 
-    def rank(client: Client) -> tuple[bool, bool, bool, bool]:
+    def rank(client: Client, frame: Frame) -> tuple[bool, bool, bool, bool]:
         is_named = f"client-{client.id}" in subjects
-        is_open = client.state == "watching" or (client.state == "waiting" and not writes)
+        is_waiting = client.state == "waiting" and not writes and not _is_left_behind(client, frame)
+        is_open = client.state == "watching" or is_waiting
         return is_named, client.id in active, _entry_text(client) in writes, is_open
 
     def select(frame: Frame) -> Frame:
-        client = max(reversed(frame.clients), key=rank, default=None)
-        if client and any(rank(client)):
+        client = max(reversed(frame.clients), key=lambda one: rank(one, frame), default=None)
+        if client and any(rank(client, frame)):
             return _with_card(frame, client)
         return replace(frame, shows_client=False)
 
     return map_frames(beat, select) if beat.first <= beat.last else beat
+
+
+def _is_left_behind(client: Client, frame: Frame) -> bool:
+    """Whether a request is in no log, and a later one of the same client has succeeded."""
+    later = (one for one in frame.clients if one.name == client.name and one.id > client.id)
+    if not any(one.state == "ok" for one in later):
+        return False
+    tiles = [tile for member in frame.members for tile in member.log]
+    return _entry_text(client) not in _texts(tiles)
 
 
 def with_mentioned_client(

@@ -11,6 +11,7 @@ from learnetcd.stepping.stage.drawing import MIDWAY, Animation, arrival, departu
 from learnetcd.stepping.stage.frames.members import with_outdated_leaders
 from learnetcd.stepping.stage.memory import LOST_POSITION
 from learnetcd.stepping.stage.meters import empty_meter
+from learnetcd.stepping.stage.subjects import ARRIVED_POSITION
 from learnetcd.stepping.tiny_cluster.beats.cards import draw_members
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.machine import NAMES
@@ -92,6 +93,12 @@ def with_lost_messages(frame: stage.Frame, sent: Sequence[stage.Message], name: 
     lost = (one for one in sent if one.sender == IDS.get(name) and one not in frame.messages)
     stopped = (replace(message, position=LOST_POSITION) for message in lost if message.label)
     return replace(frame, lost=tuple(stopped))
+
+
+def with_arrived_message(frame: stage.Frame, message: stage.Message) -> stage.Frame:
+    """Show the message that a step is about next to its receiver."""
+    label = message.label or message.kind.removeprefix("heartbeat-")
+    return replace(frame, arrived=(replace(message, label=label, position=ARRIVED_POSITION),))
 
 
 def message_flights(

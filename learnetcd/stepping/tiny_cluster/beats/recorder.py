@@ -213,6 +213,8 @@ class Recorder(Stepper):
         delivered = [step.packet] if step.packet and is_delivery else []
         sent = [frames.drawn(animation, packet) for packet in step.sent if not packet.is_routine]
         frame = frames.with_lost_messages(frame, sent, step.name)
+        if step.cause == "message" and step.packet:
+            frame = frames.with_arrived_message(frame, frames.drawn(animation, step.packet))
         arrived = [frames.drawn(animation, packet) for packet in delivered]
         flights = frames.message_flights(before, frame, arrived, sent)
         words = describe(step, [[frame.name(id_) for id_ in group] for group in frame.groups])

@@ -10,10 +10,10 @@ from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.words import (
     Words,
     entries_text,
+    input_noun,
     is_added,
     kind_of,
     message_text,
-    noun,
     receives_text,
     sends_text,
     short,
@@ -38,8 +38,10 @@ def describe_arrival(step: Step, packet: Packet) -> Words:
         )
     if message.term < step.old.term and not is_added(packet):
         outcome = sends_text(step) if step.shown else "ignores it"
+        verb = "handles" if step.gate else "gets"
+        what = input_noun(step, packet)
         return Words(
-            f"{step.name} gets {noun(packet)} from old term {message.term}, and {outcome}.",
+            f"{step.name} {verb} {what} from old term {message.term}, and {outcome}.",
             f"{step.name} is in term {step.old.term}, so {message.sender}'s message is outdated.",
         )
     match kind_of(packet):
@@ -79,6 +81,8 @@ def _ballot(step: Step, packet: Packet) -> Words:
     if step.shown:
         return _plainly(step, packet, MAJORITY_RULE)
     what = "vote" if kind_of(packet) == "ballot" else "rejection"
+    if step.gate:
+        what = f"queued {what}"
     outcome = {
         "leader": "but has already won",
         "candidate": "and remains a candidate",
@@ -91,7 +95,7 @@ def _append(step: Step, packet: Packet) -> Words:
     leader = packet.message.sender
     body = packet.message.body
     if "reject" in _replies(step):
-        rejection = f"{name} rejects {noun(packet)} from {leader}"
+        rejection = f"{name} rejects {input_noun(step, packet)} from {leader}"
         terms = {entry.index: entry.term for entry in step.new.log.entries}
         match vars(body):
             case {"previous_index": int(index)} if index > step.new.log.last_index:
@@ -124,9 +128,8 @@ def _reply(step: Step, packet: Packet) -> Words:
     name = step.name
     peer = packet.message.sender
     if step.new.role != "leader":
-        return Words(
-            f"{name} gets {noun(packet)} from {peer}, but is no longer the leader.", COMMIT_RULE
-        )
+        caption = f"{name} {receives_text(step, packet)}, but is no longer the leader."
+        return Words(caption, COMMIT_RULE)
     if kind_of(packet) == "reject":
         why = "A leader goes back in its log until the follower's matches, unless it already has."
         return _plainly(step, packet, why)

@@ -16,6 +16,7 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     Words,
     command_noun,
     first_that_fits,
+    input_noun,
     is_added,
     is_read,
     kind_of,
@@ -105,9 +106,8 @@ def _caption(step: Step, changes: list[str]) -> str:
             return first_that_fits(f"{premise}, so {brief}", brief)
         cause = receives_text(step, packet)
         if step.effect == "deposed" and packet.message.term > step.old.term:
-            cause = (
-                f"sees term {packet.message.term} in {noun(packet)} from {packet.message.sender}"
-            )
+            what = input_noun(step, packet)
+            cause = f"sees term {packet.message.term} in {what} from {packet.message.sender}"
     elif step.gate:
         return f"{name} {joined([_proposal(step, step.gate.command), *changes])}."
     elif step.effect == "timeout":

@@ -98,7 +98,16 @@ def describe(step: Step, groups: Sequence[Sequence[str]]) -> Words:
         case "heal":
             return Words("The network heals.", "Messages reach every member again.", "heal")
         case _:
-            return _with_losses(describe_input(step), step)
+            return _with_losses(_with_earlier_arrival(describe_input(step), step), step)
+
+
+def _with_earlier_arrival(words: Words, step: Step) -> Words:
+    """Say why no message arrives in the picture, if the member takes one from its inbox."""
+    if not (step.packet and step.gate):
+        return words
+    caption = first_that_fits(f"{words.caption} The message arrived earlier.", words.caption)
+    wait = f"{step.packet.message.sender}'s message arrived earlier, and has waited in the inbox."
+    return words._replace(caption=caption, why=f"{words.why} {wait}")
 
 
 def _with_losses(words: Words, step: Step) -> Words:

@@ -52,10 +52,17 @@ def noun(packet: Packet) -> str:
     return label if is_added(packet) else NOUNS.get(kind, "a forwarded request")
 
 
+def input_noun(step: Step, packet: Packet) -> str:
+    """`a vote`, or `a queued vote` if it arrived in an earlier step and has waited in the inbox."""
+    if not step.gate:
+        return noun(packet)
+    return f"a queued {noun(packet).removeprefix('a ').removeprefix('an ')}"
+
+
 def receives_text(step: Step, packet: Packet) -> str:
-    """`receives a vote from S2`. One that has waited in the inbox was received earlier."""
+    """`receives a vote from S2`, or `handles a queued vote from S2`."""
     verb = "handles" if step.gate else "receives"
-    return f"{verb} {noun(packet)} from {packet.message.sender}"
+    return f"{verb} {input_noun(step, packet)} from {packet.message.sender}"
 
 
 def message_text(step: Step, packet: Packet) -> str:

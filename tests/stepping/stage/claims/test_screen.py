@@ -1,5 +1,6 @@
 """What is drawn beside a caption is about that caption, and timers are true, in both editions."""
 
+import re
 from collections import Counter
 from dataclasses import replace
 from random import Random
@@ -14,6 +15,7 @@ from learnetcd.stepping.stage import Frame, Stage, subjects
 from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.occurrences import MISMATCH, NO_VOTE, OLD_TERM, Transit
 from learnetcd.stepping.tiny_cluster.beats import frames
+from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.figures.stage.stage_still import captioned_frame
 from learnetcd_tui.stage.picture import draw_picture
@@ -138,9 +140,7 @@ def test_the_tiny_edition_tells_an_old_term_from_a_mismatch():
 def test_the_logs_above_the_code_say_what_a_step_sends():
     run = open_run()
     play_until(run, "It sends an AppendEntries")
-    view = run.view()
-    state = StageState(view, History(run, view), shows_code=True)
-    (line,) = (line.text for line in draw_picture(state, 80, 7) if "sends" in line.text)
+    (line,) = (line.text for line in lines_above_code(run) if "sends" in line.text)
     assert line.split() == ["S1", "★", "t1", "no-op", "sends", "no-op", "to", "S2", "S3"]
 
 
@@ -149,9 +149,7 @@ def test_a_timeout_is_not_hidden_by_what_an_isolated_leader_loses():
     play_until(run, "It sends an AppendEntries")
     act(run, "Isolate S1")
     play_until(run, "times out")
-    view = run.view()
-    state = StageState(view, History(run, view), shows_code=True)
-    assert any("times out" in line.text for line in draw_picture(state, 80, 7))
+    assert any("times out" in line.text for line in lines_above_code(run))
 
 
 def test_the_tiny_edition_shows_a_message_that_cannot_arrive_for_one_step():
@@ -160,6 +158,60 @@ def test_the_tiny_edition_shows_a_message_that_cannot_arrive_for_one_step():
     play_until(run, "It sends a vote request")
     assert [(one.label, one.receiver) for one in run.view().beat.after.lost] == [("vote?", 3)]
     assert run.next().beat.after.lost == ()
+
+
+def lines_above_code(run):
+    view = run.view()
+    return draw_picture(StageState(view, History(run, view), shows_code=True), 80, 7)
+
+
+def test_two_rows_have_both_vote_requests_of_an_outer_member():
+    run = open_run()
+    act(run, "Time out S3")
+    play_until(run, "It sends a vote request")
+    note, arrows = (line.text for line in lines_above_code(run)[4:6])
+    assert "saves its vote" in note
+    assert re.search("◁╌+◁╌+ vote\\? ╌+●", arrows)
+
+
+def test_the_tiny_edition_highlights_the_messages_of_a_step():
+    run = open_run()
+    play_until(run, "It sends a vote request")
+    spans = [span for line in lines_above_code(run) for span in line.spans]
+    assert {span.style for span in spans if "vote?" in span.text} == {"vote"}
+
+
+def test_the_tiny_edition_shows_the_message_that_a_member_handles():
+    run = open_run()
+    play_until(run, "receives an AppendEntries")
+    beat = run.view().beat
+    assert [(one.label, one.receiver) for one in beat.after.arrived] == [("no-op", *beat.focus)]
+    play_until(run, "fsync makes")
+    assert run.view().beat.after.arrived == ()
+
+
+def test_a_caption_says_that_a_message_has_waited_in_the_inbox():
+    run = open_run()
+    act(run, "Time out S1")
+    play_until(run, "It sends a vote request")
+    act(run, "Time out S2")
+    (request,) = (one for one in run.view().beat.after.messages if one.receiver == 2)
+    run.perform(Command("deliver", message=request.id))
+    assert "It waits, because the loop is busy" in run.view().beat.caption
+    play_until(run, "S2 denies S1")
+    beat = run.view().beat
+    assert "S1's message arrived earlier" in beat.why
+    assert [one.id for one in beat.after.arrived] == [request.id]
+
+
+def test_a_request_that_is_in_no_log_has_no_card_after_a_later_one_succeeds():
+    session = Session(new_cluster(default_setup(3, seed=1)))
+    for command in ("elect S1", "settle", "cut 12|3", "put S3 x=1", "put S1 x=2", "settle"):
+        session.act(command)
+    session.act("crash S2")
+    frame = Stage(session).view().beat.after
+    assert ("put x=1", "waiting") in {(one.request, one.state) for one in frame.clients}
+    assert frame.client is None
 
 
 def test_a_written_caption_has_the_card_of_the_write_that_it_mentions():

@@ -12,7 +12,6 @@ from typing import NamedTuple
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow
-from learnetcd.stepping.stage.occurrences import Party
 from learnetcd_tui.canvas import Target, width_of
 from learnetcd_tui.stage.diagram.lanes import Lanes
 from learnetcd_tui.stage.grid import Grid, clip_text
@@ -90,8 +89,8 @@ class PlacedArrow:
         grid.put(self.tip, 0, HEADS[ending][self._direction > 0], style, self._target)
 
     def draw_receiver(self, grid: Grid, style: str) -> None:
-        """If a wall stops it far from its receiver, name that beyond the wall."""
-        if self._is_complete and (name := self._far_member(self._arrow.receiver, self.tip)):
+        """If a wall stops it on its way to a distant receiver, name that beyond the wall."""
+        if self._is_complete and (name := self._distant_receiver()):
             text = clip_text(f"to {name}", self._lanes.pitch)
             x = self.tip + 2 if self._direction > 0 else self.tip - 1 - width_of(text)
             grid.put(x, 0, text, style, self._target)
@@ -130,10 +129,15 @@ class PlacedArrow:
             return f" {clip_text(label, room - 3, neighbors)} "
         return clip_text(label, room, neighbors)
 
-    def _far_member(self, party: Party, x: int) -> str:
-        """A member's name, if the arrow's end at `x` is more than a lane away from it."""
-        if isinstance(party, int) and abs(x - self._lanes.x(party)) > self._lanes.pitch:
-            return self._backdrop.name(party)
+    def _distant_receiver(self) -> str:
+        """The receiver's name, if the arrow ends at a wall and could be meant for another lane."""
+        receiver = self._arrow.receiver
+        is_distant = abs(self._start - self._lanes.x(receiver)) > self._lanes.pitch
+        is_stopped = self._arrow.ending != "arrives" and self.tip in self._lanes.walls(
+            self._backdrop
+        )
+        if isinstance(receiver, int) and is_distant and is_stopped:
+            return self._backdrop.name(receiver)
         return ""
 
     def _find_end(self) -> int:

@@ -7,9 +7,12 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Divider, Mark, Note
+from learnetcd.stepping.stage.diagram.order import lane_of
+from learnetcd.stepping.stage.model import Beat
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines
 from learnetcd_tui.stage.diagram.row import Emphasis, draw_row
@@ -49,7 +52,8 @@ class Viewport:
         self._pending = self._fit_pending(diagram.pending)
         self._room = max(0, height - max(len(self._pending), RESERVED_ROWS))
         if height <= RESERVED_ROWS and not mark:  # only the newest rows fit
-            self._past = [*diagram.rows, *_sent_in(state, diagram.pending)[: height - 1]]
+            sent = _join_broadcasts(_sent_in(state, diagram.pending), state.history.order)
+            self._past = [*diagram.rows, *sent[:height]]
             self._pending = []
             self._room = height
         if not mark and not state.scrolled:
@@ -130,7 +134,8 @@ class Viewport:
         evidence = state.history.evidence
         if view.beat.topic == "overwrite" and _is_about_new_entry(row):
             evidence = ()  # it has the index of the discarded entry, which the caption is about
-        return Emphasis("now", view.beat.subjects, evidence, progress=progress)
+        subjects = view.beat.subjects or _messages_of_focus(row, view.beat)
+        return Emphasis("now", subjects, evidence, progress=progress)
 
     def _hop_of(self, row: DiagramRow) -> int:
         """The part of the animation in which a row appears. What a step sends follows it."""
@@ -155,6 +160,33 @@ def _sent_in(state: StageState, pending: Sequence[DiagramRow]) -> list[DiagramRo
     return [row for row in pending if row.step >= beat.first or _ids(row) & subjects]
 
 
+def _join_broadcasts(rows: Sequence[DiagramRow], order: Sequence[int]) -> list[DiagramRow]:
+    """Put a member's equal messages on one line, which has a head for each receiver."""
+
+    def looks(row: DiagramRow) -> set[object]:
+        return {(one.sender, one.label, one.ending, one.origin) for one in _arrows(row)}
+
+    def length(arrow: Arrow) -> int:
+        return abs(lane_of(arrow.sender, order) - lane_of(arrow.receiver, order))
+
+    joined = []
+    for _, group in groupby(rows, looks):
+        equal = list(group)
+        # A line has the label of its last arrow, which must fit before the first head.
+        arrows = sorted((one for row in equal for one in _arrows(row)), key=length, reverse=True)
+        joined.append(equal[-1]._replace(marks=tuple(arrows)))
+    return joined
+
+
+def _messages_of_focus(row: DiagramRow, beat: Beat) -> tuple[str, ...]:
+    """The messages in a row that a beat's own members send or receive in that beat."""
+    return tuple(
+        f"message-{arrow.id}"
+        for arrow in _arrows(row)
+        if arrow.step >= beat.first and {arrow.sender, arrow.receiver}.intersection(beat.focus)
+    )
+
+
 def _without_side_losses(state: StageState, rows: list[DiagramRow], room: int) -> list[DiagramRow]:
     """If a beat's rows do not fit, leave out lost messages that its caption is not about."""
     beat = state.view.beat
@@ -173,8 +205,12 @@ def _ids(row: DiagramRow) -> set[str]:
     return {mark.id for mark in row.marks}
 
 
+def _arrows(row: DiagramRow) -> list[Arrow]:
+    return [mark for mark in row.marks if isinstance(mark, Arrow)]
+
+
 def _is_pending(row: DiagramRow) -> bool:
-    return any(isinstance(mark, Arrow) and mark.ending in UNDER_WAY for mark in row.marks)
+    return any(arrow.ending in UNDER_WAY for arrow in _arrows(row))
 
 
 def _is_about_new_entry(row: DiagramRow) -> bool:
