@@ -5,10 +5,12 @@ import traceback
 from argparse import Namespace
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from textwrap import fill, indent
 
 from learnetcd.checks.tiny import editions, harness
+from learnetcd.checks.tiny.breakpoints import Breakpoints
 from learnetcd.errors import UserError
 from learnetcd.stepping.tiny_cluster import failover
 from learnetcd.stepping.tiny_cluster.scenarios.catalog import (
@@ -28,6 +30,14 @@ QUIT = "The debugger has ended the check, so there is no verdict."
 
 
 def run(args: Namespace) -> int:
+    """Print the verdict, and then stop at any breakpoints."""
+    breakpoints = Breakpoints()
+    code = check(args, breakpoints)
+    breakpoints.stop(has_failed=code != 0)
+    return code
+
+
+def check(args: Namespace, breakpoints: Breakpoints) -> int:
     """Check a folder. An exception in its code is a finding too."""
     if args.scenario is not None and (args.bug or args.stage):
         raise UserError("--scenario cannot be combined with --bug or --stage. Omit one of them.")
@@ -35,17 +45,18 @@ def run(args: Namespace) -> int:
     try:
         edition = editions.load_with_bug(args.bug, folder) if args.bug else editions.load(folder)
         if args.scenario is not None:
-            return check_named(folder, args.scenario)
+            return check_named(folder, args.scenario, breakpoints)
         if args.stage:
             seed = 1 if args.seed is None else args.seed
             return write_stage_page(folder, args.bug, seed, args.stage)
         if args.seed is not None:
             return replay(edition, args.seed)
         # The planted bugs are for the search.
-        outcomes = {} if args.bug else run_scenarios(folder, SCENARIOS, ["the random runs"])
+        later = ["the random runs"]
+        outcomes = {} if args.bug else run_scenarios(folder, SCENARIOS, breakpoints, later)
         if "failed" in outcomes.values():
             return 1
-        code = search(edition, args.seeds)
+        code = search(edition, args.seeds, breakpoints)
         if skipped := [name for name, outcome in outcomes.items() if outcome == "skipped"]:
             print(f"Skipped, and therefore not tested: {join_with_and(skipped)}.")
         return code
@@ -56,10 +67,10 @@ def run(args: Namespace) -> int:
         return 1
 
 
-def check_named(folder: Path, name: str) -> int:
+def check_named(folder: Path, name: str, breakpoints: Breakpoints) -> int:
     """Run one scenario or project. Nothing else is checked, so a skip is not a success."""
     scenarios = find_scenarios(name)
-    outcomes = run_scenarios(folder, scenarios).values()
+    outcomes = run_scenarios(folder, scenarios, breakpoints).values()
     if "failed" in outcomes:
         return 1
     if "skipped" in outcomes:
@@ -73,7 +84,7 @@ def check_named(folder: Path, name: str) -> int:
 
 
 def run_scenarios(
-    folder: Path, scenarios: Sequence[Scenario], later: Sequence[str] = ()
+    folder: Path, scenarios: Sequence[Scenario], breakpoints: Breakpoints, later: Sequence[str] = ()
 ) -> dict[str, str]:
     """Run the whole program through each scenario until one fails, and return their outcomes.
 
@@ -85,7 +96,8 @@ def run_scenarios(
     reasons = {""}
     outcomes: dict[str, str] = {}
     for scenario in scenarios:
-        verdict = try_scenario(scenario, folder)
+        trial = partial(try_scenario, scenario, folder)
+        verdict = breakpoints.skip(f"--scenario {scenario.name}", trial)
         outcomes[scenario.name] = verdict.outcome
         print(f"{verdict.outcome:8} {scenario.name:15} {scenario.summary}", flush=True)
         if verdict.reason not in reasons:
@@ -106,14 +118,15 @@ def tui_command(folder: Path, scenario: Scenario) -> str:
     return f"learnetcd tui --tiny {shlex.quote(folder.as_posix())} --scenario {scenario.name}"
 
 
-def search(edition: editions.Edition, seeds: int) -> int:
+def search(edition: editions.Edition, seeds: int, breakpoints: Breakpoints) -> int:
     """Run seeds until one fails."""
-    failure = harness.first_failure(edition, range(1, seeds + 1))
-    if failure is None:
-        print(f"{count(seeds, 'run')} with lost messages, partitions and crashes: no violation.")
-        return 0
-    print(f"{failure.summary()}\nTo see every step, add --seed {failure.seed}.")
-    return 1
+    for seed in range(1, seeds + 1):
+        result = breakpoints.skip(f"--seed {seed}", partial(harness.run, edition, seed))
+        if result.violation:
+            print(f"{result.summary()}\nTo see every step, add --seed {seed}.")
+            return 1
+    print(f"{count(seeds, 'run')} with lost messages, partitions and crashes: no violation.")
+    return 0
 
 
 def replay(edition: editions.Edition, seed: int) -> int:

@@ -11,10 +11,11 @@ from itertools import count
 import pytest
 
 from learnetcd import TinyCluster, events
-from learnetcd.cli import main
+from learnetcd.cli import check_tiny, main
 from learnetcd.stepping.tiny_cluster import host
 from learnetcd.stepping.tiny_cluster.code import DEBUGGED
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
 from learnetcd.util.debuggers import refusing_breakpoints
 from tests.stepping.tiny_cluster.copies import copy_with, play_until
 from tests.waiting import TIMEOUT_S
@@ -142,9 +143,31 @@ def test_quitting_ends_the_call_and_blames_no_member(steps, tmp_path, keyboard):
     assert not cluster._run.moment.failures
 
 
-def test_a_scenario_stops_and_gives_no_verdict_after_quitting(tmp_path, keyboard, capsys):
+@pytest.mark.parametrize(
+    ("fault", "code", "announcement"),
+    [
+        ("", 0, "the first run that reaches your breakpoint (--scenario vote)"),
+        ("assert ELECTION_TICKS != 4", 1, "the failing run (--seed 1)"),  # only in random runs
+    ],
+)
+def test_a_check_stops_in_one_run_after_its_verdict(
+    fault, code, announcement, tmp_path, keyboard, capsys, monkeypatch
+):
+    monkeypatch.setattr(check_tiny, "SCENARIOS", find_scenarios("vote"))
+    folder = copy_with(tmp_path, "raft.py", {VOTE: f"breakpoint(); {fault}\n        {VOTE}"})
     keyboard += ["q"]
-    assert main(["check", "tiny", str(with_breakpoint(tmp_path)), "--scenario", "vote"]) == 1
+    assert main(["check", "tiny", str(folder), "--seeds", "1"]) == code
+    verdict, session = capsys.readouterr().out.split(f"Debugging {announcement}.")
+    assert ("AssertionError" if fault else "no violation") in verdict
+    assert "handle_vote_request()" in session
+    assert not keyboard
+
+
+def test_a_single_seed_stops_at_once_and_gives_no_verdict_after_quitting(
+    tmp_path, keyboard, capsys
+):
+    keyboard += ["q"]
+    assert main(["check", "tiny", str(with_breakpoint(tmp_path)), "--seed", "1"]) == 1
     assert "no verdict" in capsys.readouterr().out
 
 
