@@ -37,6 +37,16 @@ def test_the_tiny_edition_starts_with_its_members_in_a_narrow_panel():
     assert screen_after(tiny_app(), size=(80, 12)).count("follower") == 3
 
 
+def test_the_outline_leaves_room_for_the_marked_line_in_a_narrow_panel():
+    async def scenario(user):
+        await user.type("NNN", "P", "enter")
+        for _ in range(10):  # the last step has a long outline
+            await user.type("e")
+            assert "▶" in user.screen
+
+    use(tiny_app(), scenario, (67, 11))
+
+
 def test_the_pane_and_the_prompt_are_usable_in_a_narrow_panel():
     async def scenario(user):
         await user.type("right", "?")

@@ -5,24 +5,25 @@ from __future__ import annotations
 from learnetcd.views.pages.page import Outline, OutlineRow
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 
-MAX_ROWS = 4
 MIN_NAME_WIDTH = len("1 client handler")
 
 
-def draw_outline(outline: Outline, width: int) -> list[Line]:
+def draw_outline(outline: Outline, width: int, max_rows: int) -> list[Line]:
     """The rows of all tasks, or else those around the selection. Waiting ones get spare rows."""
     longest = max(MIN_NAME_WIDTH, *(width_of(row.task) for row in outline.rows))
     margin = min(longest, width // 3) + 1
     lines = [line for row in outline.rows for line in _draw_row(row, outline, margin, width)]
-    if len(lines) <= MAX_ROWS:
+    if len(lines) <= max_rows:
         waits = [
             Line(f"{fit(f'  {task}', margin)} {label}", "dim") for task, label in outline.waiting
         ]
-        return [*lines, *waits][:MAX_ROWS]
+        return [*lines, *waits][:max_rows]
     targets = [[span.target for span in line.spans] for line in lines]
     selected = next(y for y, row in enumerate(targets) if outline.selected in row)
-    top = max(0, selected - (MAX_ROWS - 2))
-    visible = lines[top : top + MAX_ROWS - 1]
+    if max_rows == 1:
+        return [lines[selected]]
+    top = max(0, selected - (max_rows - 2))
+    visible = lines[top : top + max_rows - 1]
     return [*visible, Line(f"… and {len(lines) - len(visible)} more lines", "dim")]
 
 

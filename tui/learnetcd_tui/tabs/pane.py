@@ -10,6 +10,7 @@ from textual.app import ComposeResult
 from textual.binding import Binding
 from textual.containers import Horizontal
 from textual.content import Content
+from textual.geometry import clamp
 from textual.message import Message
 from textual.widget import Widget
 from textual.widgets import OptionList, Static, Tab, Tabs
@@ -30,6 +31,9 @@ MARGINS = 2
 BORDER_ROWS = 2
 ROOMY_HEIGHT = 20
 MIN_NOTE_WIDTH = 68
+OUTLINE_ROWS = 4
+RESERVED_ROWS = 4
+"""The rows that an outline leaves for the tabs, the heading and two rows of code."""
 ABOUT_A_MEMBER = ("why", "code", "store", "disk", "state", "tasks")
 NEWEST_LAST = ("disk", "events", "clients")
 
@@ -209,7 +213,7 @@ class DetailsPane(Widget):
             tab.display = tab.id in self._tab_names
         with self._tabs.prevent(Tabs.TabActivated):
             self._tabs.active = self.current
-        width = (self.size.width or self.wanted_width) - MARGINS
+        width = (self.size.width or min(self.wanted_width, self.app.size.width)) - MARGINS
         page = catalog.build(self.section, subject)
         layout = lay_out(page, width)
         self._show_outline(page, width)
@@ -226,7 +230,9 @@ class DetailsPane(Widget):
         self._show_keys()
 
     def _show_outline(self, page: Page, width: int) -> None:
-        lines = draw_outline(page.outline, width + 1) if page.outline else []
+        room = self.size.height - RESERVED_ROWS if self.size.height else OUTLINE_ROWS
+        max_rows = clamp(room, 1, OUTLINE_ROWS)
+        lines = draw_outline(page.outline, width + 1, max_rows) if page.outline else []
         self._outline.display = bool(lines)
         self._outline.styles.height = len(lines)
         self._outline.show(lambda width, height: lines)
