@@ -66,6 +66,7 @@ def test_the_recipe_for_vs_code_writes_a_notebook(tmp_path):
     assert (result.returncode, result.stderr) == (0, "")
     assert (tmp_path / "raft/00_contents.ipynb").is_file()
     [chapter] = tmp_path.glob("raft/01_*/*.ipynb")
+    assert f"Writing {chapter.name}\n" in result.stdout
     assert "image/svg+xml" in chapter.read_text("utf-8")
 
 

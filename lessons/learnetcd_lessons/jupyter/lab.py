@@ -45,7 +45,7 @@ def run(args: Namespace) -> int:
     """Prepare the folder, then hand the terminal over to JupyterLab."""
     is_in_jupyter = args.port is None and any(name in os.environ for name in JUPYTER_VARIABLES)
     if args.write_only or is_in_jupyter:
-        print("The first time, this takes about a minute.", flush=True)
+        print("The first time, this may take a few minutes.", flush=True)
         lessons_dir = prepare_folder(args.folder)
         handle_outdated(lessons_dir, update=args.update)
         print(f"The notebooks are in {lessons_dir}. Open {CONTENTS_FILE} there.")
@@ -96,8 +96,11 @@ def prepare_folder(name: str | None) -> Path:
     folder.start(lessons_dir, only=[])
     write_contents(lessons_dir)
     provide_program(lessons_dir)
-    for task in writing_tasks(lessons_dir):
-        task()
+    folder.start(lessons_dir, only=chapters())
+    for file in notebook_files(lessons_dir):
+        if not file.path.exists():
+            print(f"Writing {file.path.name}", flush=True)
+            file.create()
     return lessons_dir
 
 
