@@ -23,7 +23,10 @@ PROSE = "A paragraph.\n\n" * 12
 COUNT_SCROLLS = """
 window.scrolls = 0;
 const scrollBy = Element.prototype.scrollBy;
-Element.prototype.scrollBy = function (...options) { window.scrolls += 1; scrollBy.apply(this, options); };
+Element.prototype.scrollBy = function (...options) {
+  window.scrolls += 1;
+  scrollBy.apply(this, options);
+};
 """
 """JupyterLab's own scrolling uses other methods."""
 
@@ -31,7 +34,8 @@ FRAMES = """async () => {
   for (let frame = 0; frame < 30; frame++) await new Promise(requestAnimationFrame);
 }"""
 OUTPUT_TOP = """output =>
-  output.getBoundingClientRect().top - output.closest('.jp-WindowedPanel-outer').getBoundingClientRect().top
+  output.getBoundingClientRect().top -
+  output.closest('.jp-WindowedPanel-outer').getBoundingClientRect().top
 """
 
 
