@@ -165,7 +165,9 @@ def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> 
             verdict = "earlier term" if has_majorities else ""
         elif has_majorities:
             verdict = "not committed"
-        meter = replace(meter, index=tile.index, term=leader.term)
+        is_saving = tile.state == "memory" and not group and leader.id not in meter.yes
+        saving = (leader.id,) if is_saving else ()
+        meter = replace(meter, index=tile.index, term=leader.term, saving=saving)
         yield _with_words(meter, leader.name, headings, verdict)
 
 

@@ -110,6 +110,8 @@ class Meter:
     """Forms of the heading and the result in one line. A view shows the first that fits."""
     term: int = 0
     """The term of the election, or of the leader that counts copies; otherwise 0."""
+    saving: tuple[int, ...] = ()
+    """The members whose vote or copy cannot count until their fsync returns."""
 
     @property
     def id(self) -> str:
@@ -249,7 +251,7 @@ class Message:
     term: int = 0
     """The sender's term; for an entry, the term of the entry."""
     position: float = 0.0
-    """How far along its link it rests in a frame: between 0.25 and 0.75."""
+    """How far along its link it rests in a frame: between 0.25 and 0.75, or 1 at its receiver."""
     held: bool = False
     match_index: int = 0
     """For an acknowledgment, the last entry that it covers, if that is known."""
@@ -316,6 +318,8 @@ class Frame:
     """Whether a committed entry could be lost, so that one that conflicts with it may survive."""
     shows_client: bool = True
     """False if none of the `clients` concerns the caption."""
+    old_replies: tuple[str, ...] = ()
+    """The IDs of the votes and acknowledgments that are drawn with their term, as it is over."""
 
     @property
     def client(self) -> Client | None:

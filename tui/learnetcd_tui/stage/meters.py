@@ -29,8 +29,10 @@ def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
     no = [frame.name(member) for member in meter.no]
     coming = [frame.name(member) for member in _members_on_the_way(meter, frame)]
     counted = [(name, style) for name in yes] + [(f"{name} ✗", "cut") for name in no]
-    if _awaits_own_fsync(meter, frame):
+    if meter.owner in meter.saving:
         counted.append((f"{frame.name(meter.owner)} (after its fsync)", "dim"))
+    elif meter.saving:
+        counted.append((f"{' '.join(map(frame.name, meter.saving))} (saving)", "dim"))
     reply = "vote" if meter.kind == "votes" else "ack"
     forms = [counted + [(f"{name} ({reply} on the way)", "dim") for name in coming]]
     if coming:
@@ -45,14 +47,6 @@ def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
         if line.width <= width:
             break
     return line
-
-
-def _awaits_own_fsync(meter: Meter, frame: Frame) -> bool:
-    """Whether a leader's own copy does not count yet, because it is only in memory."""
-    if meter.kind != "commit" or meter.group or meter.owner in meter.yes:
-        return False
-    tiles = (member.tile_at(meter.index) for member in frame.members if member.id == meter.owner)
-    return any(tile and tile.state == "memory" for tile in tiles)
 
 
 def _members_on_the_way(meter: Meter, frame: Frame) -> list[int]:

@@ -265,6 +265,10 @@ def _heal(span: Span) -> Caption:
         return Caption(
             "The network heals, and messages get through again.", faults.HEAL, label="healed"
         )
-    template = "The network heals, so the {messages} still in flight can arrive after all."
-    words = "messages" if len(rescued) > 1 else "message"
-    return say(template, faults.RESCUED, messages=messages_noun(words, rescued), label="healed")
+    return say(
+        "The network heals, so the {messages} to {receivers} can arrive after all.",
+        faults.RESCUED,
+        messages=messages_noun("messages" if len(rescued) > 1 else "message", rescued),
+        receivers=CaptionSubject(*sorted({packet.receiver for packet in rescued})),
+        label="healed",
+    )

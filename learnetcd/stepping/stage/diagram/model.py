@@ -39,6 +39,8 @@ class Arrow(NamedTuple):
     repeats: int = 1
     """How many idle heartbeats it stands for. The ID and the step are those of one of them."""
     sent_at_ms: int = 0
+    obstacle: str = "blocked"
+    """Why it cannot arrive, if it is doomed."""
 
     @property
     def remark(self) -> str:
@@ -47,7 +49,7 @@ class Arrow(NamedTuple):
             return f"×{self.repeats}"
         if self.origin == "duplicate":
             return "(copy)"
-        return "(blocked)" if self.ending == "doomed" else ""
+        return f"({self.obstacle})" if self.ending == "doomed" else ""
 
     def with_ending(self, ending: Ending) -> Arrow:
         """The arrow with its fate."""

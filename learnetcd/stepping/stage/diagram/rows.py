@@ -7,7 +7,12 @@ from typing import NamedTuple
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.causes import is_routine, with_causes
-from learnetcd.stepping.stage.diagram.delays import HELD, SENT_EARLIER, reasons_for_delay
+from learnetcd.stepping.stage.diagram.delays import (
+    EARLIER_TERM,
+    HELD,
+    SENT_EARLIER,
+    reasons_for_delay,
+)
 from learnetcd.stepping.stage.diagram.model import (
     Arrow,
     DiagramRow,
@@ -90,6 +95,12 @@ def pending_messages(frame: Frame) -> list[Message]:
     return sorted(frame.messages, key=lambda message: message.id in idle)
 
 
+def _is_older_than_tally(message: Message, frame: Frame) -> bool:
+    """Whether a vote or an acknowledgment is of an earlier term than its receiver's tally."""
+    terms = (meter.term for meter in frame.tally if meter.owner == message.receiver)
+    return message.kind in ("ballot", "ack") and any(message.term < term for term in terms)
+
+
 class _Builder:
     """Goes through the occurrences in order, and gives each drawn one a row of its own."""
 
@@ -152,6 +163,10 @@ class _Builder:
             elif not backdrop.can_deliver(message.sender, message.receiver):
                 ending = "doomed"
             arrow = self._in_flight.get(message.id) or _arrow_from_earlier(message)
+            if ending == "doomed" and not frame.is_blocked(message):
+                arrow = arrow._replace(obstacle=f"{frame.name(message.receiver)} down")
+            if not arrow.delay and _is_older_than_tally(message, frame):
+                arrow = arrow._replace(delay=EARLIER_TERM)
             yield DiagramRow(backdrop, arrow.step, (arrow.with_ending(ending),))
 
     def _note(self, change: Change, section: BeatSection) -> None:

@@ -11,13 +11,13 @@ from learnetcd.stepping.stage.drawing import MIDWAY, Animation, arrival, departu
 from learnetcd.stepping.stage.frames.members import with_outdated_leaders
 from learnetcd.stepping.stage.memory import LOST_POSITION
 from learnetcd.stepping.stage.meters import empty_meter
-from learnetcd.stepping.stage.subjects import ARRIVED_POSITION
 from learnetcd.stepping.tiny_cluster.beats.cards import draw_members
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.world import Packet, World
 
 MAX_CLIENTS = 3
+AT_RECEIVER = 1.0
 UNANSWERED = ("waiting", "watching")
 QUORUM = len(NAMES) // 2 + 1
 IDS = {name: number for number, name in enumerate(NAMES, start=1)}
@@ -34,7 +34,8 @@ def draw(
     meters: list[stage.Meter] = []
     for state, member in zip(world.states.values(), draw_members(animation, world), strict=True):
         if state.voters is not None and (state.role == "candidate" or state.name == winner):
-            meters += animation.votes(member, state.voters)
+            saving = _saving_voters(world, state.name, state.term)
+            meters += (replace(one, saving=saving) for one in animation.votes(member, state.voters))
         elif state.match_index is not None and counts_copies:
             member = animation.with_copies(member, state.match_index)
         members.append(member)
@@ -98,7 +99,15 @@ def with_lost_messages(frame: stage.Frame, sent: Sequence[stage.Message], name: 
 def with_arrived_message(frame: stage.Frame, message: stage.Message) -> stage.Frame:
     """Show the message that a step is about next to its receiver."""
     label = message.label or message.kind.removeprefix("heartbeat-")
-    return replace(frame, arrived=(replace(message, label=label, position=ARRIVED_POSITION),))
+    return replace(frame, arrived=(replace(message, label=label, position=AT_RECEIVER),))
+
+
+def with_old_replies(frame: stage.Frame) -> stage.Frame:
+    """Mark each vote or acknowledgment whose sender or receiver has left its term."""
+    terms = {member.id: member.term for member in frame.members}
+    replies = (one for one in frame.drawn_messages if one.kind in ("ballot", "ack"))
+    old = (one.id for one in replies if one.term < max(terms[one.sender], terms[one.receiver]))
+    return replace(frame, old_replies=tuple(old))
 
 
 def message_flights(
@@ -142,6 +151,18 @@ def with_timers_run_down(beat: stage.Beat, names: Sequence[str]) -> stage.Beat:
                 replace(old, timer=new.timer, timer_ms=new.timer_ms, timeout_ms=new.timeout_ms)
             )
     return replace(beat, ready=replace(beat.ready, members=tuple(members)))
+
+
+def _saving_voters(world: World, candidate: str, term: int) -> tuple[int, ...]:
+    """The other members whose votes for a candidate are not durable yet."""
+    return tuple(
+        IDS[state.name]
+        for state in world.states.values()
+        if state.is_up
+        and state.name != candidate
+        and (state.term, state.voted_for) == (term, candidate) != state.durable_vote
+        and state.name not in (world.states[candidate].voters or ())
+    )
 
 
 def _client(request: Request) -> stage.Client:

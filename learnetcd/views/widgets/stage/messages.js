@@ -18,6 +18,8 @@ const NARROWEST = 56;
 const ARROW = 16;
 /** How many places along a link are tried. */
 const ALONG = 13;
+/** The angles from its link at which a message may touch its receiver, in radians. */
+const TURNS = [0, 0.3, -0.3, 0.6, -0.6, 0.9, -0.9, 1.2, -1.2];
 
 /** A flight can span several hops, so this moment has the frames of the whole beat.
  * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
@@ -32,7 +34,7 @@ export function messages(moment, { flights, effect }) {
   const flown = new Set(flights.map(({ message }) => message.id));
   const resting = visible(beat.after).flatMap((message) => {
     if (time < effect && !flown.has(message.id)) return [];
-    const box = after.get(message.id) ?? before.get(message.id);
+    const box = after.get(message.id) ?? (message.position !== 1 && before.get(message.id));
     const fate = beat.after.lost?.includes(message) ? "stopped" : "resting";
     return box && !moving.has(message.id) ? [token(moment, message, box, 1, fate)] : [];
   });
@@ -61,6 +63,12 @@ export function messages(moment, { flights, effect }) {
 /** The messages in flight, and the others that the beat is about. @param {Frame} frame */
 const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived, ...messages];
 
+/** A reply of an earlier term names that term. @type {(message: Message, frame: Frame) => Message} */
+const withOldTerm = (message, { old_replies = [] }) =>
+  old_replies.includes(message.id)
+    ? { ...message, label: `${message.label}, term ${message.term}` }
+    : message;
+
 /** @type {(message: Message, isBrief: boolean, most?: number) => string} */
 function labelOf({ label, held }, isBrief, most = LABEL) {
   const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL);
@@ -78,8 +86,10 @@ function sizeOf(message, isBrief) {
 
 /** @type {(moment: Moment, message: Message, box: Box, opacity: number, state: string) => Shape} */
 function token({ beat, layout, button }, message, box, opacity, state) {
-  const { heading, edge } = bearing(message, box, layout);
-  const label = box.height === DOT ? "" : labelOf(message, box.height === BRIEF_HEIGHT, box.width - 8);
+  const from = message.position === 1 && state === "resting" ? box : undefined;
+  const { heading, edge } = bearing(message, box, layout, from);
+  const named = withOldTerm(message, beat.after);
+  const label = box.height === DOT ? "" : labelOf(named, box.height === BRIEF_HEIGHT, box.width - 8);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
   const isGone = state === "stopped" || beat.after.arrived?.includes(message);
@@ -93,7 +103,7 @@ function token({ beat, layout, button }, message, box, opacity, state) {
     ...(isPeer && button(`message ${message.id}`, `${message.kind.replace("-", " ")} ${route}`)),
   };
   return shape("g", attributes, [
-    !label.includes(message.label) && shape("title", {}, message.label),
+    !label.includes(named.label) && shape("title", {}, named.label),
     shape("circle", { class: "grip", r: 16 }),
     arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
     rectangle(box.width, box.height, message.kind === "entry" ? 5 : box.height / 2),
@@ -104,9 +114,9 @@ function token({ beat, layout, button }, message, box, opacity, state) {
 }
 
 /** The direction of a message, and the distance from its center to its edge in that direction.
- * @type {(message: Message, size: {width: number, height: number}, layout: Layout) => {heading: Point, edge: number}} */
-function bearing(message, { width, height }, layout) {
-  const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
+ * @type {(message: Message, size: {width: number, height: number}, layout: Layout, sender?: Point) => {heading: Point, edge: number}} */
+function bearing(message, { width, height }, layout, sender = layout.at(message.sender)) {
+  const receiver = layout.at(message.receiver);
   const length = distance(sender, receiver) || 1;
   const heading = { x: (receiver.x - sender.x) / length, y: (receiver.y - sender.y) / length };
   return { heading, edge: Math.min(width / 2 / Math.abs(heading.x), height / 2 / Math.abs(heading.y)) };
@@ -117,6 +127,18 @@ function headOf(message, box, layout) {
   const { heading, edge } = bearing(message, box, layout);
   const reach = edge + 9;
   return { x: box.x + heading.x * reach, y: box.y + heading.y * reach, width: ARROW, height: ARROW };
+}
+
+/** The places from which a message's arrowhead touches its receiver, the nearest to its link first.
+ * @type {(message: Message, size: {width: number, height: number}, layout: Layout) => Box[]} */
+function againstReceiver(message, size, layout) {
+  const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
+  const angle = Math.atan2(sender.y - receiver.y, sender.x - receiver.x);
+  return TURNS.map((turn) => {
+    const from = { x: receiver.x + Math.cos(angle + turn), y: receiver.y + Math.sin(angle + turn) };
+    const { edge } = bearing(message, size, layout, from);
+    return { ...size, ...between(receiver, from, layout.reach + 11 + edge) };
+  });
 }
 
 /** @type {WeakMap<Frame, {layout: Layout, places: Map<string, Box>}>} */
@@ -139,10 +161,10 @@ function restingPlaces(frame, layout, subjects = []) {
   const fixed = [pictureSwitch, ...obstacles(frame, layout), ...noteBoxes(frame, layout).values()];
   const isCrowded = layout.isLarge || (layout.ids.length > 3 && layout.cluster.width < 400);
   const clearance = isCrowded ? layout.radius + 2 : layout.reach + 3; // in a crowd, it may cover a timer
-  /** @type {(box: Box, gap: number) => boolean} */
-  const isFree = (box, gap) =>
+  /** @type {(box: Box, gap: number, receiver?: number) => boolean} */
+  const isFree = (box, gap, receiver) =>
     layout.holds(box) &&
-    !layout.ids.some((id) => touches(box, layout.at(id), clearance)) &&
+    !layout.ids.some((id) => touches(box, layout.at(id), id === receiver ? layout.radius : clearance)) &&
     !fixed.some((other) => overlap(box, other)) &&
     !taken.some((other) =>
       overlap({ ...box, width: box.width + 2 * gap, height: box.height + 2 * gap }, other),
@@ -151,7 +173,17 @@ function restingPlaces(frame, layout, subjects = []) {
   const dots = new Map();
   /** @param {Message} message */
   const rank = ({ id, label }) => (label ? 1 + Number(subjects.includes(`message-${id}`)) : 0);
-  for (const message of visible(frame).sort((a, b) => rank(b) - rank(a))) {
+  // A message at its receiver touches it, or is left out: anywhere else, it would seem to be in flight.
+  for (const message of visible(frame).filter(({ position }) => position === 1)) {
+    const box = [isCrowded, true]
+      .flatMap((isBrief) => againstReceiver(message, sizeOf(withOldTerm(message, frame), isBrief), layout))
+      .find((one) => isFree(one, 0, message.receiver));
+    if (!box) continue;
+    places.set(message.id, box);
+    taken.push(box);
+  }
+  const others = visible(frame).filter(({ position }) => position !== 1);
+  for (const message of others.sort((a, b) => rank(b) - rank(a))) {
     const queue = frame.messages.filter(
       ({ label, sender, receiver }) => label && sender === message.sender && receiver === message.receiver,
     );
@@ -176,11 +208,12 @@ function restingPlaces(frame, layout, subjects = []) {
     // Heartbeats that travel the same way share one dot.
     const way = labelOf(message, false) ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };
+    const named = withOldTerm(message, frame);
     const box = dots.get(way) ??
-      search(sizeOf(message, isCrowded), 8, ALONG) ??
-      search(sizeOf(message, isCrowded), 2) ??
-      search(sizeOf(message, true), 1) ??
-      search({ ...sizeOf(message, true), width: NARROWEST }, 1) ??
+      search(sizeOf(named, isCrowded), 8, ALONG) ??
+      search(sizeOf(named, isCrowded), 2) ??
+      search(sizeOf(named, true), 1) ??
+      search({ ...sizeOf(named, true), width: NARROWEST }, 1) ??
       search(dot, 2) ?? { ...points[0], ...dot };
     dots.set(way, box);
     places.set(message.id, box);

@@ -74,6 +74,12 @@ function draw(moment, meter, top, room) {
     ...Array.from({ length: meter.slots }, (_, slot) =>
       group(at(slot), "empty", [rectangle(pitch - 7, size - 2, 7)]),
     ),
+    ...(isFull ? (counted.saving ?? []) : []).map((id, turn) =>
+      group(at(counted.yes.length + turn), "saving", [
+        text(0, -7, fitted(nameOf(beat.after, id), pitch - 5), "dim"),
+        text(0, 6, "saving", "dim"),
+      ]),
+    ),
     line({ x: mark, y: y - size / 2 - 3 }, { x: mark, y: y + size / 2 + 4 }, "mark"),
     isFull && text(mark, y + size / 2 + 13, "majority", "dim"),
     ...meter.yes.map((id, slot) => chip(id, slot, "yes")),

@@ -18,6 +18,7 @@ interface Meter {
   needed: number;
   yes: number[];
   no: number[];
+  saving?: number[];
   reached: boolean;
   heading: string;
   wordings: string[];
@@ -57,6 +58,7 @@ interface Link {
 }
 
 interface Message {
+  term: number;
   id: string;
   kind: string;
   sender: number;
@@ -98,6 +100,7 @@ interface Frame {
   log_grid?: LogGrid | null;
   lost?: Message[];
   arrived?: Message[];
+  old_replies?: string[];
 }
 
 interface Flight {

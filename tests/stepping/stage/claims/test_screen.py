@@ -256,3 +256,40 @@ def test_a_member_that_a_scene_has_not_started_has_not_crashed(tmp_path):
     assert statuses[0] == ["follower", "not started"]
     assert statuses[1] == ["crashed", "not started"]
     assert statuses[-1] == ["crashed", "crashed"]
+
+
+def test_a_vote_of_an_earlier_term_says_so():
+    run = open_run(seed=308)
+    for _ in range(4):
+        run.next()
+    act(run, "Time out S2")
+    beat = run.next().beat
+    assert [one.term for one in beat.after.tally] == [2]
+    (vote,) = beat.after.messages
+    assert beat.after.old_replies == (vote.id,)
+    view = run.view()
+    lines = draw_picture(StageState(view, History(run, view)), 120, 20)
+    (line,) = (line.text for line in lines if "✓ vote" in line.text)
+    assert "sent in an earlier term" in line
+
+
+def test_a_tally_names_the_members_that_are_still_saving():
+    run = open_run()
+    play_until(run, "and votes for")
+    beat = run.view().beat
+    assert [one.saving for one in beat.after.tally] == [beat.focus]
+    assert any(f"S{beat.focus[0]} (saving)" in line.text for line in lines_above_code(run))
+    play_until(run, "It sends a vote to")
+    assert beat.focus[0] not in run.view().beat.after.tally[0].saving
+
+
+def test_after_a_heal_the_screen_says_which_message_can_arrive():
+    session = Session(new_cluster(default_setup(3, seed=1)))
+    for command in ("crash S3", "cut 1|23", "time out S1", "heal"):
+        session.act(command)
+    stage = Stage(session)
+    view = stage.view()
+    assert view.beat.caption == "The network heals, so the message to S2 can arrive after all."
+    lines = draw_picture(StageState(view, History(stage, view)), 80, 20)
+    assert any("(S3 down)" in line.text for line in lines)
+    assert not any("blocked" in line.text for line in lines)
