@@ -224,6 +224,7 @@ long: $(VENV)/installed-dev
 	LEARNETCD_FUZZ_EXAMPLES=20000 $(PYTEST) tests/etcd/server/test_bad_input_layers.py
 	$(BIN)/python -m tests.stepping.simulator.histories.test_v3_linearizability 20000
 	LEARNETCD_EVERY_RUN=1 $(PYTEST) -n 0 tests/oracle/test_truth.py
+	LEARNETCD_EVERY_RUN=1 $(MAKE) oracle ARGS='-k "theirs or test_their_"'
 	LEARNETCD_TABLES=50000 $(PYTEST) tests/stepping/simulator/log_tables/test_spellings.py
 	LEARNETCD_SHELL_LINES=400 $(PYTEST) tests/oracle/test_shell.py
 	LEARNETCD_ADVICE_SEEDS=200 $(PYTEST) tests/checks/raft_lab/test_advice.py -k correct_design

@@ -66,8 +66,8 @@ def test_every_case_is_run_or_listed_as_unsupported():
 
 
 # The real program shows that it is the player who is right.
-@PROGRAMS
 @pytest.mark.parametrize("name", ONE_MEMBER)
+@PROGRAMS
 def test_output_matches_the_recording(single_etcd, program, name, tmp_path):
     Player(program, single_etcd, CASES[name], tmp_path, runner_for(program)).play()
 
@@ -85,8 +85,8 @@ PAIRS = pytest.mark.parametrize(
 """`tests/etcd/etcdctl/test_on_our_server.py` has the fourth pair."""
 
 
-@PAIRS
 @pytest.mark.parametrize("name", [*WITH_ACCOUNTS, "more"])
+@PAIRS
 def test_auth_command_output_matches_the_recording(program, server, name, tmp_path):
     single = Cluster(tmp_path, [server])
     try:
@@ -100,8 +100,8 @@ def test_auth_command_output_matches_the_recording(program, server, name, tmp_pa
         shutil.rmtree(tmp_path)
 
 
-@PAIRS
 @pytest.mark.parametrize("name", WITH_CERTIFICATES)
+@PAIRS
 def test_tls_command_output_matches_the_recording(program, server, name, tmp_path):
     secure = SecureCluster(tmp_path, [server], peers="http")
     try:
@@ -112,8 +112,8 @@ def test_tls_command_output_matches_the_recording(program, server, name, tmp_pat
         shutil.rmtree(tmp_path)
 
 
-@PROGRAMS
 @pytest.mark.parametrize("name", THREE_MEMBERS)
+@PROGRAMS
 def test_three_member_output_matches_the_recording(three_etcds, program, name, tmp_path):
     Player(program, three_etcds, CASES[name], tmp_path).play()
 

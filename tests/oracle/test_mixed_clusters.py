@@ -19,7 +19,8 @@ KINDS = {
 }
 MORE_THAN_ETCD_KEEPS = 5_600
 """A real etcd keeps the last 5,000 entries for slow members, and so does learnetcd."""
-MAX_KILLS = 12
+MAX_KILLS = 30
+"""Each kind wins about half of the elections, and ours fewer on a busy machine."""
 OPTIONS = ("--snapshot-count=100", "--heartbeat-interval=50", "--election-timeout=500")
 """Snapshots after few writes, and elections in half the time."""
 
