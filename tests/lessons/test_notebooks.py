@@ -265,7 +265,7 @@ def test_lab_writes_notebooks_into_the_lesson_folder_without_overwriting(tmp_pat
 
 def test_an_unrun_notebook_and_the_text_hide_the_outcome_of_a_scene_that_answers_a_quiz():
     chapter = Lesson(10).chapter
-    part = ScenePart("one-transaction-wins")
+    part = ScenePart("v3-one-revision")
     (cell,) = notebook.part_cells(chapter, part)
     (output,) = cell["outputs"]
     assert output["data"].keys() == {"text/html", "text/plain"}
@@ -285,4 +285,4 @@ def test_a_scene_opens_on_its_point_unless_it_answers_a_quiz():
     scene = Lesson(10).scene("lost-server")
     assert "is lost" in scene.shown["stage"]["poster"]["beat"]["caption"]
     assert scene.shown["stage"]["number"] == 0
-    assert Lesson(10).scene("one-transaction-wins").shown["stage"]["poster"] is None
+    assert Lesson(10).scene("v3-one-revision").shown["stage"]["poster"] is None
