@@ -96,5 +96,5 @@ def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Pag
     view.press("Show its code")
     expect(view.panel).to_contain_text("advance_commit")
     view.stage.locator(".board .value", has_text="receive").click()
-    expect(view.panel).to_contain_text("The tiny edition lets you step through")
+    expect(view.panel).to_contain_text("an HTTP handler, open the tiny edition")
     assert PAGE_ERRORS == []
