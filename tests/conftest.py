@@ -59,6 +59,15 @@ def _restore_garbage_collection() -> Iterator[None]:
         gc.callbacks.remove(garbage_collection._freeze_survivors)
 
 
+@pytest.fixture(autouse=True)
+def _restore_signal_handlers() -> Iterator[None]:
+    """Undo the handlers that servers in this process leave, if they stop in a different order."""
+    handlers = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)}
+    yield
+    for number, handler in handlers.items():
+        signal.signal(number, handler)
+
+
 def pytest_runtest_setup() -> None:
     """In CI, trio orders tasks the same way in each run, so runs in simulated time repeat."""
     if IN_CI and (scheduler := sys.modules.get("trio._core._run")):
