@@ -1,11 +1,10 @@
 """What a program is told of its v3 keys."""
 
 import gc
-import os
 from contextlib import suppress
-from pathlib import Path
 from random import Random
 
+import psutil
 import pytest
 import trio
 from hypothesis import given, settings
@@ -21,6 +20,7 @@ from tests.client.simulation import new_transport, run_on_cluster, urls_of
 from tests.client.test_client import NonEtcdServer
 from tests.client.v3_scenarios import SCENARIOS
 from tests.processes import OURS, Process
+from tests.waiting import eventually
 
 
 def client_of(cluster) -> Client:
@@ -247,7 +247,26 @@ def test_breaking_out_of_the_loop_closes_the_watch(tmp_path):
         server.stop()
 
 
+def test_leaving_a_client_closes_its_watches_which_can_still_resume(tmp_path):
+    server = Process(OURS, tmp_path / "data").wait_until_ready()
+
+    async def main():
+        before = count_sockets(server)
+        async with Client([server.url]) as etcd:
+            await etcd.put("/x", "1")
+            watch = etcd.watch("/x", after=0)
+            await anext(watch)
+            await etcd.put("/x", "2")
+        await eventually(lambda: count_sockets(server) == before)
+        async with etcd:
+            assert (await anext(watch)).pair.value == "2"
+
+    try:
+        trio.run(main)
+    finally:
+        server.stop()
+
+
 def count_sockets(server: Process) -> int:
     """How many sockets a process has."""
-    files = Path(f"/proc/{server.process.pid}/fd").iterdir()
-    return sum(os.readlink(file).startswith("socket:") for file in files)
+    return len(psutil.Process(server.process.pid).net_connections("tcp"))

@@ -78,7 +78,7 @@ class Client:
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        """Close all idle connections."""
+        """Close the idle connections, and those of any watches."""
         self._caller.members.transport.close()
 
     # -- keys ---------------------------------------------------------------------------------

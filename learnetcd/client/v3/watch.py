@@ -85,7 +85,7 @@ class Watch:
         Python can call this at any point, so the connection is closed slightly later.
         """
         if self._stream is not None:
-            with suppress(trio.RunFinishedError):  # the connections closed when trio exited
+            with suppress(trio.RunFinishedError):  # the client has closed it by then
                 self._trio_token.run_sync_soon(self._stream.close)
 
     async def _receive_from(self, url: str) -> WatchResponse:

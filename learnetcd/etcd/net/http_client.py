@@ -24,6 +24,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mappin
 from contextlib import asynccontextmanager, contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
+from itertools import chain
 from typing import Self
 from urllib.parse import urlsplit
 
@@ -104,6 +105,7 @@ class ClientConnection:
         self._origin = origin
         self._default_headers = {"host": host, **(default_headers or {})}
         self._reader: ResponseReader
+        self.on_close: Callable[[ClientConnection], None] = lambda _: None
 
     async def send_request(
         self,
@@ -178,6 +180,7 @@ class ClientConnection:
     def close(self) -> None:
         """Close at once."""
         self._socket.close()
+        self.on_close(self)
 
 
 class HttpClient:
@@ -202,20 +205,21 @@ class HttpClient:
         self._proxy = proxy
         self._headers = credentials.headers
         self._idle: dict[str, list[ClientConnection]] = {}
+        self._streams: set[ClientConnection] = set()
 
     async def __aenter__(self) -> Self:
         """Send requests inside the block."""
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        """Close the idle connections."""
+        """Close the client."""
         self.close()
 
     def close(self) -> None:
-        """Close the idle connections."""
-        for connections in self._idle.values():
-            for connection in connections:
-                connection.close()
+        """Close the idle connections, and the streams that their readers have left open."""
+        for connection in [*chain(*self._idle.values()), *self._streams]:
+            connection.close()
+        self._idle.clear()
 
     async def request(
         self,
@@ -300,6 +304,8 @@ class HttpClient:
             except BaseException:
                 connection.close()
                 raise
+            self._streams.add(connection)
+            connection.on_close = self._streams.discard
             return head, connection
 
     @asynccontextmanager

@@ -41,4 +41,3 @@ async def watch_prefix(prefix: str, urls: Sequence[str], history: V3History, rng
                     f"the watcher of {prefix!r} got an error: {error}"
                 ) from error
             after = watch.after
-            watch.close()
