@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command
-from learnetcd.stepping.tiny_cluster.scenarios.driver import Driver, Promise, Script
+from learnetcd.stepping.tiny_cluster.scenarios.driver import Driver, Promise, Script, require
 
 
 def power_failure(driver: Driver) -> Script:
@@ -84,6 +84,31 @@ def vote(driver: Driver) -> Script:
         if has_voted and name in (leader.name, *driver.voters()):
             driver.promises[name] = Promise(0, state.term, state.voted_for)
     yield from driver.power_cycle()
+
+
+def outdated_log(driver: Driver) -> Script:
+    """A candidate that lacks a committed write gets no vote from a member that has it."""
+    yield from driver.elect()
+    lagging = driver.followers[-1]
+    yield from driver.crash(lagging)
+    yield from driver.put("x", "1")
+    yield from driver.elect()
+    (voter,) = (name for name in driver.followers if name != lagging)
+    term = driver.moment.states[voter].term
+
+    def has_voted() -> bool:
+        state = driver.moment.states[voter]
+        return state.term > term and state.voted_for == lagging
+
+    yield from driver.crash(driver.moment.leader)
+    yield from driver.restart(lagging)
+    yield from driver.time_out(lagging)
+    yield from driver.wait(lambda: has_voted() or driver.moment.leader, "no leader was elected")
+    require(
+        not has_voted(),
+        f"{voter} voted for {lagging}, whose log lacks the committed write x=1. A member may vote "
+        "only for a candidate whose log is at least as new as its own.",
+    )
 
 
 def deposed_leader(driver: Driver) -> Script:
