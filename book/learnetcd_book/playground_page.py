@@ -86,10 +86,9 @@ def _is_command(line: str) -> bool:
     if re.match(r"etcdctl \S+ |sleep \d", line):
         return True
     try:
-        scene_commands.parse(line)
+        return scene_commands.try_parse(line) is not None
     except UserError:
         return False
-    return True
 
 
 def commands_html(lines: str) -> str:

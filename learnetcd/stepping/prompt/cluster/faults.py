@@ -127,7 +127,6 @@ def _replacement_note(line: str, world: World) -> str:
 
 def _is_valid(line: str) -> bool:
     try:
-        scene_commands.parse(line)
+        return scene_commands.try_parse(line) is not None
     except UserError:
         return False
-    return True
