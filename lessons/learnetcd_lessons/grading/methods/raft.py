@@ -32,6 +32,9 @@ SNAPSHOTS = (
 def find_mistake(exercise: Method, path: Path) -> Mistake | None:
     """Test the `raft.py` at this path. Only the filmed run may print."""
     tests = [test for test in TESTS if exercise.is_final or test.name in exercise.only_tests]
+    is_compaction = exercise.class_name == "Log"
+    if is_compaction:  # begin with the only stage that calls it
+        tests.sort(key=lambda test: test not in STAGES["snapshots"])
     program = Program.load(path, limits_loops=True)
     with muted():
         failure = first_failure(program, tests, personal_seeds())
@@ -39,7 +42,6 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
             return Mistake(text)
         wrong_call = _check_single_calls(exercise, program)
         is_wrong = failure.error.is_violation if failure else wrong_call is not None
-        is_compaction = exercise.class_name == "Log"
         has_snapshots = False
         if is_wrong and (example := _example(exercise, program)):
             program, failure = example

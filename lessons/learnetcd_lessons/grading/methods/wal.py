@@ -44,7 +44,11 @@ def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
     raft = editions.load(path.parent).raft
     module = import_module(f"{raft.__package__}.wal")
     entries = [raft.Entry(index, 1, f"x={index}") for index in range(1, ENTRIES + 1)]
-    with patch("os.fsync"), closing(module.Wal(path.parent / "data")) as wal:
+    with (
+        patch("os.fsync"),
+        closing(module.Wal(path.parent / "data")) as wal,
+        patch.object(wal, "replace", wraps=wal.replace),  # to count its calls
+    ):
         restarts = _Restarts(module, wal, entries)
         for case in _cases(b"".join(map(restarts.line_of, entries))):
             with muted():  # only the filmed run may print
@@ -96,8 +100,9 @@ class _Restarts:
     def check(self, case: _Case) -> str:
         """Restart from a file, and describe what goes wrong."""
         self._prepare(case)
-        with patch.object(self.wal, "replace", wraps=self.wal.replace) as replace_file:
-            found = self._recover()
+        earlier_replacements = self.wal.replace.call_count
+        found = self._recover()
+        has_replaced = self.wal.replace.call_count > earlier_replacements
         if isinstance(found, self.module.WalError):
             if not case.is_corrupt:
                 return "Nothing that it has acknowledged is damaged, but S1 refuses to start."
@@ -119,7 +124,7 @@ class _Restarts:
         self.wal.append(self.line_of(added))
         if self._recover() != [*found, added]:
             return "S1 starts and saves y=1, but cannot read its log at the second restart."
-        if not replace_file.called:
+        if not has_replaced:
             self._prepare(case)  # so that the report does not quote our y=1
             return (
                 "S1 starts without calling `replace`, so a power failure can still harm its file."
