@@ -182,10 +182,11 @@ def _check_exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     if isinstance(exercise, Predict) and (problems := [*_check_rounds(exercise)]):
         yield from (f"{exercise.name}: {problem}" for problem in problems)
         return
-    if _grade_attempt(chapter, exercise, folder.stub(chapter, exercise)).passed:
+    stub = folder.stub(chapter, exercise)
+    if _grade_attempt(chapter, exercise, stub).passed:
         yield f"{exercise.name}: the stub passes, so there is nothing to do"
     if isinstance(exercise, Predict):
-        sheet = _sheet_with_correct_answers(chapter, exercise)
+        sheet = _with_correct_answers(exercise, stub)
         if not _grade_attempt(chapter, exercise, sheet).passed:
             yield f"{exercise.name}: the correct answers do not pass"
         return
@@ -210,12 +211,11 @@ def _check_rounds(exercise: Predict) -> Iterator[str]:
             yield f"question {number}: {error}"
 
 
-def _sheet_with_correct_answers(chapter: Chapter, exercise: Predict) -> str:
-    text = folder.stub(chapter, exercise)
+def _with_correct_answers(exercise: Predict, sheet: str) -> str:
     for number, round_ in enumerate(exercise.rounds, 1):
         letter = "ABCDEFGH"[answer_sheet.correct_index(round_)]
-        text = answer_sheet.with_answer(text, number, letter)
-    return text
+        sheet = answer_sheet.with_answer(sheet, number, letter)
+    return sheet
 
 
 def _check_solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:

@@ -158,8 +158,9 @@ def format_prediction_sheet(exercise: Predict) -> str:
     )
 
 
+@cache
 def format_prediction(number: int, round_: Round) -> str:
-    """One prediction, as it appears on a sheet."""
+    """One prediction, as it appears on a sheet. Its cluster is set up only once."""
     options = [option.text for option in round_.options]
     return question_text(number, round_.question, options, describe_situation(round_))
 
