@@ -8,6 +8,7 @@ from functools import cache
 from importlib import import_module
 from pathlib import Path
 from textwrap import dedent
+from unittest.mock import patch
 
 import pytest
 
@@ -137,16 +138,25 @@ def test_a_constant_in_place_of_an_increment_is_visible(run):
     assert "likes: 10" in run_cell(Cell(changed), run("server")[0]).text
 
 
-@pytest.mark.parametrize("name", ["wal", "member", "faults"])
-def test_without_unix_the_remaining_cells_still_run(name, monkeypatch):
-    monkeypatch.setattr(platforms, "IS_UNIX", False)
-    cells = json.loads(notebook.page_text(PAGES[name]))["cells"]
+def cells_without_unix(name):
+    with patch.object(platforms, "IS_UNIX", False):
+        cells = json.loads(notebook.page_text(PAGES[name]))["cells"]
     remaining = [Cell("".join(cell["source"])) for cell in cells if cell["cell_type"] == "code"]
     assert set() < set(remaining) & set(cells_of(name)) < set(cells_of(name))
-    monkeypatch.undo()
+    return remaining
+
+
+@pytest.mark.parametrize("name", ["wal", "member"])
+def test_without_unix_the_remaining_cells_still_run(name):
     names = {}
-    for cell in remaining:
+    for cell in cells_without_unix(name):
         run_cell(cell, names)
+
+
+def test_without_unix_the_last_notebook_keeps_the_cells_that_start_no_process():
+    """`test_last_notebook.py` runs exactly these."""
+    expected = [cell.code for cell in cells_of("faults") if not cell.needs_unix]
+    assert [cell.code for cell in cells_without_unix("faults")] == expected
 
 
 @EVERY_TUTORIAL
