@@ -5,12 +5,16 @@ import runpy
 import shutil
 import sys
 from collections.abc import Iterator
+from concurrent.futures import ProcessPoolExecutor
+from multiprocessing import get_context
 from pathlib import Path
 
 import pytest
 
+from learnetcd.student_code.subprocess_run import ProcessResult
 from learnetcd_lessons.checks import servers
-from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading import folder, grader_process
+from tests.lessons.warm_grader import fork_grader
 from tests.warm import WarmProcess
 
 OFFLINE = Path(__file__).parent / "offline"
@@ -52,3 +56,19 @@ def warm_servers(monkeypatch: pytest.MonkeyPatch) -> None:
         return WarmProcess(args, log_path, servers.environment(api), folder=directory)
 
     monkeypatch.setattr(servers, "start_learnetcd", start)
+
+
+@pytest.fixture(scope="session")
+def warm_process() -> Iterator[ProcessPoolExecutor]:
+    with ProcessPoolExecutor(1, get_context("spawn")) as pool:
+        yield pool
+
+
+@pytest.fixture
+def warm_graders(warm_process: ProcessPoolExecutor, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Start the processes that grade code warm."""
+
+    def run(command: list[str], seconds: float, folder: Path) -> ProcessResult:
+        return warm_process.submit(fork_grader, command, seconds, folder, dict(os.environ)).result()
+
+    monkeypatch.setattr(grader_process, "run_isolated", run)

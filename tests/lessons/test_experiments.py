@@ -85,7 +85,7 @@ def results(request, notebook_run):
 
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
-@pytest.mark.usefixtures("warm_servers")
+@pytest.mark.usefixtures("warm_servers", "warm_graders")
 def test_every_cell_runs_from_top_to_bottom(chapter, notebook_run, lessons_dir):
     assert notebook_run(chapter.number).displayed_count > 5
     done = [id_ for id_, state in Progress.read(lessons_dir).by_id.items() if state.done]
