@@ -11,7 +11,7 @@ from sphinx.application import Sphinx
 
 from learnetcd.cli import main
 from learnetcd.stepping.simulator.language.library import INCIDENTS
-from learnetcd_book import source_files
+from learnetcd_book import frames, source_files
 from learnetcd_lessons.content.chapter import chapter_by_number
 
 CHAPTER = chapter_by_number(21)
@@ -28,11 +28,18 @@ def blank_reference():
     return {"source/lists/api.md": ""}
 
 
+def omit_page(name, has_python):
+    """An unnumbered page is the same on the site, whose build makes it."""
+    return {}
+
+
 if __name__ == "__main__":
     with (
         patch("sphinx.application.Sphinx", sample_sphinx),
         patch.object(source_files, "chapters", lambda: [CHAPTER]),
         patch.object(source_files, "build_reference", blank_reference),
+        patch.object(source_files, "build_page", omit_page),
+        patch.object(frames, "MAX_STOPS", 3),  # `test_book.py` compares one whole run
         patch.object(source_files, "library_scenes_in_book", lambda: ["split", INCIDENTS[0]]),
     ):
         sys.exit(main(["book", sys.argv[1]]))
