@@ -174,7 +174,7 @@ SAMPLED = {
     "lab/test_class.py::test_every_question_fits_a_phone_and_a_laptop": 4,
     "lab/test_class.py::test_the_boards_of_a_scene_share_one_large_scale": 3,
     "lectures/test_class_record.py::test_a_lecture_resumes_after_each_part": 8,
-    "lessons/test_etcd_client.py::test_a_solution_of_another_design_passes": 2,
+    "lessons/test_etcd_client.py::test_a_solution_of_another_design_passes": 4,
     "lessons/test_pages.py::test_every_page_of_every_chapter_opens": 4,
     "recipes/test_plays.py::test_a_naive_recipe_breaks_under_exactly_the_listed_faults": 3,
     "stepping/cluster/test_events.py::test_a_hook_sees_what_the_trace_lists": 3,

@@ -1,12 +1,14 @@
 """Every chapter is whole. Those that start servers are in `test_chapters_with_servers.py`."""
 
+from collections.abc import Iterable
 from unittest.mock import patch
 
 import pytest
 
-from learnetcd_lessons.authoring.lint import lint
-from learnetcd_lessons.checks.exercise import Code, Commands
-from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.authoring.lint import MIN_WRONG_SOLUTIONS, lint
+from learnetcd_lessons.checks.exercise import ClientProgram, Code, Commands, Exercise
+from learnetcd_lessons.content.chapter import Attempt, Chapter, chapters
+from tests.lessons.test_etcd_client import PASSED_IN_0_5_0
 from tests.tiers import IS_LONG
 
 
@@ -15,22 +17,39 @@ def starts_servers(chapter: Chapter) -> bool:
     return any(isinstance(exercise, Commands) for exercise in chapter.exercises)
 
 
+def sample_attempts(exercise: Exercise, attempts: Iterable[Attempt]) -> list[Attempt]:
+    """Return the attempts that CI grades."""
+    solution, *others = attempts
+    right = [attempt for attempt in others if "/wrong/" not in attempt.path]
+    wrong = [attempt for attempt in others if "/wrong/" in attempt.path]
+    if isinstance(exercise, ClientProgram):  # each attempt simulates up to a hundred runs
+        wrong = [attempt for attempt in wrong if attempt.path not in PASSED_IN_0_5_0]
+        return [solution, *sample_mistakes(wrong, interval=3)]
+    if isinstance(exercise, Commands):  # each attempt starts a cluster
+        right = [attempt for attempt in right if "/second" not in attempt.path]
+        return [solution, *right, *sample_mistakes(wrong, interval=2)]
+    if isinstance(exercise, Code):  # a correct attempt runs every test
+        return [solution, *wrong]
+    return [solution, *others]
+
+
+def sample_mistakes(wrong: list[Attempt], interval: int) -> list[Attempt]:
+    """Return every nth mistake, but as many as the lint requires."""
+    assert [attempt.path for attempt in wrong if not attempt.expected_feedback] == []
+    sample = wrong[::interval]
+    return sample if len(sample) >= MIN_WRONG_SOLUTIONS else wrong[:MIN_WRONG_SOLUTIONS]
+
+
 def lint_sample(chapter: Chapter) -> list[str]:
     """Lint a chapter, but leave its more expensive sample attempts to `make long`."""
     if IS_LONG:
         return lint(chapter)
     all_attempts = Chapter.attempts
 
-    def sample_attempts(chapter, exercise):
-        solution, *others = all_attempts(chapter, exercise)
-        wrong = [attempt for attempt in others if "/wrong/" in attempt.path]
-        if isinstance(exercise, Commands):  # each attempt starts a cluster
-            others = [attempt for attempt in others if "/second" not in attempt.path]
-        elif isinstance(exercise, Code):  # a correct attempt runs every test
-            others = wrong
-        return iter([solution, *others])
+    def attempts(chapter, exercise):
+        return sample_attempts(exercise, all_attempts(chapter, exercise))
 
-    with patch.object(Chapter, "attempts", sample_attempts):
+    with patch.object(Chapter, "attempts", attempts):
         return lint(chapter)
 
 

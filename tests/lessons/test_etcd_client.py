@@ -34,6 +34,18 @@ OTHER_SOLUTIONS = [
     if "/right/" in attempt.path or attempt.path.endswith("/second.py")
 ]
 """The test of each chapter covers its `solution.py` and `wrong/`."""
+PASSED_IN_0_5_0 = {
+    "claim/wrong/tries_five_times.py": True,
+    "claim/wrong/timeout_means_no.py": False,
+    "read_own_write/wrong/gives_up.py": True,
+    "transfer/wrong/tries_five_times.py": True,
+    "transfer/wrong/trusts_a_stale_balance.py": True,
+    "promote/wrong/failed_retry_means_done.py": True,
+    "fenced_update/wrong/waits_half_a_minute.py": True,
+    "fenced_update/wrong/lease_id_as_the_token.py": True,
+    "fenced_update/wrong/revision_from_before_the_lock.py": True,
+}
+"""Whether each of these mistakes did. In CI, the tests of the chapters leave them to this file."""
 
 
 def use_every_verb(etcd, sleep):
@@ -224,21 +236,13 @@ def test_a_solution_of_another_design_passes(path, tmp_path):
     assert not review_program(chapter.id_of(exercise), file).rejection
 
 
-@pytest.mark.parametrize(
-    ("name", "attempt", "is_new"),
-    [
-        ("claim", "tries_five_times", True),
-        ("claim", "timeout_means_no", False),
-        ("read_own_write", "gives_up", True),
-        ("transfer", "tries_five_times", True),
-        ("transfer", "trusts_a_stale_balance", True),
-        ("promote", "failed_retry_means_done", True),
-        ("fenced_update", "waits_half_a_minute", True),
-        ("fenced_update", "lease_id_as_the_token", True),
-        ("fenced_update", "revision_from_before_the_lock", True),
-    ],
-)
-def test_a_mistake_that_passed_in_0_5_0_gets_a_note(name, attempt, is_new, tmp_path):
-    _, result = grade(name, f"wrong/{attempt}.py", tmp_path)
+@pytest.mark.parametrize("path", PASSED_IN_0_5_0)
+def test_a_mistake_that_passed_in_0_5_0_gets_a_note(path, tmp_path):
+    name, attempt = path.split("/", 1)
+    _, result = grade(name, attempt, tmp_path)
     assert not result.passed
-    assert bool(added_test_note(result, "0.5.0")) == is_new
+    chapter, exercise = EXERCISES[name]
+    expected = chapter.read_attempt(exercise, attempt).expected_feedback
+    assert expected
+    assert expected in " ".join(result.sentence.split())
+    assert bool(added_test_note(result, "0.5.0")) == PASSED_IN_0_5_0[path]
