@@ -116,3 +116,30 @@ def test_the_tour_elects_a_leader_before_it_follows_an_early_write():
     run = open_run()
     act(run, "Write to S1")
     assert tiny_tour.next_tiny_hint(run.view().beat.after) == tiny_tour.NO_LEADER
+
+
+def screen_of(seed, keys, size=(120, 40)):
+    """The screen after keys that are separated by spaces. `→3` is three times `→`."""
+    items = []
+    for key in keys.split():
+        items += ["right"] * int(key[1:]) if key.startswith("→") else [key]
+    return screen_after(RunApplication(open_run(seed=seed), animates=False), *items, size=size)
+
+
+def test_an_entry_that_is_committed_before_it_is_saved_has_both_marks():
+    screen = screen_of(1154, "→16 3T...C 1|23 enter →7 H →1 1P x=1 enter →2 eeee")
+    assert "learns ✓ no-op" in screen
+    assert "(no-op)✓" in screen
+
+
+def test_without_a_diagram_a_commit_shows_the_acknowledgment_that_caused_it():
+    keys = "→15 3K →5 1K →2 C 2|13 enter →5 3U →9 H →4 3P name=bob enter →7"
+    screen = screen_of(43, keys, SMALL)
+    assert "S2's acknowledgment makes a majority" in screen
+    assert "gets ack 2 from S2" in screen
+
+
+def test_several_entries_that_end_in_a_read_are_named_by_its_index():
+    screen = screen_of(1, "→9 2P name=bob enter →9 2T →10 1K →11 G name enter →9 " + "e" * 12)
+    assert "learns ✓ up to entry 4" in screen
+    assert "The client handler sends its response" in screen

@@ -121,7 +121,7 @@ def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]
     if step.sends_before_saving:
         return [(calls, "self.send_messages()")]
     if step.effect == "commit" and step.new.role != "leader":
-        return [(calls, STORE_WRITE)]
+        return [(calls, STORE_WRITE), (calls, "self.commit_index = ")]
     return []
 
 

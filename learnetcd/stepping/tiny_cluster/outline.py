@@ -100,7 +100,9 @@ def _waiting_handlers(machine: Machine, running: list[Task]) -> tuple[WaitingTas
         if count == 1:
             waiting.append(WaitingTask(CLIENT_HANDLER, f"waits in {function}()"))
         else:
-            waiting.append(WaitingTask(f"{CLIENT_HANDLER}s", f"{count} wait in {function}()"))
+            waiting.append(
+                WaitingTask(f"{CLIENT_HANDLER}s", f"{count} of them wait in {function}()")
+            )
     return tuple(waiting)
 
 

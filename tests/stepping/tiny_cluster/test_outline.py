@@ -118,7 +118,7 @@ def test_a_handler_that_has_not_run_is_listed_as_waiting():
     assert run.task_outline().waiting == (("client handler", "waits in submit()"),)
     act(run, "Write to S1")
     play_until(run, "as entry 3")
-    assert run.task_outline().waiting == (("client handlers", "2 wait in submit()"),)
+    assert run.task_outline().waiting == (("client handlers", "2 of them wait in submit()"),)
 
 
 @pytest.mark.parametrize("member", ["S1", "S2"])

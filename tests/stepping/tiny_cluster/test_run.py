@@ -229,3 +229,9 @@ def test_why_says_that_a_message_to_an_isolated_member_is_lost():
     act(run, "Write to S1")
     play_until(run, "fsync")
     assert "S1 cannot reach S3" in run.view().beat.why
+
+
+def test_a_follower_that_learns_of_the_no_ops_commit_shows_its_commit_index():
+    run = open_run()
+    play_until(run, "carries a new commit index")
+    assert decisive_line(run).startswith("self.commit_index = ")

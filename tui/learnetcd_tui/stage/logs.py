@@ -103,18 +103,22 @@ def draw_logs_with_messages(state: StageState, width: int) -> list[Line]:
 
 def _traffic(member: Member, state: StageState) -> str:
     """`sends x=1 to S2 S3`, or else `gets ack 2 from S2`."""
-    sent: dict[str, list[str]] = {}
-    received: dict[str, list[str]] = {}
+    sent: dict[str, set[str]] = {}
+    received: dict[str, set[str]] = {}
     for transit in state.view.beat.occurrences:
         match transit:
             case Transit(sender=int(sender), receiver=int(receiver), is_routine=False):
                 if transit.phase == "sent" and sender == member.id:
-                    sent.setdefault(transit.label, []).append(state.frame.name(receiver))
+                    sent.setdefault(transit.label, set()).add(state.frame.name(receiver))
                 elif transit.phase == "arrived" and receiver == member.id:
-                    received.setdefault(transit.label, []).append(state.frame.name(sender))
+                    received.setdefault(transit.label, set()).add(state.frame.name(sender))
+    if received and state.view.beat.kind == "commit":
+        sent.clear()  # the caption is about the message that has caused the commit
     verb, preposition = ("sends", "to") if sent else ("gets", "from")
     messages = sent or received
-    parts = [f"{label} {preposition} {' '.join(names)}" for label, names in messages.items()]
+    parts = [
+        f"{label} {preposition} {' '.join(sorted(names))}" for label, names in messages.items()
+    ]
     return f"{verb} {', '.join(parts)}" if parts else ""
 
 
@@ -278,7 +282,8 @@ def _draw_cell(
     """A tag if the term is new, and then as much of the command and its mark as fits."""
     target = Target("entry", member=member.id, index=tile.index)
     state = _state(tile)
-    mark = MARKS.get(state, "")
+    is_committed = state == "memory" and tile.index <= member.commit_index
+    mark = MARKS.get("committed" if is_committed else state, "")
     tag = _tag(tile, frame)
     style = f"{FILLS[state]} subject" if is_subject else STYLES[state]
     width = column.width - 1
@@ -294,9 +299,9 @@ def _draw_cell(
 
 
 def _command_text(tile: Tile, mark: str, room: int, neighbors: Collection[str]) -> str:
-    """`(x=1)` in memory, and otherwise `x=1` with its mark."""
+    """`(x=1)` in memory, and otherwise `x=1`, with its mark."""
     command = Label(tile.text).abbreviated
-    if tile.state == "memory" and not mark:
-        return f"({clip_text(command, room - 2, neighbors)})"
+    if _state(tile) == "memory":
+        return f"({clip_text(command, room - len(f'(){mark}'), neighbors)}){mark}"
     # There is always room for a mark, so that all copies read the same.
     return f" {clip_text(command, room - len('  ✓'), neighbors)} {mark}"

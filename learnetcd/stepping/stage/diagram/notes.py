@@ -78,7 +78,8 @@ def build_note(change: Change, beat: Sequence[Occurrence] = ()) -> Note:
         element = f"entry-{change.party}-{index}"
         if len(change.indexes) > 1:
             words += " from" if is_removal else " up to"
-        if text == "no-op" and _has_other_entries(change, beat):  # every term has a no-op
+        # Every term has a no-op, and "up to get x" reads as if it were a purpose.
+        if (text == "no-op" or text.startswith("get ")) and _has_other_entries(change, beat):
             text = abbreviation(f"entry {index}", str(index))
     return Note(
         id=change.id,

@@ -13,7 +13,7 @@ from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.words import listed
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
-from learnetcd.stepping.tiny_cluster.tasks import LOOP, describe_awaited, task_name
+from learnetcd.stepping.tiny_cluster.tasks import CLIENT_HANDLER, LOOP, describe_awaited, task_name
 
 HANDOVERS = {
     "wakes": "The {task} wakes the {other}, which runs once the {task} waits.",
@@ -59,6 +59,8 @@ def describe_event(
             return ItemWords(function, sentence, f"sends to {_receivers(step, machine, event)}")
         case "waits":
             sentence = _describe_wait(machine, event.task)
+            if task == CLIENT_HANDLER and function == "send()":
+                sentence = "The client handler sends its response, and waits for its socket."
             return ItemWords(f"waits in {function}", sentence, "waits here")
         case _:
             file = file_name(event.call.path)
