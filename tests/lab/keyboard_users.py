@@ -77,9 +77,9 @@ def _terminal_name(key):
 class TinyPage(StagePage):
     """A page that shows the tiny edition."""
 
-    def __init__(self, page, run):
+    def __init__(self, page, run, theme="light"):
         self.widget = RunStage(run, str)
-        self._open(page, "stage/run_widget.js", "light")
+        self._open(page, "stage/run_widget.js", theme)
 
     def _respond(self, message):
         self.widget._handle_message(None, message, None)

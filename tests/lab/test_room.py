@@ -8,10 +8,13 @@ from playwright.sync_api import expect
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import to_json
 from learnetcd.stepping.stage.frames.log_columns import fit_columns, fold_text, named_indexes
+from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.widgets import scripts
+from tests.lab.keyboard_users import TinyPage
 from tests.lab.stage_page import StagePage
 from tests.lab.test_pane import LAID_OUT
 from tests.sample_logs import puts, repaired_logs, sample_widths, stage_after, varied_beats
+from tests.stepping.tiny_cluster.copies import act, play_until
 
 CELL = {"width": 934, "height": 650}
 """A cell of JupyterLab at 1366x768."""
@@ -59,6 +62,18 @@ def test_more_room_shows_more_entries(page):
     expect(texts).to_have_text(["x=10", "x=11"])
     expect(view.stage.locator(".row.leads .log-fold > text")).to_have_text(["… ✓"])
     expect(view.stage.get_by_text("1–11", exact=True)).to_be_visible()
+
+
+def test_a_fold_of_one_entry_does_not_read_as_a_range(page):
+    run = open_run()
+    play_until(run, "commits the no-op")
+    act(run, "Crash S3")
+    for number in range(3):
+        act(run, "Write to S1", f"color=green{number}")
+        play_until(run, f"commits color=green{number}")
+    fold = TinyPage(page, run).stage.locator(".row.down .log-fold")
+    expect(fold.locator("title")).to_have_text("folded: 1\n1: no-op, term 1")
+    expect(fold.locator("text")).to_have_text("…")
 
 
 def test_three_short_entries_are_readable_beside_the_pane(page):

@@ -14,8 +14,10 @@ from learnetcd.views.widgets.scripts import script
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import serve_room
 from tests.lab.conftest import PAGE_ERRORS
+from tests.lab.keyboard_users import TinyPage
 from tests.lab.published import CHAPTER
 from tests.lab.stage_page import StagePage
+from tests.lab.test_arrivals import busy_run
 from tests.lab.test_class import LAID_OUT
 from tests.lab.test_lab import save_screenshot
 from tests.lab.test_stage import CONTRAST, scene
@@ -41,6 +43,17 @@ def test_links_and_timers_keep_their_contrast(page, theme):
     for selector in (".link[data-receded] line:not(.grip)", ".member:not([data-subject]) .arc"):
         expect(page.locator(selector).first).to_have_css("stroke-opacity", "1")
         assert page.evaluate(CONTRAST, [[selector, "stroke"], [".scene", "backgroundColor"]]) >= 3
+
+
+@pytest.mark.parametrize("theme", ["light", "dark"])
+def test_older_messages_keep_their_contrast(page, theme):
+    TinyPage(page, busy_run(), theme)
+    for kind in ("ack", "entry"):
+        text, face, arrow = (
+            [f".message.{kind}[data-receded] {part}", "fill"] for part in ("text", "rect", ".arrow")
+        )
+        assert page.evaluate(CONTRAST, [text, face]) >= 4.5
+        assert page.evaluate(CONTRAST, [arrow, [".scene", "backgroundColor"]]) >= 3
 
 
 def test_the_picture_is_one_tab_stop_and_the_arrows_reach_all_of_it(page):

@@ -1,12 +1,15 @@
 // Members, the links between them, and the client. Each color has a second sign: a leader wears a
 // crown, a crashed member is hollow and crossed, a cut link has a gap.
 
-import { between, degrees, distance, mix, nearest, toward } from "./geometry.js";
+import { between, degrees, distance, mix, nearest, touches, toward } from "./geometry.js";
+import { CLIENT } from "./layout.js";
 import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
 import { arc, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 import { fitLines, widthOf } from "./typesetting.js";
 
 const CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z";
+/** The widths at which the client's text may wrap. */
+const CLIENT_ROOMS = [118, 102, 90, 78];
 
 /** @type {(moment: Moment) => Shape[]} */
 export const members = (moment) =>
@@ -164,23 +167,45 @@ export function links(moment) {
   });
 }
 
-/** An arrowhead that points at `goal`. @type {(at: Point, goal: Point) => Shape} */
+/** An arrowhead that points at `goal`. Without its notch, any corner could be its tip.
+ * @type {(at: Point, goal: Point) => Shape} */
 export function arrow(at, goal) {
   const transform = `${place(at)} rotate(${degrees(at, goal)})`;
-  return shape("path", { class: "arrow", d: "M0,-6L10,0L0,6Z", transform });
+  return shape("path", { class: "arrow", d: "M-2,-5L11,0L-2,5L1,0Z", transform });
 }
 
 /** The request on the client's card. @type {(frame: Frame) => StageClient | undefined} */
 const requestOf = ({ clients, shows_client }) => (shows_client ? clients.at(-1) : undefined);
 
-/** The client's text, in rows, and a box that grows to fit them. @param {Layout} layout
+/** The request on the client's card, if this beat takes it to its member and brings no response.
+ * @type {(beat: Beat) => StageClient | undefined} */
+export function sentRequest({ after, flights }) {
+  const request = requestOf(after);
+  const isSent = flights.some(
+    ({ message, fate }) =>
+      message.sender === CLIENT && message.receiver === request?.member && fate === "arrives",
+  );
+  return isSent && !flights.some(({ message }) => message.receiver === CLIENT) ? request : undefined;
+}
+
+/** The client's widest card that keeps clear of the members' timers. @param {Layout} layout
  * @param {StageClient} [latest] */
-export function clientBox({ client: least }, latest) {
+export function clientBox({ client: least, ids, at, reach }, latest) {
+  for (const room of CLIENT_ROOMS) {
+    const card = clientCard(least, room, latest);
+    if (!ids.some((id) => touches(card.box, at(id), reach))) return card;
+  }
+  return clientCard(least, CLIENT_ROOMS[0], latest);
+}
+
+/** The client's text, in rows, and a box that grows to fit them. @param {Box} least @param {number} room
+ * @param {StageClient} [latest] */
+function clientCard(least, room, latest) {
   const status = latest?.status ?? "";
   const rows = [latest?.name ?? "client", latest?.request ?? "", status].flatMap((words, part) => {
     const font = part === 1 ? "code" : "bold";
     const look = ["strong", "code", "status"][part];
-    return fitLines(words, font, 118, 3).map((row) => ({ row, look, width: widthOf(row, font) }));
+    return fitLines(words, font, room, 3).map((row) => ({ row, look, width: widthOf(row, font) }));
   });
   const width = Math.max(least.width, ...rows.map((row) => row.width + 6));
   const height = Math.max(least.height, rows.length * 16 + 8);
@@ -189,8 +214,8 @@ export function clientBox({ client: least }, latest) {
 }
 
 /** The client's line to a member. It curves around another member, or it would seem to end there.
- * @type {(layout: Layout, id: number) => Shape} */
-function wire({ client: start, at, ids, radius, reach }, id) {
+ * @type {(layout: Layout, id: number) => {start: Point, control: Point, end: Point}} */
+function route({ client: start, at, ids, radius, reach }, id) {
   const others = ids.filter((other) => other !== id).map(at);
   const obstacle = others.find((center) => distance(center, nearest(start, at(id), center)) < reach);
   let control = between(start, at(id), 0.5);
@@ -199,9 +224,42 @@ function wire({ client: start, at, ids, radius, reach }, id) {
     const passing = nearest(start, at(id), obstacle);
     control = toward(obstacle, passing, 2 * (reach + 8) - distance(obstacle, passing));
   }
-  const end = toward(at(id), control, radius + 4);
+  return { start, control, end: toward(at(id), control, radius + 4) };
+}
+
+/** @type {(moment: Moment, id: number) => Shape} */
+function wire(moment, id) {
+  const { start, control, end } = route(moment.layout, id);
   const d = `M${start.x},${start.y}Q${control.x},${control.y} ${end.x},${end.y}`;
-  return shape("path", { class: "wire", d, fill: "none" });
+  return shape("path", { class: shownRequest(moment) ? "wire sends" : "wire", d, fill: "none" });
+}
+
+/** Some points on that line. @type {(layout: Layout, id: number) => Point[]} */
+export function wirePoints(layout, id) {
+  const { start, control, end } = route(layout, id);
+  const parts = Array.from({ length: 20 }, (_, index) => index / 20);
+  return parts.map((part) => between(between(start, control, part), between(control, end, part), part));
+}
+
+/** The beat's request, once it is on the client's card. @type {(moment: Moment) => StageClient | undefined} */
+const shownRequest = ({ beat, schedule, time }) => (time >= schedule.drained ? sentRequest(beat) : undefined);
+
+/** The place of the arrowhead of a request to a member. @type {(layout: Layout, id: number) => Box} */
+export function requestHead(layout, id) {
+  const center = toward(layout.at(id), route(layout, id).end, layout.radius + 16);
+  return { ...center, width: 28, height: 28 };
+}
+
+/** That arrowhead. It is drawn after the members, because a crown or a timer would hide it.
+ * @type {(moment: Moment) => Shape[]} */
+export function requestArrow(moment) {
+  const { layout } = moment;
+  const request = shownRequest(moment);
+  if (!request || !layout.ids.includes(request.member)) return [];
+  const head = requestHead(layout, request.member);
+  const { x, y } = layout.at(request.member);
+  const pointer = arrow({ x: 0, y: 0 }, { x: x - head.x, y: y - head.y });
+  return [shape("g", { class: "request-head", transform: place(head, 1.5) }, [pointer])];
 }
 
 /** The client, with its latest request and a line to the member that received it.
@@ -217,7 +275,7 @@ export function client(moment) {
   const attributes = latest && moment.button(`client ${latest.id}`, `${name}, ${latest.request}, ${status}`);
   const element = { class: `client ${state}`, "data-element": `client-${latest?.id}` };
   return [
-    ...layout.ids.filter((id) => id === latest?.member).map((id) => wire(layout, id)),
+    ...layout.ids.filter((id) => id === latest?.member).map((id) => wire(moment, id)),
     shape("g", { key: "client", transform: place(box), ...element, ...attributes }, [
       latest && shape("title", {}, `${latest.request}: ${status}`),
       rectangle(box.width, box.height, 10),

@@ -2,7 +2,7 @@
 
 import { between, distance, overlap, sum, touches, toward } from "./geometry.js";
 import { CLIENT } from "./layout.js";
-import { arrow, obstacles } from "./members.js";
+import { arrow, obstacles, requestHead, sentRequest, wirePoints } from "./members.js";
 import { noteBoxes } from "./notes.js";
 import { nameOf, progress } from "./schedule.js";
 import { cross, fitted, place, rectangle, shape, text } from "./shapes.js";
@@ -20,23 +20,30 @@ const ARROW = 16;
 const ALONG = 13;
 /** The angles from its link at which a message may touch its receiver, in radians. */
 const TURNS = [0, 0.3, -0.3, 0.6, -0.6, 0.9, -0.9, 1.2, -1.2];
+/** The distances from its link at which a message may rest. Far inside the ring, it would be on another link. */
+const OUTWARD_FIRST = [0, 16, -16, 32, 46, -32, 62, -46, -62];
+const INWARD_FIRST = [0, -16, 16, -32, 32, 46, 62, -46, -62];
+
+/** @typedef {Box & {copies?: number}} Place Identical messages share one place. */
 
 /** A flight can span several hops, so this moment has the frames of the whole beat.
  * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
 export function messages(moment, { flights, effect }) {
   const { beat, layout, time } = moment;
-  const sent = flights.filter(({ start }) => start === 0).map(({ message }) => `message-${message.id}`);
-  const [before, after] = [beat.ready, beat.after].map((frame) =>
-    restingPlaces(frame, layout, [...sent, ...(beat.subjects ?? [])]),
-  );
+  const [before, after] = [beat.ready, beat.after].map((frame) => restingPlaces(frame, layout, beat));
   const unfinished = flights.filter(({ moves }) => moves.some(({ until }) => time < until));
   const moving = new Set(unfinished.map(({ message }) => message.id));
   const flown = new Set(flights.map(({ message }) => message.id));
+  /** @type {Set<Place>} */
+  const filled = new Set();
   const resting = visible(beat.after).flatMap((message) => {
     if (time < effect && !flown.has(message.id)) return [];
     const box = after.get(message.id) ?? (message.position !== 1 && before.get(message.id));
+    if (!box || moving.has(message.id)) return [];
     const fate = beat.after.lost?.includes(message) ? "stopped" : "resting";
-    return box && !moving.has(message.id) ? [token(moment, message, box, 1, fate)] : [];
+    const isCovered = box.copies && filled.has(box);
+    filled.add(box);
+    return [token(moment, message, box, 1, isCovered ? "resting copy" : fate)];
   });
   const flying = unfinished.flatMap(({ message, moves, fate, start, end }) => {
     const origin = before.get(message.id);
@@ -53,11 +60,21 @@ export function messages(moment, { flights, effect }) {
     const size = (part < 0.5 ? origin : after.get(message.id)) ?? sizeOf(message, layout.isLarge);
     const fades = fate === "lost" && !after.has(message.id);
     const opacity = fades ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;
-    const box = { ...size, ...between(source, goal, part) };
+    const box = { ...size, ...between(source, goal, part), copies: undefined };
     const shown = (part >= 0.5 && beat.after.arrived?.find(({ id }) => id === message.id)) || message;
     return [token(moment, shown, box, opacity, fades && time >= stop ? "lost" : "flying")];
   });
   return [...resting, ...flying];
+}
+
+/** The elements of the messages that a beat sends, delivers or loses, and of a client that sends a request.
+ * @type {(beat: Beat) => string[]} */
+export function ownElements(beat) {
+  const { lost = [], arrived = [] } = beat.after;
+  const sent = beat.flights.filter(({ start }) => start === 0).map(({ message }) => message);
+  const elements = [...sent, ...lost, ...arrived].map(({ id }) => `message-${id}`);
+  const request = sentRequest(beat);
+  return request ? [...elements, `client-${request.id}`] : elements;
 }
 
 /** The messages in flight, and the others that the beat is about. @param {Frame} frame */
@@ -69,10 +86,11 @@ const withOldTerm = (message, { old_replies = [] }) =>
     ? { ...message, label: `${message.label}, term ${message.term}` }
     : message;
 
-/** @type {(message: Message, isBrief: boolean, most?: number) => string} */
-function labelOf({ label, held }, isBrief, most = LABEL) {
-  const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL);
-  const words = fitted(label, held ? room - 16 : room);
+/** @type {(message: Message & {copies?: number}, isBrief: boolean, most?: number) => string} */
+function labelOf({ label, held, copies }, isBrief, most = LABEL) {
+  const count = copies ? ` ×${copies}` : "";
+  const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL) - 7 * count.length;
+  const words = fitted(label, held ? room - 16 : room) + count;
   return held ? `‖ ${words}`.trim() : words;
 }
 
@@ -84,11 +102,10 @@ function sizeOf(message, isBrief) {
   return isBrief ? { width: width + 8, height: BRIEF_HEIGHT } : { width: width + 16, height: 28 };
 }
 
-/** @type {(moment: Moment, message: Message, box: Box, opacity: number, state: string) => Shape} */
+/** @type {(moment: Moment, message: Message, box: Place, opacity: number, state: string) => Shape} */
 function token({ beat, layout, button }, message, box, opacity, state) {
-  const from = message.position === 1 && state === "resting" ? box : undefined;
-  const { heading, edge } = bearing(message, box, layout, from);
-  const named = withOldTerm(message, beat.after);
+  const { heading, edge } = bearing(message, box, layout);
+  const named = { ...withOldTerm(message, beat.after), copies: box.copies };
   const label = box.height === DOT ? "" : labelOf(named, box.height === BRIEF_HEIGHT, box.width - 8);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
@@ -113,13 +130,19 @@ function token({ beat, layout, button }, message, box, opacity, state) {
   ]);
 }
 
-/** The direction of a message, and the distance from its center to its edge in that direction.
- * @type {(message: Message, size: {width: number, height: number}, layout: Layout, sender?: Point) => {heading: Point, edge: number}} */
-function bearing(message, { width, height }, layout, sender = layout.at(message.sender)) {
+/** The direction from a message to its receiver, and the distance from its center to its edge that way.
+ * Beside its link, an arrowhead that is parallel to the link would point at something else.
+ * @type {(message: Message, box: Box, layout: Layout) => {heading: Point, edge: number}} */
+function bearing(message, box, layout) {
+  const { width, height } = box;
   const receiver = layout.at(message.receiver);
-  const length = distance(sender, receiver) || 1;
-  const heading = { x: (receiver.x - sender.x) / length, y: (receiver.y - sender.y) / length };
-  return { heading, edge: Math.min(width / 2 / Math.abs(heading.x), height / 2 / Math.abs(heading.y)) };
+  const from = distance(box, receiver) < 1 ? layout.at(message.sender) : box;
+  const length = distance(from, receiver) || 1;
+  const heading = { x: (receiver.x - from.x) / length, y: (receiver.y - from.y) / length };
+  const [across, down] = [Math.abs(heading.x), Math.abs(heading.y)];
+  // At a shallow angle, the arrowhead needs a margin, or the label would cover half of it.
+  const margin = 6 * Math.max(0, across - down);
+  return { heading, edge: Math.min(width / 2 / across, (height / 2 + margin) / down) };
 }
 
 /** The place of a message's arrowhead. @type {(message: Message, box: Box, layout: Layout) => Box} */
@@ -135,30 +158,37 @@ function againstReceiver(message, size, layout) {
   const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
   const angle = Math.atan2(sender.y - receiver.y, sender.x - receiver.x);
   return TURNS.map((turn) => {
-    const from = { x: receiver.x + Math.cos(angle + turn), y: receiver.y + Math.sin(angle + turn) };
-    const { edge } = bearing(message, size, layout, from);
-    return { ...size, ...between(receiver, from, layout.reach + 11 + edge) };
+    const from = {
+      x: receiver.x + layout.reach * Math.cos(angle + turn),
+      y: receiver.y + layout.reach * Math.sin(angle + turn),
+    };
+    const { edge } = bearing(message, { ...size, ...from }, layout);
+    return { ...size, ...toward(receiver, from, layout.reach + 11 + edge) };
   });
 }
 
-/** @type {WeakMap<Frame, {layout: Layout, places: Map<string, Box>}>} */
+/** @type {WeakMap<Frame, {layout: Layout, places: Map<string, Place>}>} */
 const known = new WeakMap();
 
 /**
  * Where each message of a frame rests: at the free place that is nearest to its position on its link.
  * The beat's messages choose first. One for which even a brief label has no room becomes a dot.
  * On a link, no label rests ahead of one that will arrive before it.
- * @type {(frame: Frame, layout: Layout, subjects?: string[]) => Map<string, Box>}
+ * @type {(frame: Frame, layout: Layout, beat: Beat) => Map<string, Place>}
  */
-function restingPlaces(frame, layout, subjects = []) {
+function restingPlaces(frame, layout, beat) {
   const cached = known.get(frame);
   if (cached?.layout === layout) return cached.places;
-  /** @type {Map<string, Box>} */
+  /** @type {Map<string, Place>} */
   const places = new Map();
   /** @type {Box[]} */
   const taken = [];
   const pictureSwitch = { x: layout.cluster.width - 60, y: 18, width: 120, height: 24 };
   const fixed = [pictureSwitch, ...obstacles(frame, layout), ...noteBoxes(frame, layout).values()];
+  const request = sentRequest(beat);
+  if (request) fixed.push(requestHead(layout, request.member));
+  const wire = request ? wirePoints(layout, request.member) : [];
+  const subjects = [...ownElements(beat), ...(beat.subjects ?? [])];
   const isCrowded = layout.isLarge || (layout.ids.length > 3 && layout.cluster.width < 400);
   const clearance = isCrowded ? layout.radius + 2 : layout.reach + 3; // in a crowd, it may cover a timer
   /** @type {(box: Box, gap: number, receiver?: number) => boolean} */
@@ -188,6 +218,13 @@ function restingPlaces(frame, layout, subjects = []) {
       ({ label, sender, receiver }) => label && sender === message.sender && receiver === message.receiver,
     );
     const turn = queue.indexOf(message);
+    const pile = pileOf(message, queue, subjects);
+    const shared = places.get(pile[0].id);
+    if (shared) {
+      places.set(message.id, shared);
+      continue;
+    }
+    const copies = pile.length > 1 ? pile.length : undefined;
     const position =
       turn < 0 || queue.length < 2 ? message.position : 0.9 - (0.8 * turn) / (queue.length - 1);
     /** @param {Point} point */
@@ -198,7 +235,14 @@ function restingPlaces(frame, layout, subjects = []) {
         const box = places.get(other.id);
         return turn < 0 || !box || (index < turn ? left(box) < left(point) : left(point) < left(box));
       });
-    const points = candidates({ ...message, position }, layout, isBlocked(message, frame));
+    const named = { ...withOldTerm(message, frame), copies };
+    const usual = sizeOf(named, isCrowded);
+    // On the line of the beat's request, an older message would seem to be that request.
+    /** @param {Point} point */
+    const coversWire = (point) =>
+      rank(message) < 2 && wire.some((one) => touches({ ...point, ...usual }, one, 4));
+    const nearby = candidates({ ...message, position }, layout, frame);
+    const points = [...nearby.filter((point) => !coversWire(point)), ...nearby.filter(coversWire)];
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
     const search = (size, gap, count) =>
       points
@@ -208,19 +252,35 @@ function restingPlaces(frame, layout, subjects = []) {
     // Heartbeats that travel the same way share one dot.
     const way = labelOf(message, false) ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };
-    const named = withOldTerm(message, frame);
+    // The beat's message becomes smaller to stay on its link, unless that would shorten its label.
+    const mayShrink = rank(message) === 2 && labelOf(named, true) === labelOf(named, isCrowded);
     const box = dots.get(way) ??
-      search(sizeOf(named, isCrowded), 8, ALONG) ??
-      search(sizeOf(named, isCrowded), 2) ??
+      search(usual, 8, ALONG) ??
+      search(usual, 2, ALONG) ??
+      search(sizeOf(named, isCrowded || mayShrink), 2, ALONG) ??
+      search(usual, 2) ??
       search(sizeOf(named, true), 1) ??
       search({ ...sizeOf(named, true), width: NARROWEST }, 1) ??
       search(dot, 2) ?? { ...points[0], ...dot };
     dots.set(way, box);
-    places.set(message.id, box);
+    places.set(message.id, { ...box, copies });
     taken.push(box, headOf(message, box, layout));
   }
   known.set(frame, { layout, places });
   return places;
+}
+
+/** A message and the identical ones next to it in its queue. The beat's own messages stay apart.
+ * @type {(message: Message, queue: Message[], subjects: string[]) => Message[]} */
+function pileOf(message, queue, subjects) {
+  /** @param {Message} one */
+  const look = ({ id, kind, label, term, held }) =>
+    subjects.includes(`message-${id}`) ? id : `${kind} ${label} ${term} ${held}`;
+  const turn = queue.indexOf(message);
+  if (turn < 0) return [message];
+  const first = queue.findLastIndex((one, index) => index < turn && look(one) !== look(message)) + 1;
+  const end = queue.findIndex((one, index) => index > turn && look(one) !== look(message));
+  return queue.slice(first, end < 0 ? undefined : end);
 }
 
 /** Whether a message's link is cut in its direction. @type {(message: Message, frame: Frame) => boolean} */
@@ -230,18 +290,23 @@ const isBlocked = ({ sender, receiver }, { links }) =>
       (a === sender && b === receiver && !a_to_b) || (b === sender && a === receiver && !b_to_a),
   );
 
-/** Points on a link, and then beside it, first on the outside of the ring, where no other link is.
- * @type {(message: Message, layout: Layout, endsAtCut: boolean) => Point[]} */
-function candidates({ sender, receiver, position }, { at, cluster }, endsAtCut) {
+/** Points on a link, and then beside it. The first side is away from the client, whose message it would seem
+ * to be. Without a client, it is the outside of the ring, where no other link is.
+ * @type {(message: Message, layout: Layout, frame: Frame) => Point[]} */
+function candidates(message, { at, client, cluster, showsClient }, frame) {
+  const { sender, receiver, position } = message;
   const [from, to] = [at(sender), at(receiver)];
-  const center = { x: cluster.width / 2 - from.x, y: cluster.height / 2 - from.y };
-  const outward = Math.sign((to.y - from.y) * center.x - (to.x - from.x) * center.y) || 1;
+  /** @param {Point} point */
+  const awayFrom = ({ x, y }) => Math.sign((to.y - from.y) * (x - from.x) - (to.x - from.x) * (y - from.y));
+  const outward = awayFrom({ x: cluster.width / 2, y: cluster.height / 2 }) || 1;
+  const side = (showsClient(frame) && awayFrom(client)) || outward;
+  const endsAtCut = isBlocked(message, frame);
   const length = distance(from, to) || 1;
   const wanted = endsAtCut ? 0.3 : 0.5 + (position - 0.5) * 0.6;
   const spacing = endsAtCut ? 0.018 : 0.045; // a cut is in the middle of its link
   const parts = Array.from({ length: ALONG }, (_, index) => 0.23 + spacing * index);
   parts.sort((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted));
-  const asides = [0, 16, -16, 32, 46, -32, 62, -46, -62].map((aside) => aside * outward);
+  const asides = (side === outward ? OUTWARD_FIRST : INWARD_FIRST).map((aside) => aside * outward);
   return asides.flatMap((aside) =>
     parts.map((part) => {
       const { x, y } = between(from, to, part);

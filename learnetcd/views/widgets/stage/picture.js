@@ -8,8 +8,8 @@ import { isStacked, layOut, NARROW } from "./layout.js";
 import { columnsOf, wholeWidth } from "./log_columns.js";
 import { gridSchedule, logGrid } from "./log_grid.js";
 import { logs } from "./logs.js";
-import { client, links, members, sides } from "./members.js";
-import { messages } from "./messages.js";
+import { client, links, members, requestArrow, sides } from "./members.js";
+import { messages, ownElements } from "./messages.js";
 import { meters } from "./meters.js";
 import { notes } from "./notes.js";
 import { schedule } from "./schedule.js";
@@ -230,6 +230,7 @@ export class Picture {
       notes(moment),
       messages({ ...moment, beat }, planned),
       members(moment),
+      layout.showsClient(after) ? requestArrow(moment) : [],
       layout.hasLogs ? logs(moment, columnsOf(beat, layout.logs)) : [],
       this.layers.includes("values") ? values(moment) : [],
       layout.hasPanel && !timers.length ? meters(moment) : [],
@@ -275,16 +276,20 @@ export class Picture {
     return { width: width * scale, height: height * scale };
   }
 
-  /** Mark the beat's subjects, the elements that recede, and those that the reader points at. */
+  /** Mark the beat's subjects, the elements that recede, and those that the reader points at.
+   * If a beat names no subjects, its own messages stand out among the messages. */
   highlight(pointed = this.#pointed) {
     this.#pointed = pointed;
-    const subjects = this.selectedTile ? [this.selectedTile] : (this.#shown?.beat.subjects ?? []);
+    const beat = this.#shown?.beat;
+    const named = this.selectedTile ? [this.selectedTile] : (beat?.subjects ?? []);
+    const subjects = named.length || !beat ? named : ownElements(beat);
     for (const element of this.#canvas.querySelectorAll("[data-element]")) {
       const id = element.getAttribute("data-element") ?? "";
       const isPointed = element.toggleAttribute("data-pointed", pointed.includes(id));
       const isSubject = element.toggleAttribute("data-subject", subjects.includes(id));
       const isLoud = isSubject || isPointed || element.matches(STEADY);
-      element.toggleAttribute("data-receded", subjects.length > 0 && !isLoud);
+      const rivals = element.matches(".message") ? subjects : named;
+      element.toggleAttribute("data-receded", rivals.length > 0 && !isLoud);
     }
   }
 
