@@ -47,7 +47,13 @@ def test_without_a_folder_the_list_suggests_lesson_start(
     assert f"3  {chapter_by_number(3).title}" in out
     assert "learnetcd lesson start DIR" in out
     assert main(["lesson", "check"]) == 2
-    assert "Not in a lessons folder." in capsys.readouterr().err
+    assert "Not in a lessons folder. Create one" in capsys.readouterr().err
+
+
+def test_next_to_a_lessons_folder_the_error_names_it(lesson_folder, monkeypatch, capsys):
+    monkeypatch.chdir(lesson_folder.parent)
+    assert main(["lesson", "check"]) == 2
+    assert f"run `cd {lesson_folder.name}`." in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)

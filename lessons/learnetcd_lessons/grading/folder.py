@@ -19,6 +19,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import shutil
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache, partial
@@ -74,6 +75,9 @@ def find(start: Path) -> Path:
     for folder in (start.resolve(), *start.resolve().parents):
         if (folder / PROGRESS_FILE).is_file():
             return folder
+    if children := find_children(start):
+        names = " or ".join(f"`cd {shlex.quote(child.name)}`" for child in children)
+        raise UserError(f"Not in a lessons folder. To enter yours, run {names}.")
     raise UserError(
         "Not in a lessons folder. Create one with `learnetcd lesson start DIR`, then `cd DIR`."
     )

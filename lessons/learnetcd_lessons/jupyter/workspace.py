@@ -153,7 +153,7 @@ def save_and_grade(
     note = result.note
     if verdict.timed_out and saved.checksum == last_save.checksum:
         saved = last_save
-    if verdict.timed_out and is_saved and not saved.passed:
+    if verdict.timed_out and is_saved and not (saved.passed or is_stub):
         note = f"{note} This version is kept as {folder.back_up(path).name}.".strip()
     with progress.updating():
         progress.add_result(id_, verdict)
