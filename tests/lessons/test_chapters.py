@@ -6,7 +6,7 @@ from unittest.mock import patch
 import pytest
 
 from learnetcd_lessons.authoring.lint import MIN_WRONG_SOLUTIONS, lint
-from learnetcd_lessons.checks.exercise import ClientProgram, Code, Commands, Exercise
+from learnetcd_lessons.checks.exercise import ClientProgram, Code, Commands, Exercise, Predict
 from learnetcd_lessons.content.chapter import Attempt, Chapter, chapters
 from tests.lessons.test_etcd_client import PASSED_IN_0_5_0
 from tests.tiers import IS_LONG
@@ -60,3 +60,11 @@ def lint_sample(chapter: Chapter) -> list[str]:
 )
 def test_a_chapter_passes_lint(chapter: Chapter):
     assert lint_sample(chapter) == []
+
+
+@pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
+def test_each_round_of_a_prediction_asks_its_question_without_the_task(chapter):
+    for exercise in chapter.exercises:
+        if isinstance(exercise, Predict):
+            for number in range(1, len(exercise.rounds) + 1):
+                assert "?" in exercise.question_of(number), (exercise.name, number)

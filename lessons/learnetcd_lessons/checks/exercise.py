@@ -281,6 +281,12 @@ class Predict(Exercise):
     """Predict the end of some runs."""
 
     rounds: tuple[Round, ...]
+    question: str = field(default="", kw_only=True)
+    """What is asked in every round, if the rounds only describe their situations."""
+
+    def question_of(self, number: int) -> str:
+        """A round's whole question, for a view that shows it without the task."""
+        return f"{self.rounds[number - 1].question} {self.question}".rstrip()
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,7 +32,7 @@ def question_data(exercise: Predict, number: int) -> dict[str, Any]:
     return {
         "number": number,
         "count": len(exercise.rounds),
-        "text": round_.question,
+        "text": exercise.question_of(number),
         "commands": summarize_commands(answer_sheet.question_to_scene(round_)),
         "options": [
             {

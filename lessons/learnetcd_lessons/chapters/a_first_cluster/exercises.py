@@ -272,6 +272,7 @@ elects itself, and then a client writes. Which Raft index does the last write ge
         rule="Each leader appends a no-op entry at the start of its term (Raft §8).",
         near_solution="Count one entry for each election, and one for each write.",
     ),
+    question="Which Raft index does the last write get?",
     rounds=(
         Round(
             "One election, then one write.",

@@ -42,6 +42,7 @@ unless the question says otherwise. Ten seconds later, can it commit a write?
         near_solution="Work out the majority of the configured members. Then look for one running "
         "member that can reach that many, counting itself.",
     ),
+    question="Ten seconds later, can the cluster commit a write?",
     rounds=(
         Round(
             "S1 has started for the first time. S2 and S3 are still being installed.",

@@ -56,6 +56,7 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
         near_solution="An update replaces every field, and a patch only those that it names. A "
         "write to another key, or an unchanged value, leaves the mod revision as it was.",
     ),
+    question="What does etcd hold at the end?",
     rounds=(
         Round(
             "An autoscaler has raised the replicas to 5. The script hears of that, sets 5 in its "

@@ -41,6 +41,7 @@ Another client then reads x. What happens to the read?
         near_solution="A serializable read returns whatever that member has applied, even if it "
         "is the only one left. A linearizable read returns 2 or nothing.",
     ),
+    question="What happens to the read?",
     rounds=(
         Round(
             "S3 has been cut off since before the write. The read is linearizable, at S2.",

@@ -113,6 +113,7 @@ client runs one command. What happens to the store's revision?
         near_solution="etcd never checks whether a put changes the value. It does know whether a "
         "delete found a key.",
     ),
+    question="What happens to the revision?",
     rounds=(
         revision_question(
             "`etcdctl put b ''`, with an empty value.",
@@ -252,6 +253,7 @@ at 0. Each picture shows the result of the previous step. What is the index afte
         near_solution="Each step adds 0 or 1. A command that changes several nodes takes a single "
         "index, and an expiry is a change too.",
     ),
+    question="What is the index afterward?",
     rounds=tuple(map(etcd_index_question, range(len(V2_STEPS)))),
 )
 

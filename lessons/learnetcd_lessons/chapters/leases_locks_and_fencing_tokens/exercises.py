@@ -116,6 +116,7 @@ later, one thing happens. What is the state of the key after 7 seconds in all?
         near_solution="Only a keep-alive or a new leader restarts the countdown. The most recent "
         "put decides whether a key is attached to the lease.",
     ),
+    question="What is the key's state 7 seconds after the grant?",
     rounds=(
         lease_expiry_question(
             "The client sends one keep-alive.",

@@ -113,6 +113,7 @@ third client now reads x. What does it get?
         "x=2 is committed. A linearizable read is never stale, so ask whether it can reach a "
         "majority.",
     ),
+    question="What does the read return?",
     rounds=(
         Round(
             "Nothing has failed, but messages from S1 to S3 take 80 ms. Just after x=2 is "

@@ -64,6 +64,7 @@ own last entry as the previous entry. How many of S2's guesses does S3 reject be
         "alternate: S3 names its last entry whose term is no later than the guess, and S2 then "
         "guesses its own last entry whose term is no later than that.",
     ),
+    question="How many of S2's guesses does S3 reject?",
     rounds=(
         Round(
             "S2 has four entries, and S3 has only the first. S2 backs up one entry at a time.",

@@ -61,6 +61,7 @@ gets. Does the client have its response at that point?
         near_solution="The leader commits when it knows of two durable replicas. A follower learns "
         "of the commit only from the leader's next message.",
     ),
+    question="Does the client have its response?",
     rounds=(
         Round(
             "The client writes to S1. The entry reaches all three logs, but the followers are "
@@ -128,6 +129,7 @@ commit index after the events described?
         near_solution="A message that carries a brand-new entry leaves before anyone has "
         "acknowledged that entry, so only a later message can report it as committed.",
     ),
+    question="What is S3's commit index?",
     rounds=(
         Round(
             "A client writes x=1, and S3 receives the AppendEntries that carries it.",

@@ -50,6 +50,7 @@ changes described, one after the other. A client then sends a write to S1. What 
         near_solution="After each change, write down the number of voters and the number that are "
         "running. The next entry needs more than half of the voters. A learner is not a voter.",
     ),
+    question="What happens to a write at S1?",
     rounds=(
         Round(
             "There are five members, and S4 and S5 are down. S6 is added, but has not been "

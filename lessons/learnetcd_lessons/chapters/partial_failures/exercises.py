@@ -104,6 +104,7 @@ the question says otherwise, and they use one of these profiles:
         near_solution="Stickiness applies only to vote requests. A higher term in a response to "
         "the leader still deposes it, so ask whether any member's term has risen.",
     ),
+    question="Does S1 step down?",
     rounds=(
         Round(
             "Profile `paper`. S1 is completely isolated, and the fault does not end.",

@@ -172,6 +172,7 @@ client writes to S1. Is the write committed within 50 ms?
         "three with six. "
         "Count the nearby followers that are running.",
     ),
+    question="Is S1's write committed within 50 ms?",
     rounds=(
         Round(
             "There are three members. S2 is nearby, and S3 is distant.",

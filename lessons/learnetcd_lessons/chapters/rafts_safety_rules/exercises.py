@@ -49,6 +49,7 @@ Predict what becomes of that entry. These leaders append no no-op entry.
         near_solution="Write down each member's last entry as (term, index). A candidate wins if "
         "one other reachable member's pair is no greater than its own. The winner's log prevails.",
     ),
+    question="What becomes of x=1?",
     rounds=(
         Round(
             "S1 replicated x=1 to S2 in term 1, and then crashed. S3, which lacks the entry, times "
@@ -120,6 +121,7 @@ invariants is violated?
         near_solution="Two of the runs elect a leader that lacks a committed entry. One run has no "
         "election at all, and its logs never conflict.",
     ),
+    question="Which invariant is violated?",
     rounds=(
         Round(
             "`one-vote` is disabled: a member votes for every candidate that asks.",

@@ -57,6 +57,7 @@ reconnects?
         near_solution="Compare the first entry that the member lacks with the first one in the "
         "current leader's log. Remember that each member compacts its own log.",
     ),
+    question="What does the lagging member receive?",
     rounds=(
         Round(
             "The cluster has 4 entries, and S3 has none of them.",
@@ -130,6 +131,7 @@ Each run ends with a serializable read at that member, which shows what the file
         near_solution="The member does not contact the others before it sends the file. Consider "
         "only what it has applied to its v3 store at that moment.",
     ),
+    question="Does the backup have the key?",
     rounds=(
         Round(
             "The backup is taken from S2, a healthy follower, at the very moment when the client "

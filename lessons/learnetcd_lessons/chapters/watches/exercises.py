@@ -132,6 +132,7 @@ chapter 10 that a compaction discards the history before a revision.
         near_solution="List the changes of x at or after the start revision. The watch fails only "
         "if it starts before the compaction. A member can't report what it has not applied.",
     ),
+    question="What does the client receive?",
     rounds=(
         Round(
             "The client runs `etcdctl watch x`.",
@@ -202,6 +203,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
         near_solution="Number the changes, counting every key. Any write is an event, even with "
         "the same value. A key inside a directory is not the directory itself.",
     ),
+    question="What happens to the watch?",
     rounds=(
         Round(
             "One client sets x, and then another starts watching it, without `waitIndex`.",
