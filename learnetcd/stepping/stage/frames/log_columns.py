@@ -208,7 +208,7 @@ def fold_text(member: Member, fold: Column) -> str:
         return "… ✗"
     if fold.last <= max(member.commit_index, member.marked_index):
         return "… ✓"
-    return f"to {fold.last}" if member.last_index == fold.last else "…"
+    return f"to {fold.last}" if fold.first < fold.last == member.last_index else "…"
 
 
 def compacted_columns(member: Member, frame: Frame, columns: Iterable[Column]) -> list[Column]:

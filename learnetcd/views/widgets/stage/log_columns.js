@@ -260,7 +260,7 @@ export function foldText({ log, last_index, commit_index }, { first, last }) {
   if (log.some((tile) => tile.conflicts && tile.index <= last)) return "… ✗";
   const isMarked = log.some((tile) => tile.state === "committed" && tile.index >= last);
   if (isMarked || last <= commit_index) return "… ✓";
-  return last_index === last ? `to ${last}` : "…";
+  return first < last && last_index === last ? `to ${last}` : "…";
 }
 
 /** The index up to which a member has only its snapshot. @type {(member: Member, frame: Frame) => number} */

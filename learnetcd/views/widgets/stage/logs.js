@@ -71,13 +71,12 @@ function fold(member, box) {
   const outline = rectangle(box.width, box.height, 6);
   const words = member && foldText(member, box);
   if (!words) return shape("g", { ...attributes, class: "slot" }, [outline]);
-  const isOneEntry = box.first === box.last && words.startsWith("to "); // "to 1" would suggest a range
   const lines = member.log
     .filter(({ index }) => box.first <= index && index <= box.last)
     .map((entry) => `${entry.index}: ${entry.text}, term ${entry.term}`);
   return shape("g", { ...attributes, class: words.includes("✓") ? "log-fold settled" : "log-fold" }, [
     outline,
-    text(0, 0, isOneEntry ? "…" : words),
+    text(0, 0, words),
     shape("title", {}, [`folded: ${headingOf(box)}`, ...lines].join("\n")),
   ]);
 }
