@@ -221,7 +221,7 @@ def test_a_log_that_ends_before_the_shown_entries_does_not_look_empty():
     app.controller.do("more", "elect S1")
     for command in ("settle", "crash S3", *["put S1 x=1", "settle"] * 12):
         app.controller.do("more", command)
-    assert "S3   to 1" in screen_after(app, size=SMALL)
+    assert "S3    …" in screen_after(app, size=SMALL)
 
 
 def test_a_scene_that_opens_with_a_leader_does_not_announce_an_election():
