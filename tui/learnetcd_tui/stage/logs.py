@@ -97,7 +97,8 @@ def draw_logs_with_messages(state: StageState, width: int) -> list[Line]:
         text = _traffic(member, state)
         room = width - line.trim().width - 3
         if text and room >= MIN_MESSAGES_WIDTH:
-            line.right(clip_text(text, room), width - 1, "strong")
+            named = f"{member.name} {text}"  # it may be below another member's box
+            line.right(named if len(named) <= room else clip_text(text, room), width - 1, "strong")
     return lines
 
 

@@ -141,7 +141,7 @@ def test_the_logs_above_the_code_say_what_a_step_sends():
     run = open_run()
     play_until(run, "It sends an AppendEntries")
     (line,) = (line.text for line in lines_above_code(run) if "sends" in line.text)
-    assert line.split() == ["S1", "★", "t1", "no-op", "sends", "no-op", "to", "S2", "S3"]
+    assert " ".join(line.split()) == "S1 ★ t1 no-op S1 sends no-op to S2 S3"
 
 
 def test_a_timeout_is_not_hidden_by_what_an_isolated_leader_loses():
