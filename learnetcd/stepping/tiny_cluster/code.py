@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
@@ -9,6 +10,7 @@ from typing import NamedTuple
 from learnetcd.stepping.code_view import Call, CodeView, most_relevant, view_of
 from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.tiny_cluster.beats.step import Effect, Step
+from learnetcd.stepping.tiny_cluster.captions.words import kind_of
 from learnetcd.stepping.tiny_cluster.folds import Fold, apply_folds
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
@@ -55,11 +57,14 @@ def code_of(step: Step, machine: Machine | None) -> StepCode:
 def view_at(call: Call, member: str, folds: Sequence[Fold], line: int, note: str) -> CodeView:
     """Show any call. If a line is given, it is the decisive one, and has a note for its value."""
     view = view_of(call, member, STORE_WRITE, line=line)
+    return _with_file_names(apply_folds(_noted(view, note) if line else view, folds))
+
+
+def _noted(view: CodeView, note: str) -> CodeView:
     lines = list(view.lines)
-    decisive = [index for index, each in enumerate(lines) if each.is_decisive]
-    if line and decisive:
+    if decisive := [index for index, each in enumerate(lines) if each.is_decisive]:
         lines[decisive[-1]] = replace(lines[decisive[-1]], value=note)
-    return _with_file_names(apply_folds(replace(view, lines=tuple(lines)), folds))
+    return replace(view, lines=tuple(lines))
 
 
 def _with_file_names(view: CodeView) -> CodeView:
@@ -86,6 +91,8 @@ def _choose_call(step: Step, machine: Machine) -> StepCode:
     if step.cause in ("crash", "drop"):
         return StepCode(NO_CODE)
     calls = [call for call in ran if _is_in_raft(call)]
+    if unmatched := _unmatched_case(step, calls):
+        return unmatched
     # A subclass's own methods matter most to its author.
     modules = machine.world.sources.paths.values()
     calls = [call for call in calls if call.path not in modules] or calls
@@ -99,7 +106,7 @@ def _choose_call(step: Step, machine: Machine) -> StepCode:
 
 
 def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]:
-    """The lines outside Raft that a step is about, best first, each with where to look for it."""
+    """The lines that a step is about, best first, each with where to look for it."""
     calls = list(machine.activity.calls)
     match step.cause:
         case "start":
@@ -122,7 +129,39 @@ def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]
         return [(calls, "self.send_messages()")]
     if step.effect == "commit" and step.new.role != "leader":
         return [(calls, STORE_WRITE), (calls, "self.commit_index = ")]
+    return [] if step.effect else [(calls, text) for text in _routine_lines(step)]
+
+
+def _routine_lines(step: Step) -> list[str]:
+    """The line that explains a heartbeat or an acknowledgment that changes no role and no log."""
+    received = [kind_of(packet) for packet in step.received]
+    sent = [kind_of(packet) for packet in step.sent]
+    if step.cause == "tick" and not received and "heartbeat" in sent:
+        return ["self.broadcast_append()"]
+    if received == ["heartbeat"] and sent == ["ack"] and not step.received[0].is_probe:
+        return ["self.reset_election_timer()"]
+    if received == ["ack"] and not step.shown:
+        if step.received[0].answers_heartbeat:
+            return ["self.match_index[peer] = "]
+        return ["if index > self.commit_index"]
     return []
+
+
+def _unmatched_case(step: Step, calls: Sequence[Call]) -> StepCode | None:
+    """Show the `case` for a message that Raft has ignored, such as a vote after it has won."""
+    if step.effect or len(step.received) != 1:
+        return None
+    pattern = f"case {type(step.received[0].message.body).__name__}("
+    tried = [
+        (call, node) for call in calls for node in call.ran if isinstance(node, ast.match_case)
+    ]
+    if any(case.body[0] in call.ran for call, case in tried):
+        return None
+    for call, case in tried:
+        line = case.pattern.lineno
+        if pattern in call.source.lines[line - 1]:
+            return StepCode(_noted(view_of(call, step.name, line=line), "no match"), call)
+    return None
 
 
 def _worker_calls(step: Step, machine: Machine) -> list[Call]:

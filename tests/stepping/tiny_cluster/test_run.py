@@ -6,6 +6,7 @@ from random import Random
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import chapter_by_number
@@ -231,7 +232,21 @@ def test_why_says_that_a_message_to_an_isolated_member_is_lost():
     assert "S1 cannot reach S3" in run.view().beat.why
 
 
-def test_a_follower_that_learns_of_the_no_ops_commit_shows_its_commit_index():
+def test_a_step_that_changes_little_marks_the_line_of_its_caption():
+    lines = {
+        "has already won": 'case RequestVoteReply(granted=True) if self.role == "candidate":',
+        "has already committed": "if index > self.commit_index and",
+        "carries a new commit index": "self.commit_index = ",
+        "their logs match": "self.match_index[peer] = ",
+        "sends a heartbeat": "self.broadcast_append()",
+        "heartbeat resets": "self.reset_election_timer()",
+    }
     run = open_run()
-    play_until(run, "carries a new commit index")
-    assert decisive_line(run).startswith("self.commit_index = ")
+    seen = set()
+    for _ in range(25):
+        run.perform(Command("step"))
+        for words, line in lines.items():
+            if words in run.view().beat.caption:
+                assert decisive_line(run).startswith(line), words
+                seen.add(words)
+    assert seen == lines.keys()
