@@ -1,6 +1,8 @@
 """The tiny edition's screen: its outline, its tour, and the way there."""
 
 import pytest
+from textual.events import Resize
+from textual.widget import Widget
 
 from learnetcd.stepping.code_view import CodeLine, CodeView
 from learnetcd.stepping.tiny_cluster.run import open_run
@@ -12,6 +14,7 @@ from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.saved_state import Preferences
 from learnetcd_tui.stage import tiny_tour
 from learnetcd_tui.tabs.code import draw_code
+from learnetcd_tui.tabs.pane import DetailsPane
 from tests.paths import ROOT
 from tests.stepping.tiny_cluster.copies import act
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
@@ -96,7 +99,13 @@ def test_the_menu_offers_the_tiny_edition_first(query):
     assert Menu(new_app().controller, extra=[TINY_EDITION]).find(query)[0] is TINY_EDITION
 
 
-def test_a_short_pane_leaves_the_rest_to_the_picture():
+@pytest.mark.parametrize("gets_resize_events", [True, False])  # a busy machine loses the first
+def test_a_short_pane_leaves_the_rest_to_the_picture(gets_resize_events, monkeypatch):
+    def is_enabled(pane, message):
+        is_lost = isinstance(message, Resize) and not gets_resize_events
+        return not is_lost and Widget.check_message_enabled(pane, message)
+
+    monkeypatch.setattr(DetailsPane, "check_message_enabled", is_enabled)
     screen = screen_after(new_app(), *ELECTION, "k", size=SMALL)
     for text in ("ack 1", "no-op ✓", "no keys"):
         assert text in screen

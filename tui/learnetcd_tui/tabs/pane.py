@@ -325,6 +325,10 @@ class DetailsPane(Widget):
             self._wrapped_width = self.size.width
             self.post_message(self.Rewrapped())
 
+    def on_mount(self) -> None:
+        """On a busy machine, Textual can lay the pane out before it accepts a `Resize`."""
+        self.call_after_refresh(self.on_resize)
+
     def on_text_view_resized(self) -> None:
         """Keep the decisive line in sight when the outline or the caption takes its row."""
         if self._shown is not None:
