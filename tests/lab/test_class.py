@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, Locator, Page, expect
 
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd_lectures.catalogue import lecture_names
@@ -233,6 +233,10 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     def click(name: str) -> None:
         page.get_by_role("button", name=name).click()
 
+    def on_both(selector: str) -> list[Locator]:
+        """The presenter's page may lag behind the projector, and an update closes its dialog."""
+        return [projector.locator(selector), page.locator("#now").locator(selector)]
+
     expect(page.locator("#now h3")).to_have_text("Answer with your phone")
     for _ in range(5):
         click("Next")
@@ -249,7 +253,8 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     expect(phone.locator("#stage [data-target]")).to_have_count(0)
     for _ in range(5):
         page.keyboard.press("ArrowRight")
-    expect(projector.locator(".member.leader")).to_have_count(1)
+    for leader in on_both(".member.leader"):
+        expect(leader).to_have_count(1)
     expect(projector.locator(".crashed .name")).to_have_text("S2")
     click("Why?")
     expect(projector.locator(".explanation")).to_contain_text("Raft §")
@@ -260,14 +265,17 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     dialog, picture = (page.locator(part).bounding_box() for part in (".what-if", "#now"))
     assert picture["x"] + picture["width"] <= dialog["x"]
     click("Restart S2")
-    expect(projector.locator(".member.crashed")).to_have_count(0)
+    for crashed in on_both(".member.crashed"):
+        expect(crashed).to_have_count(0)
     click("What if")
     click("Turn PreVote on")
-    expect(projector.locator("#stage .marks")).to_have_text("PreVote on")
+    for marks in on_both(".marks"):
+        expect(marks).to_have_text("PreVote on")
     page.locator(".clickable .member.leader").click()
     save_screenshot(page, "detour read")
     click("Read locally")
-    expect(projector.locator("#stage .client")).to_contain_text("get x")
+    for client in on_both(".client"):
+        expect(client).to_contain_text("get x")
 
     click("What if")
     page.get_by_label("a row of terms").fill("1 2\n1 x 2\n1")
@@ -280,7 +288,8 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     expect(projector.locator(".member")).to_have_count(5)
     projector.keyboard.press("?")
     expect(projector.locator(".explanation")).to_contain_text("S5")
-    expect(projector.locator(".log-grid")).to_contain_text("can win")
+    for grid in on_both(".log-grid"):
+        expect(grid).to_contain_text("can win")
     save_screenshot(projector, "detour logs")
     click("What if")
     page.get_by_role("checkbox", name="S5").check()
