@@ -34,6 +34,7 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
     Quiz,
     Right,
+    Round,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import lesson, unnumbered, walk
@@ -326,9 +327,10 @@ def exercise_pages(
     match exercise:
         case Predict():
             yield GuidePage(title, task)
-            for number in range(1, len(exercise.rounds) + 1):
+            for number, round_ in enumerate(exercise.rounds, 1):
                 count = f"{number} of {len(exercise.rounds)}"
-                yield round_page(f"{title} ({count})", id_, number, exercise, notebook)
+                asked = replace(round_, question=exercise.question_of(number))
+                yield round_page(f"{title} ({count})", id_, number, asked, notebook)
         case MakeIt() | BreakIt():
             open_session = partial(open_exercise_session, exercise, notebook)
             on_step = make_run_grader(chapter, exercise, notebook)
@@ -360,11 +362,8 @@ def make_run_grader(
     return grade_session
 
 
-def round_page(
-    title: str, id_: str, number: int, exercise: Predict, notebook: WorkSaver
-) -> GuidePage:
+def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSaver) -> GuidePage:
     """Return the page for one round of a prediction: a question, and then the run to check it."""
-    one = exercise.rounds[number - 1]
     options = one.options
     scene = answer_sheet.question_to_scene(one)
     selected: int | None = None
@@ -386,7 +385,7 @@ def round_page(
         return explanations.prediction_feedback(one, selected, answer_sheet.correct_index(one))
 
     texts = tuple(option.text for option in options)
-    text = f"{exercise.question_of(number)}\n\n{summarize_commands(scene)}\n\n{options_text(texts)}"
+    text = f"{one.question}\n\n{summarize_commands(scene)}\n\n{options_text(texts)}"
     return GuidePage(
         title,
         text,
