@@ -401,13 +401,15 @@ TWO_NUMBERS = Quiz(
             "The member lags three entries behind the cluster.",
             belief="M17",
             refuted_by="fresh-member",
-            because="This member is the whole cluster, and the two numbers still differ.",
+            because="In a similar case, a new member is the whole cluster, and the two numbers "
+            "still differ.",
         ),
         Wrong(
             "Three writes have failed.",
             belief="M17",
             refuted_by="fresh-member",
-            because="Here the only write succeeds, and the two numbers still differ.",
+            because="In a similar case, a new member's only write succeeds, and the two numbers "
+            "still differ.",
         ),
     ),
 )

@@ -253,13 +253,15 @@ THE_FIRST_HOST = Quiz(
             "Start the other three hosts.",
             belief="M19",
             refuted_by="first-start",
-            because="S3 never starts here, and x=1 is committed anyway.",
+            because="Even the first election needs only a majority. In a similar case with three "
+            "members, S3 never starts, and a write is committed anyway.",
         ),
         Wrong(
             "Restart both until an election succeeds.",
             belief="M23",
             refuted_by="first-start",
-            because="S1 retries by itself, but can't win with one vote out of three.",
+            because="Two of five votes never win. In a similar case with three members, S1 retries "
+            "by itself, but can't win until a second member starts.",
         ),
     ),
 )
@@ -277,13 +279,14 @@ WORKS_TODAY = Quiz(
             "From the start, because it can't elect a leader.",
             belief="M34",
             refuted_by="one-way-home",
-            because="All three store x=1, because S1 uses the connections that the others opened.",
+            because="Writes reach all three members, because S1 uses the connections that the "
+            "others opened.",
         ),
         Wrong(
             "Only for an election, because two members are always up.",
             belief="M35",
             refuted_by="one-way-home",
-            because="Two members are running at the end, but they can't exchange votes.",
+            because="While S1 is down, S2 and S3 are running, but they can't exchange votes.",
         ),
     ),
 )

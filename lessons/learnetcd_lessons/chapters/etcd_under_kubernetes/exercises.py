@@ -337,13 +337,15 @@ AFTER_A_RESTORE = Quiz(
             "All of them, after 410 Gone and a new list.",
             belief="M61",
             refuted_by="stale-after-restore",
-            because="Only revisions that are too old are rejected. This watch opens normally.",
+            because="Only revisions that are too old are rejected, so the watch at 9,001 opens "
+            "normally. In a similar case with a few Pods, the apiserver gets no error.",
         ),
         Wrong(
             "All of them, through the watch.",
             belief="M15",
             refuted_by="stale-after-restore",
-            because="Pod d gets a revision that the cache has already passed, so it is skipped.",
+            because="The watch skips revisions 7,001 to 9,000. In a similar case with a few Pods, "
+            "Pod d gets a revision that the cache has already passed.",
         ),
     ),
 )
@@ -363,13 +365,15 @@ SECOND_NODE = Quiz(
             "Waiting until the first node has elected itself again.",
             belief="M36",
             refuted_by="second-node",
-            because="S2 counts from the moment it is added, and S1 alone is no longer a majority.",
+            because="One of two voters is not a majority. In a similar case, the second node, S2, "
+            "has yet to start, and S1 alone can serve no request.",
         ),
         Wrong(
             "Removing the failed member with `etcdctl member remove`.",
             belief="M9",
             refuted_by="second-node",
-            because="The removal is a log entry, and cannot be committed without S2.",
+            because="The removal is a log entry, which needs both voters. In a similar case, the "
+            "second node, S2, has yet to start, and can't be removed either.",
         ),
     ),
 )

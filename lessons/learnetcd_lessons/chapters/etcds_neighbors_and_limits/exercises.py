@@ -118,13 +118,15 @@ DATABASE_FULL = Quiz(
             "Grow the cluster to seven members.",
             belief="M9",
             refuted_by="five-copies",
-            because="Each new member receives a copy of everything.",
+            because="Each of the seven would hold all 7 GiB. In a similar case with five members, "
+            "every member stores every write.",
         ),
         Wrong(
             "Give each application its own member to write to.",
             belief="M20",
             refuted_by="five-copies",
-            because="S4 and S5 each take a write, and both writes end up on all five members.",
+            because="In a similar case with five members, S4 and S5 each take a write, and both "
+            "writes end up on all five.",
         ),
     ),
 )
@@ -143,13 +145,16 @@ GUARANTEED_FAILOVER = Quiz(
             "They elect a leader as soon as their timeouts differ enough.",
             belief="M35",
             refuted_by="unlucky-forever",
-            because="All three members are running here, and three elections in a row fail.",
+            because="A vote takes six seconds to come back, and no timeout is that long. In a "
+            "similar case, all members keep timing out together, and three elections in a row "
+            "fail.",
         ),
         Wrong(
             "They both win the same term, because the votes arrive late.",
             belief="M7",
             refuted_by="unlucky-forever",
-            because="Timing never endangers safety. The worst timing only leaves no leader.",
+            because="Each member still votes only once in a term. In a similar case, all members "
+            "keep timing out together, which only leaves them without a leader.",
         ),
     ),
 )

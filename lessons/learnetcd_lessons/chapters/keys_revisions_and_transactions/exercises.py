@@ -429,13 +429,16 @@ WHO_COMPARES = Quiz(
             "No, because the follower had version 1 when it arrived.",
             belief="M20",
             refuted_by="one-transaction-wins",
-            because="The member that receives a request only forwards it to the leader.",
+            because="The follower only forwards the transaction. In a similar case, two followers "
+            "forward conflicting transactions, and their order in the log decides.",
         ),
         Wrong(
             "No, because the leader still had version 1.",
             belief="M30",
             refuted_by="one-transaction-wins",
-            because="The leader appends both requests without evaluating them.",
+            because="The leader appends the transaction after the put, without evaluating it. In a "
+            "similar case, it appends two conflicting transactions, and the second fails only when "
+            "it is applied.",
         ),
     ),
 )
@@ -450,13 +453,16 @@ ATOMIC_REVISION = Quiz(
             "Only the first, because the others have revisions 9 and 10.",
             belief="M17",
             refuted_by="v3-one-revision",
-            because="Both balances change in revision 4, with no state in between.",
+            because="All three keys are created in revision 8. In a similar case, a transaction "
+            "moves money between two accounts, and both balances change in revision 4.",
         ),
         Wrong(
             "Those that fit into log entry 8.",
             belief="M17",
             refuted_by="v3-one-revision",
-            because="The revision counts changes to the store, not log entries.",
+            because="Revision 8 is the whole transaction, whichever log entry holds it. In a "
+            "similar case, a transaction moves money between two accounts, and one revision has "
+            "both balances.",
         ),
     ),
 )
@@ -475,13 +481,14 @@ THE_NEXT_NAME = Quiz(
             "Seven jobs in this queue must have been removed or lost.",
             belief="M31",
             refuted_by="in-order",
-            because="Here the keys are 1 and 4, although no job was ever removed.",
+            because="In a similar case, the keys are 1 and 4, although no job was ever removed.",
         ),
         Wrong(
             "Each directory has its own counter, and seven commands were rejected.",
             belief="M17",
             refuted_by="in-order",
-            because="Nothing is rejected here. Writes to another key advance the store's counter.",
+            because="In a similar case, nothing is rejected, but two writes to another key leave a "
+            "gap between the keys 1 and 4.",
         ),
     ),
 )
@@ -500,13 +507,15 @@ WHOSE_CLOCK = Quiz(
             "After 30 seconds, by S2's own clock.",
             belief="M32",
             refuted_by="ttl",
-            because="By S2's clock, the deadline has long passed, but x is still there.",
+            because="In a similar case, x has a TTL of one second. By S2's clock, the deadline has "
+            "long passed, but x is still there.",
         ),
         Wrong(
             "After exactly 60 seconds of real time.",
             belief="M7",
             refuted_by="ttl-leader-dies",
-            because="While there is no leader, nobody logs the time, so x outlives its TTL.",
+            because="In a similar case, the leader crashes. Until there is a new one, nobody logs "
+            "the time, so a key outlives its TTL.",
         ),
     ),
 )

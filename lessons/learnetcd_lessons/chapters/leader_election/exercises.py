@@ -294,7 +294,8 @@ WHO_IS_NEEDED = Quiz(
             "At once, because it was first.",
             belief="M7",
             refuted_by="empty-log-refused",
-            because="S3 times out first, but loses because it lacks a committed entry.",
+            because="Being first wins no votes. In a similar case, S3 times out first, but loses "
+            "because it lacks a committed entry.",
         ),
     ),
 )
@@ -314,7 +315,7 @@ AFTER_A_RESTART = Quiz(
             "It grants the vote, because S3's log is up to date.",
             belief="M4",
             refuted_by="lost-vote",
-            because="Here a member does forget its vote, and one term gets two leaders.",
+            because="In a similar case, S2 does forget its vote, and one term gets two leaders.",
         ),
         Wrong(
             "It stays silent until it hears from a leader.",
@@ -387,13 +388,15 @@ LONGER_TIMEOUTS = Quiz(
             "Acknowledged writes, because two leaders may commit different entries.",
             belief="M7",
             refuted_by="higher-term-deposes",
-            because="An unnecessary election replaces the leader, and does no other harm.",
+            because="In a similar case, one follower times out too early. That replaces the "
+            "leader, and does no other harm.",
         ),
         Wrong(
             "The guarantee of one leader per term.",
             belief="M7",
             refuted_by="vote-once",
-            because="Two members time out at the same instant, but each voter still has one vote.",
+            because="In a similar case, two members time out at the same instant, but each voter "
+            "still has one vote.",
         ),
     ),
 )

@@ -444,13 +444,15 @@ HOW_OFTEN = Quiz(
             "Exactly one, because only one worker can claim the job.",
             belief="M38",
             refuted_by="done-by-two",
-            because="Oak's claim expires while it is working, so Elm does the same job.",
+            because="A claim can expire while its worker is busy. In the run, that happens to the "
+            "worker Oak, so Elm does the same job.",
         ),
         Wrong(
             "Exactly one, because only one worker can mark the job as done.",
             belief="M38",
             refuted_by="done-by-two",
-            because="Oak's mark is rejected, but by then it has already done the work.",
+            because="A worker whose claim has expired can't mark the job as done, but by then it "
+            "has already sent the email.",
         ),
     ),
 )

@@ -431,7 +431,8 @@ AT_THE_LEADER = Quiz(
             "Only the current value, because all writes go through the leader.",
             belief="M3",
             refuted_by="deposed-leader",
-            because="There is one leader per term. Here S1 and S2 lead different terms at once.",
+            because="The others elect a new leader during the pause. In a similar case, S1 is "
+            "partitioned instead of frozen, and still serves reads while S2 leads a later term.",
         ),
         Wrong(
             "Only an error, because the member has stepped down by then.",
@@ -482,13 +483,15 @@ AFTER_THE_QUESTION = Quiz(
             "Nothing, because followers wait ten ticks before they start an election.",
             belief="M7",
             refuted_by="lease-pause",
-            because="Here S1 trusts its clock in that way, and does not notice that it was paused.",
+            because="A paused leader counts no ticks, but its followers do. In a similar case, S1 "
+            "trusts its clock, and does not notice that it was paused.",
         ),
         Wrong(
             "The read can return a value too early, before every member has it.",
             belief="M19",
             refuted_by="linearizable-read",
-            because="S3 is down here. One follower's response is enough to confirm the leader.",
+            because="A value is committed once a majority has it. In a similar case, S3 is down, "
+            "and one follower's response is enough for a linearizable read.",
         ),
     ),
 )

@@ -412,7 +412,8 @@ AT_A_FOLLOWER = Quiz(
             "2, because S3 stored the write before it told the other members.",
             belief="M20",
             refuted_by="forwarding",
-            because="S3's log stays empty until the entry arrives from the leader.",
+            because="In a similar case, a client sends x=1 to S3, whose log stays empty until the "
+            "entry arrives from the leader.",
         ),
         Wrong(
             "The old value, because only the leader accepts writes.",
@@ -436,13 +437,15 @@ TIMED_OUT = Quiz(
             "110, because only one request succeeded.",
             belief="M8",
             refuted_by="retry-duplicates",
-            because="Here the client retries, and the write takes effect twice.",
+            because="If the first request commits too, the balance is 120. In a similar case, a "
+            "client retries x=1, and the write takes effect twice.",
         ),
         Wrong(
             "120, because Raft never loses a write.",
             belief="M8",
             refuted_by="unknown-lost",
-            because="Here the entry is overwritten and never takes effect.",
+            because="If the first request never commits, the balance is 110. In a similar case, a "
+            "write of x=1 gets no response, and its entry is overwritten.",
         ),
     ),
 )
@@ -460,13 +463,15 @@ SECOND_ROUND = Quiz(
             "They already have, or the client would not have its OK.",
             belief="M21",
             refuted_by="write-and-commit",
-            because="The leader responds to its client before any follower knows of the commit.",
+            because="In a similar case without the crash, the leader responds to its client before "
+            "any follower knows of the commit.",
         ),
         Wrong(
             "Within milliseconds, because the two of them are a majority.",
             belief="M22",
             refuted_by="write-and-commit",
-            because="Followers exchange no messages with each other, so they can't count.",
+            because="Followers exchange no messages with each other, so they can't count. In a "
+            "similar case without the crash, they wait for the leader's commit index.",
         ),
     ),
 )

@@ -271,15 +271,15 @@ TWO_NEW_ONES = Quiz(
             "Yes, because a quorum is two members, both before and after.",
             belief="M14",
             refuted_by="two-membership-changes",
-            because="What matters is whether two quorums must share a member. Here, S3 has not "
-            "applied the changes, and its quorum shares none with that of S1.",
+            because="What matters is whether two quorums must share a member. In a similar case, "
+            "two members are added at once, and an old and a new majority both commit.",
         ),
         Wrong(
             "Yes, because S1 and S2 are a majority, both before and after.",
             belief="M14",
             refuted_by="two-membership-changes",
-            because="Nothing keeps S1 and S2 together. Here, a partition puts them into different "
-            "majorities.",
+            because="Nothing keeps S1 and S2 together. In a similar case, two members are added at "
+            "once, and a partition puts S1 and S2 into different majorities.",
         ),
     ),
 )
@@ -297,14 +297,16 @@ THE_SECOND_MEMBER = Quiz(
         Wrong(
             "They succeed at both running members.",
             belief="M36",
-            refuted_by="grow-from-one",
-            because="The write of x=2 waits until S2 has started.",
+            refuted_by="dead-member-counts",
+            because="Both running members store the write, but it can't commit until the fourth "
+            "has started.",
         ),
         Wrong(
             "They succeed only at the leader.",
             belief="M24",
-            refuted_by="grow-from-one",
-            because="S1 has x=2 in its log, but can't commit it alone.",
+            refuted_by="dead-member-counts",
+            because="The leader has the write in its log, but can't commit it with two copies out "
+            "of four.",
         ),
     ),
 )
@@ -323,7 +325,7 @@ A_LEARNER_HELPS = Quiz(
             "Nothing, because two of three members store each entry.",
             belief="M2",
             refuted_by="learner",
-            because="S1 knows that the learner has x=2, but may not count that copy.",
+            because="The leader knows that the learner has the entry, but may not count that copy.",
         ),
         Wrong(
             "The learner has to be promoted in its place.",

@@ -181,13 +181,15 @@ ONE_SLOW_FOLLOWER = Quiz(
             "Slow writes now, and during the reboot too.",
             belief="M19",
             refuted_by="hidden-slow-disk",
-            because="The first write is acknowledged long before S3 has synced it.",
+            because="Until the reboot, no write waits for the slow followers. In a similar case "
+            "with three members, a write is acknowledged long before the slow S3 has synced it.",
         ),
         Wrong(
             "Fast writes now, and during the reboot too.",
             belief="M63",
             refuted_by="hidden-slow-disk",
-            because="Once S2 is down, a write is still waiting for S3 after 400 ms.",
+            because="During the reboot, every quorum includes a slow follower. In a similar case "
+            "with three members, once S2 is down, a write has to wait for the slow S3.",
         ),
     ),
 )
@@ -206,7 +208,7 @@ DELETE_EVERYTHING = Quiz(
             "It shrinks by about half.",
             belief="M62",
             refuted_by="out-of-space",
-            because="The only key is deleted, and the file grows.",
+            because="In a similar case, the only key is deleted, and the file grows.",
         ),
         Wrong(
             "It shrinks at the next compaction.",

@@ -300,13 +300,15 @@ DEAD_OR_DEAF = Quiz(
             "The second, because all of its members are running.",
             belief="M35",
             refuted_by="deaf-leader",
-            because="x=2 is never committed here, and no member starts an election.",
+            because="In the second cluster, no write is ever committed, and no member starts an "
+            "election.",
         ),
         Wrong(
             "Neither. In both, the two followers are a majority and continue without the leader.",
             belief="M35",
             refuted_by="deaf-leader",
-            because="They could continue, but they keep receiving heartbeats, so they never try.",
+            because="In the second cluster, the followers keep receiving heartbeats, so they never "
+            "try.",
         ),
     ),
 )
@@ -324,13 +326,15 @@ WAIT_LONGER = Quiz(
             "The disruptions stop, because the follower now waits long enough for the leader.",
             belief="M7",
             refuted_by="one-way-cut",
-            because="The heartbeats to S3 are lost, not late, so its timer eventually fires.",
+            because="The heartbeats to that follower are lost, not late, so its timer eventually "
+            "fires.",
         ),
         Wrong(
             "Safety is at risk, because members with wrong timeouts can commit different entries.",
             belief="M7",
             refuted_by="fast-clock",
-            because="One timer is off by a factor of twenty here, and every invariant still holds.",
+            because="In a similar case, one member's clock runs twenty times too fast, and every "
+            "invariant still holds.",
         ),
     ),
 )
@@ -370,13 +374,15 @@ ONE_REVISION = Quiz(
             "10, one more for each key",
             belief="M17",
             refuted_by="v3-one-revision",
-            because="Both balances change in revision 4, with no state in between.",
+            because="All three keys change in revision 8. In a similar case, a transaction moves "
+            "money between two accounts, and both balances change in revision 4.",
         ),
         Wrong(
             "It depends on the length of the Raft log.",
             belief="M17",
             refuted_by="v3-one-revision",
-            because="The revision counts changes to the store, not log entries.",
+            because="The revision counts changes to the store, not log entries. In a similar case, "
+            "a transaction changes two balances, and the revision grows by one.",
         ),
     ),
 )

@@ -276,13 +276,15 @@ SURVIVOR = Quiz(
             "Not at all, because the leader stays up and has all the data.",
             belief="M24",
             refuted_by="spare",
-            because="Here too, half of the members are up. The write waits until S2 returns.",
+            because="The leader needs three of the four members. In a similar case, one of two "
+            "members is down, and a write waits until it returns.",
         ),
         Wrong(
             "Until an operator enables them again.",
             belief="M23",
             refuted_by="spare",
-            because="S1 resumes by itself as soon as S2 responds again.",
+            because="Writes resume when the follower is back. In a similar case with two members, "
+            "S1 commits again as soon as S2 responds.",
         ),
     ),
 )
@@ -301,13 +303,15 @@ FOURTH_MEMBER = Quiz(
             "Writes are as fast as before, and one more member may fail.",
             belief="M9",
             refuted_by="four-members",
-            because="When two of four members fail, the other two are not a majority.",
+            because="Three of six members are not a majority. In a similar case, two of four fail, "
+            "and the other two can't commit.",
         ),
         Wrong(
             "Writes from Australia get faster, because three members there can commit them.",
             belief="M9",
             refuted_by="nearest-two",
-            because="Every write goes through the leader, and a larger quorum means a longer wait.",
+            because="Every write goes through the leader in Europe. In a similar case with five "
+            "members, the leader waits for two followers; with six, it would wait for three.",
         ),
     ),
 )

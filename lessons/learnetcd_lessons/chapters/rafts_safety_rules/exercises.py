@@ -334,13 +334,17 @@ ON_A_MAJORITY = Quiz(
             "Now, because four members have it, and two have a later one.",
             belief="M2",
             refuted_by="fig8-on",
-            because="Here a majority has b, and it is overwritten anyway.",
+            because="The member with the log `1 3` could still win three votes, and overwrite it. "
+            "In a similar case with three members, a majority has the entry b, and it is "
+            "overwritten anyway.",
         ),
         Wrong(
             "Once it knows that all four members have synced it.",
             belief="M2",
             refuted_by="fig8-on",
-            because="Here b is durable on a majority, but it is from an earlier term.",
+            because="Syncing it doesn't keep the member with the log `1 3` from winning. In a "
+            "similar case with three members, the entry b is durable on a majority, and is "
+            "overwritten anyway.",
         ),
     ),
 )
@@ -382,13 +386,15 @@ TWO_AT_ONCE = Quiz(
             "Election Safety, because there are two leaders.",
             belief="M3",
             refuted_by="cut-leader",
-            because="This run has two leaders at once, and every invariant holds.",
+            because="Election Safety allows one leader in each term. In a similar case, S1 and S2 "
+            "lead at once, and every invariant holds.",
         ),
         Wrong(
             "Leader Completeness, because S3 lacks S1's newest entries.",
             belief="M24",
             refuted_by="cut-leader",
-            because="S1's newest entry is not committed, so a new leader doesn't need it.",
+            because="S1's newest entries are not committed, so S3 doesn't need them. In a similar "
+            "case, S2 becomes the leader without S1's x=A.",
         ),
     ),
 )

@@ -389,13 +389,15 @@ MAY_IT_FORGET = Quiz(
             "All of them, until S3 has acknowledged them.",
             belief="M19",
             refuted_by="shrinking-log",
-            because="S3 has no entries here, yet the others discard four of them.",
+            because="In a similar case with a short log, S3 has no entries, yet the others discard "
+            "four of them.",
         ),
         Wrong(
             "None, but S3 can then never catch up, and must be replaced.",
             belief="M28",
             refuted_by="shrinking-log",
-            because="S3 never receives the entry y=1, but gets the key from the snapshot.",
+            because="In a similar case with a short log, S3 never receives the entry y=1, but gets "
+            "the key from the snapshot.",
         ),
     ),
 )
@@ -413,13 +415,15 @@ DELETED_BY_MISTAKE = Quiz(
             "Restart the members, so that each loads its snapshot.",
             belief="M16",
             refuted_by="deleted-everywhere",
-            because="S3 does load its snapshot, but then applies the later entry that deletes x.",
+            because="In a similar case, a script deletes one key, x. S3 does load its snapshot, "
+            "but then applies the later entry that deletes x.",
         ),
         Wrong(
             "Start a member that was down at the time, so that the others can copy its keys.",
             belief="M16",
             refuted_by="deleted-everywhere",
-            because="S3 was down. It catches up with the leader, not the other way around.",
+            because="In a similar case, S3 is down while a script deletes one key. It catches up "
+            "with the leader, not the other way around.",
         ),
     ),
 )
@@ -438,14 +442,15 @@ UNDER_THE_OLD_ID = Quiz(
             "Start it on the copy, and let the leader send the rest.",
             belief="M4",
             refuted_by="lost-disk",
-            because="The leader can resend entries, but not votes. Here S2 votes twice in term 1.",
+            because="The leader can resend entries, but not votes. In a similar case, S2 starts "
+            "with an empty disk, and votes twice in term 1.",
         ),
         Wrong(
             "Start it on the copy, but only if no key has changed since.",
             belief="M4",
             refuted_by="lost-disk",
-            because="No key is written here. One lost vote is enough to elect two leaders in the "
-            "same term.",
+            because="The member may have voted since yesterday. In a similar case, no key is "
+            "written, but S2 loses its vote with its disk, and one term gets two leaders.",
         ),
     ),
 )

@@ -235,13 +235,15 @@ TIMEOUT = Quiz(
             "It is skipped, because no client is waiting for it.",
             belief="M8",
             refuted_by="unknown-committed",
-            because="Here the client gets no response, yet its write is committed.",
+            because="The entry stays in the leader's log. In a similar case, the leader crashes "
+            "and the client gets no response, yet its write is committed.",
         ),
         Wrong(
             "Nothing more, because the leader has already applied it.",
             belief="M24",
             refuted_by="unknown-lost",
-            because="Here the leader has the entry in its log, but never applies it.",
+            because="A leader applies only committed entries. In a similar case, a leader that is "
+            "cut off has the entry in its log, but never applies it.",
         ),
     ),
 )

@@ -280,13 +280,15 @@ AFTER_THE_NIGHT = Quiz(
             "At 0, until the leader refills it.",
             belief="M18",
             refuted_by="all-crash",
-            because="Here all three members crash at once, and the write still survives.",
+            because="Entries 1 to 7 are on the member's own disk. In a similar case, all three "
+            "members crash at once, and a write still survives.",
         ),
         Wrong(
             "At 9 every time.",
             belief="M18",
             refuted_by="crash-durability",
-            because="S2 had received z but not yet synced it, and the crash loses that entry.",
+            because="Entries 8 and 9 may have been only in memory. In a similar case, S2 has "
+            "received z=3 but not yet synced it, and a crash loses that entry.",
         ),
     ),
 )
@@ -335,7 +337,8 @@ NEW_DISK = Quiz(
             "Start it from a copy of S1's data directory.",
             belief="M4",
             refuted_by="lost-disk",
-            because="The copy has S1's identity and votes, so S2's are lost just as they are here.",
+            because="The copy has S1's identity and votes, so S2's are lost. In a similar case, S2 "
+            "starts with an empty disk, and votes twice in one term.",
         ),
     ),
 )

@@ -506,13 +506,15 @@ NO_NEWS = Quiz(
             "That the key has not changed during that hour.",
             belief="M29",
             refuted_by="silence",
-            because="A write of x is acknowledged here, while the watcher at S3 receives nothing.",
+            because="In a similar case, a client watches x at S3, which is partitioned. A write of "
+            "x is acknowledged, but the watcher receives nothing.",
         ),
         Wrong(
             "That the member is in touch with the leader, or the notifications would have stopped.",
             belief="M29",
             refuted_by="silence",
-            because="The partition separates the members. The client's connection is unaffected.",
+            because="A member sends those notifications without asking the leader. In a similar "
+            "case, S3 is partitioned from the other members, and its client's watch stays open.",
         ),
     ),
 )
