@@ -72,6 +72,11 @@ class QuestionPart(Part):
         return next((index for index, one in enumerate(self.options) if one.is_marked), None)
 
     @property
+    def is_poll(self) -> bool:
+        """Whether no option is correct."""
+        return not self.is_prediction and self.marked_option is None
+
+    @property
     def question(self) -> Question:
         """The question as the class sees it."""
         return Question(self.text, tuple(option.text for option in self.options))

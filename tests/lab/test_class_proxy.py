@@ -84,7 +84,7 @@ def nginx(folder: Path, setup: str, upstream_port: int) -> Iterator[str]:
 
 
 @contextmanager
-def lecture(port: int, url: str) -> Iterator[None]:
+def lecture(port: int, url: str, typed: bytes = b"") -> Iterator[None]:
     """Run the command in a terminal, and kill it at the end."""
     terminal, device = pty.openpty()
     command = [sys.executable, "-m", "learnetcd", "class", SHORT, "--terminal"]
@@ -96,6 +96,7 @@ def lecture(port: int, url: str) -> Iterator[None]:
         env=os.environ | {"TERM": "xterm-256color", "COLUMNS": "80", "LINES": "24"},
     )
     os.close(device)
+    os.write(terminal, typed)
 
     def discard_output() -> None:
         with suppress(OSError):
@@ -193,7 +194,7 @@ def test_a_vote_survives_a_bad_gateway_and_a_killed_lecture(
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     (phone, projector), port = pages, free_port()
     with nginx(tmp_path, "prefix removed", port) as url:
-        with lecture(port, url):
+        with lecture(port, url, typed=b"\n"):  # Enter, after its warnings
             wait_until(lambda: any(record.page for record in read_records(record_paths())))
             secret = next(read_records(record_paths())).page.rpartition("/")[2]
             projector.goto(f"{url}stage#{secret}")

@@ -1,6 +1,7 @@
 """A class can be stopped and resumed anywhere, whatever else is in the folder of records."""
 
 import json
+import os
 import socket
 from argparse import Namespace
 from pathlib import Path
@@ -122,6 +123,17 @@ def test_the_command_warns_of_giveaways_and_opens_the_lecture(
     assert capsys.readouterr().err == ""
     run_class_command(monkeypatch, lecture=SHORT)
     assert capsys.readouterr().err.count("Warning: lecture election, line ") == 2
+
+
+@pytest.mark.outside
+@pytest.mark.parametrize(("lecture", "unread"), [(SHORT, b"second\n"), ("election", b"first\n")])
+def test_only_a_lecture_with_warnings_waits_for_enter(monkeypatch, lecture, unread):
+    keyboard, device = os.openpty()
+    with open(keyboard, "wb", buffering=0) as keys, open(device) as stdin:
+        monkeypatch.setattr("sys.stdin", stdin)
+        keys.write(b"first\nsecond\n")
+        run_class_command(monkeypatch, lecture=lecture)
+        assert stdin.buffer.readline() == unread
 
 
 @pytest.mark.outside

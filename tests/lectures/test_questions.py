@@ -13,6 +13,7 @@ from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.spoilers import LectureStage
+from learnetcd_lectures.terminal.notes import note_lines
 from learnetcd_lectures.terminal.slides import answer_lines
 from tests.lectures.helpers import start_presentation
 
@@ -78,6 +79,14 @@ def test_the_caption_of_the_step_before_does_not_return_with_the_answer(tmp_path
 def test_the_note_of_a_question_stays_during_the_vote(tmp_path):
     lecture = at_question(tmp_path, f"{SCENE}# Wait a minute.\n{POLL}").presentation
     assert notes_at(lecture.parts, lecture.position) == ("Wait a minute.", "")
+
+
+@pytest.mark.parametrize("text", [POLL, MARKED])
+def test_the_notes_say_which_questions_are_polls(tmp_path, text):
+    lecture = at_question(tmp_path, SCENE + text).presentation
+    lines = note_lines(lecture.rehearsed, lecture.record, 120, lambda: 0)
+    for notes in (" ".join(line.text for line in lines), str(lecture.room.speaker_notes)):
+        assert ("a poll" in notes) == (text == POLL)
 
 
 def test_a_recording_keeps_the_counts_of_a_poll(tmp_path):

@@ -50,6 +50,11 @@ def correct_option(question_part: QuestionPart, parts: Sequence[Part]) -> int | 
     return next(part.right for part in after if isinstance(part, AnswerPart))
 
 
+def describe_question(part: QuestionPart) -> str:
+    """A question's text. A poll is called one, since its author may have meant to add an answer."""
+    return f"{part.text} (a poll: no option is marked correct)" if part.is_poll else part.text
+
+
 def describe_answer(part: AnswerPart) -> str:
     """What the class is about to see."""
     return "The votes" if part.right is None else "The votes and the answer"

@@ -26,6 +26,7 @@ from learnetcd_lectures.lecturer.cues import (
     NO_PHONES_TITLE,
     correct_option,
     describe_answer,
+    describe_question,
     format_time_left,
     hands_example,
     notes_at,
@@ -158,7 +159,7 @@ def speaker_notes(presentation: Presentation, elapsed_s: float) -> dict[str, Any
         question_part = latest_question(parts, position)
         assert question_part is not None, "a question comes before its answer"
         notes["question"] = {
-            "text": question_part.text,
+            "text": describe_question(question_part),
             "options": question_part.question.options,
             "reasons": [option.explanation for option in question_part.options],
             "right": correct_option(question_part, parts),
@@ -173,8 +174,9 @@ def preview_next_screen(presentation: Presentation) -> dict[str, Any]:
     match presentation.parts[presentation.position + 1 :]:
         case [Card(title=title, points=points), *_]:
             return {"kind": "card", "title": title, "points": points}
-        case [QuestionPart(question=question), *_]:
-            return {"kind": "question", "title": question.text, "points": question.options}
+        case [QuestionPart(question=question) as part, *_]:
+            title = describe_question(part)
+            return {"kind": "question", "title": title, "points": question.options}
         case [AnswerPart(explanation=why) as answer, *_]:
             return {"kind": "answer", "title": describe_answer(answer), "points": [why]}
         case [_, *_]:

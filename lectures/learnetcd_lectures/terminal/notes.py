@@ -18,6 +18,7 @@ from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecturer.cues import (
     correct_option,
     describe_answer,
+    describe_question,
     format_time_left,
     hands_example,
     notes_at,
@@ -113,8 +114,8 @@ def _describe(part: Part) -> str:
             return f"The key {line}" if len(line) == 1 else f"The keys {line}"
         case ActionPart(line=line):
             return line
-        case QuestionPart(text=text):
-            return f"The question: {text}"
+        case QuestionPart():
+            return f"The question: {describe_question(part)}"
     assert isinstance(part, AnswerPart)
     return describe_answer(part)
 
@@ -140,7 +141,7 @@ def _vote_lines(
     right = correct_option(question, parts)
     vote = record.votes.get(str(question.number))
     counts = vote.counts if vote else [0] * len(question.options)
-    lines = prose(question.text, width, "title")
+    lines = prose(describe_question(question), width, "title")
     for index, (option, count) in enumerate(zip(question.options, counts, strict=True)):
         symbol = "✓" if index == right else " "
         label = f"{symbol} {ascii_uppercase[index]} {count:>4}  "
