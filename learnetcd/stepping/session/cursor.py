@@ -214,6 +214,21 @@ class Cursor:
         # Going forward must not repeat the undone move; only `redo` does that.
         self.follows = False
 
+    def mark_as_played(self) -> None:
+        """Note that Play made the last move."""
+        self.undo_stack[-1] = replace(self.undo_stack[-1], is_played=True)
+
+    def undo_with_played(self) -> None:
+        """Undo the user's last move together with what Play has added, and `redo` them as one."""
+        end = self.position
+        first_played = None
+        while len(self.undo_stack) > 1 and self.undo_stack[-1].is_played:
+            first_played = self.undo_stack.pop()
+        if first_played:
+            self.go_to(first_played)
+        self.undo(resumes=True)
+        self.redo_stack[-1] = end
+
     def _has_action(self, after: int, last: int) -> bool:
         """Whether any of these steps, which lie ahead, would not have happened by itself."""
         if last <= after:

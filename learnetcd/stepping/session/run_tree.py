@@ -52,6 +52,8 @@ class Position:
     """Whether *forward* repeats the recorded steps ahead."""
     branch_length: int = field(default=0, compare=False)
     """The length of the branch when the cursor was here, which tells what a move has added."""
+    is_played: bool = field(default=False, compare=False)
+    """On the undo stack: whether Play made the move that began here, and not the user."""
 
 
 class FreeRun(NamedTuple):

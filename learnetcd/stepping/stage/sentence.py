@@ -45,6 +45,12 @@ class Noun:
     elements: tuple[str, ...]
 
 
+class Suggestion(str):
+    """The part of a caption that says what to try next."""
+
+    __slots__ = ()
+
+
 class Sentence(str):
     """A string that keeps its parts. Any string operation on it returns plain text."""
 
@@ -91,6 +97,11 @@ class Sentence(str):
         """The elements that its nouns name."""
         nouns = (part for part in self.parts if isinstance(part, Noun))
         return tuple(dict.fromkeys(element for noun in nouns for element in noun.elements))
+
+
+def without_suggestion(caption: str) -> Sentence:
+    """A caption for Play, during which suggestions that take turns would flicker."""
+    return Sentence(*(part for part in Sentence(caption).parts if not isinstance(part, Suggestion)))
 
 
 class Actor:

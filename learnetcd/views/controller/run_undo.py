@@ -49,6 +49,17 @@ class UndoHistory:
         finally:
             self._record(is_action=is_action)
 
+    @contextmanager
+    def playing(self) -> Iterator[None]:
+        """Join the beat that the block adds to the previous move, so that one undo reverts both."""
+        self._record()
+        count = len(self._done)
+        was_at_end = self._run.view().at_end
+        yield
+        self._record()
+        if was_at_end and count:
+            self._done[count - 1 :] = [self._done[count - 1]._replace(end=self._here)]
+
     def undo(self) -> None:
         """Undo the last move."""
         self._record()

@@ -21,7 +21,7 @@ from learnetcd.stepping.stage.captions.advice import suggestions
 from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.nouns import CaptionSubject
 from learnetcd.stepping.stage.reasons import faults, replication
-from learnetcd.stepping.stage.sentence import Sentence
+from learnetcd.stepping.stage.sentence import Sentence, Suggestion
 from learnetcd.stepping.stage.spans import Span
 from learnetcd.stepping.stage.steps import Step, Tracer
 
@@ -51,7 +51,7 @@ def ending_caption(span: Span, rounds: int, *, gives_advice: bool) -> Caption | 
     caption = Caption(caption.sentence, caption.reason.given(_describe_etcd_difference(span)))
     if gives_advice and (choices := suggestions(world)):
         advice = choices[rounds % len(choices)]  # they take turns
-        sentence = Sentence(caption.sentence, f" Try {advice.action}.")
+        sentence = Sentence(caption.sentence, Suggestion(f" Try {advice.action}."))
         return Caption(sentence, caption.reason.given(advice.note))
     return caption
 

@@ -7,6 +7,7 @@ from textwrap import shorten
 
 from learnetcd.stepping.stage.reasons import NO_REASON
 from learnetcd.stepping.stage.reasons.messages import RULES
+from learnetcd.stepping.stage.sentence import Sentence, Suggestion
 from learnetcd.stepping.tiny_cluster.beats.step import Cause, Effect, Step
 from learnetcd.stepping.tiny_cluster.captions.changes import clauses, joined
 from learnetcd.stepping.tiny_cluster.captions.clients import describe_request, describe_response
@@ -136,14 +137,15 @@ def _idle(step: Step) -> Words:
     if not any(state.is_up for state in states):
         return Words("Nothing happens, because no member is running.", "Restart a member.")
     leaders = [state for state in states if state.role == "leader"]
+    suggestion = Suggestion(" Write a key, or crash a member.")
     if any(map(_has_unacknowledged_entries, leaders)):
         return Words(
-            "Only heartbeats and retries are sent. Write a key, or crash a member.",
+            Sentence("Only heartbeats and retries are sent.", suggestion),
             "A leader sends entries again until it has their acknowledgment. Next skips that.",
         )
     if leaders:
         return Words(
-            "Only heartbeats are sent. Write a key, or crash a member.",
+            Sentence("Only heartbeats are sent.", suggestion),
             "Next skips the heartbeats and the replies that change nothing.",
         )
     return Words(
