@@ -200,7 +200,12 @@ def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
     for index, option in enumerate(answer_sheet.shuffled_options(quiz)):
         letter = ascii_uppercase[index]
         feedback = explanations.quiz_feedback(quiz, option)
-        run = frames.collapsible_stepper(option.refuted_by) if isinstance(option, Wrong) else ""
+        run = ""
+        if isinstance(option, Wrong):
+            if lesson.is_shown_after_quiz(chapter.body(), quiz.name, option.refuted_by):
+                feedback += " The player below shows this run."
+            else:
+                run = frames.collapsible_stepper(option.refuted_by)
         is_right = not isinstance(option, Wrong)
         rows.append(answer_html(f"{letter}. {option.text}", feedback, run, is_right=is_right))
     quiz_number = chapter.quizzes.index(quiz) + 1

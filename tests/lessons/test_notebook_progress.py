@@ -46,7 +46,7 @@ def test_a_prediction_counts_once_its_wrong_answer_is_corrected(lesson_folder):
     for number in range(1, count + 1):
         letter = "A" if number == 2 else correct_letter("3.1", number)
         lesson.saver.save_answer("3.1", number, letter)
-    assert "questions left: 2" in repr(lesson.progress())
+    assert "(retry question 2)" in repr(lesson.progress())
     assert lesson.predict("next_leader").question["number"] == 2
     lesson.predict("next_leader", 2, correct_letter("3.1", 2))
     state = Progress.read(lesson_folder).for_exercise("3.1")
@@ -54,12 +54,13 @@ def test_a_prediction_counts_once_its_wrong_answer_is_corrected(lesson_folder):
     assert state.first_score == f"{count - 1} of {count}"
 
 
-def test_the_next_question_is_one_that_is_still_open(lesson_folder):
+def test_the_browser_learns_which_questions_are_solved(lesson_folder):
     lesson = Lesson(3, lesson_folder)
     lesson.saver.save_answer("3.1", 2, correct_letter("3.1", 2))
     widget = lesson.predict("next_leader")
-    widget._handle_custom_msg({"number": 2}, [])
-    assert widget.question["number"] == 3
+    widget._handle_custom_msg({"number": 1, "letter": "A"}, [])
+    assert dict(widget.results) == {1: False, 2: True}
+    assert "(answer questions 1, 3, 4 and 5)" in repr(lesson.progress())
 
 
 def test_each_chapter_is_on_one_route():

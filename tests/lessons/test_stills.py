@@ -51,14 +51,26 @@ def test_an_editor_and_a_form_leave_stills(stills: list[str]):
     assert "must differ" in stills[-1]
 
 
+def test_a_wrong_answer_opens_a_player_unless_the_next_cell_has_that_run(lesson: Lesson):
+    card = lesson.quiz("who_is_needed")
+    players = {}
+    for letter, text in zip("ABC", card.buttons.question["options"], strict=True):
+        card.answer(letter)
+        players[text] = [player.session.view().scene for player in card.children[1:]]
+    assert players == {
+        "After a few milliseconds.": [],
+        "After about 600 ms.": [],
+        "At once, because it was first.": ["empty-log-refused"],
+    }
+
+
 def test_questions_reopen_with_their_saved_answers(lesson: Lesson):
     assert lesson.quiz("split").buttons.reply == {}
     lesson.quiz("split").answer("A")
     card = lesson.quiz("split")
     assert (card.buttons.reply["letter"], card.buttons.reply["tone"]) == ("A", "wrong")
-    assert len(card.children) == 2  # with the run that refutes it
     card.answer("C")
-    assert (len(card.children), card.buttons.reply["tone"]) == (1, "right")
+    assert card.buttons.reply["tone"] == "right"
 
     lesson.predict("next_leader", 1, "B")
     lesson.predict("next_leader", 2, "A")

@@ -61,15 +61,13 @@ async function unfold(details) {
   details.removeAttribute("tabindex");
 }
 
-// The questions of a prediction exercise. With Python, the first answer to each is saved, as on paper.
+// The questions of a prediction exercise. With Python, their answers are saved.
 async function predict(place) {
   const questions = await unpack(place.dataset.questions);
-  const answered = new Set();
   const predictions = new Predictions({
     open: (number) => predictions.ask(questions[number - 1]),
     answer(question, letter) {
-      if (HAS_PYTHON && !answered.has(question)) saveAnswer(place.dataset.exercise, question, letter);
-      answered.add(question);
+      if (HAS_PYTHON) saveAnswer(place.dataset.exercise, question, letter);
     },
   });
   place.replaceChildren(predictions.element);

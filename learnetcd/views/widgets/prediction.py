@@ -26,6 +26,8 @@ class Predictions(HasStill, Widget):
     question = traitlets.Dict().tag(sync=True)
     warning = traitlets.Unicode().tag(sync=True)
     """Why the last answer was not saved."""
+    results = traitlets.List().tag(sync=True)
+    """For each answered question: its number, and whether the answer is correct."""
 
     def __init__(
         self,
@@ -45,11 +47,14 @@ class Predictions(HasStill, Widget):
         self._on_answer = on_answer
         self._picture_of = picture_of
         self._answers = answers
-        super().__init__(question=self._question(first))
+        super().__init__(question=self._question(first), results=self._results())
         self.on_msg(self._receive)
 
     def _question(self, number: int) -> dict[str, Any]:
         return self._question_of(number) | {"earlier": self._summary()}
+
+    def _results(self) -> list[tuple[int, bool]]:
+        return [(number, is_correct) for number, (_, is_correct) in self._answers.items()]
 
     def _summary(self) -> str:
         if not self._answers:
@@ -68,19 +73,12 @@ class Predictions(HasStill, Widget):
                 self.warning = warning if isinstance(warning, str) else ""
                 is_correct = letter == ascii_uppercase[self.question["right"]]
                 self._answers[number] = (letter, is_correct)
+                self.results = self._results()
             case {"number": int(number)}:
-                self.question = self._question(self._first_unsolved(number))
+                self.question = self._question(number)
             case {"resend": True}:
                 self.send_state("question")
         self.update_still()
-
-    def _first_unsolved(self, start: int) -> int:
-        """Skip the questions that have a correct answer, if another one is left after them."""
-        for number in range(start, self.question["count"] + 1):
-            _, is_correct = self._answers.get(number, ("", False))
-            if not is_correct and number != self.question["number"]:
-                return number
-        return start
 
     def still(self) -> list[Markup]:
         """The reader's answers so far, and the open question."""

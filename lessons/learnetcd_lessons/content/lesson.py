@@ -408,6 +408,14 @@ def scenes_that_answer_a_quiz(parts: Iterable[Part]) -> set[str]:
     }
 
 
+def is_shown_after_quiz(parts: Iterable[Part], quiz: str, scene: str) -> bool:
+    """Whether a scene directly follows a quiz, whose feedback then needs no player of its own."""
+    return any(
+        before == QuizPart(quiz) and isinstance(part, ScenePart) and part.scene == scene
+        for before, part in pairwise(parts)
+    )
+
+
 def find_markup_roles(text: str, kind: str) -> tuple[str, ...]:
     """All claims or all terms that are marked in a text."""
     return tuple(match[3] or match[2] for match in ROLE.finditer(text) if match[1] == kind)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from learnetcd.util.text import count
+from learnetcd.util.text import count, join_with_and
 from learnetcd_lessons.checks.exercise import LabStage, Predict, can_run_here
 from learnetcd_lessons.content import course, lesson, unnumbered
 from learnetcd_lessons.content.chapter import (
@@ -172,7 +172,11 @@ def _open_questions(id_: str, lessons_dir: Path | None) -> str:
 
     if exercise is not None:
         numbers = [str(number) for number in range(1, len(exercise.rounds) + 1) if is_open(number)]
-        return f" (questions left: {', '.join(numbers)})" if answers and numbers else ""
+        if not (answers and numbers):
+            return ""
+        verb = "retry" if all(int(number) in answers for number in numbers) else "answer"
+        noun = "question" if len(numbers) == 1 else "questions"
+        return f" ({verb} {noun} {join_with_and(numbers)})"
     chapter = chapter_by_id(id_)
     headings = prose.headings(chapter)
     places = []

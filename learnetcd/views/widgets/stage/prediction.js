@@ -20,6 +20,8 @@ export class Predictions {
   /** The index of the learner's answer, until its verdict is shown. @type {number | undefined} */
   #pending;
   #host;
+  /** Whether each answered question was answered correctly, by its number. */
+  #results;
   #stage = new Stage({
     send: ({ do: action, target }) => action === "predict" && this.#pick(target),
     onRest: () => this.#revealAtEnd(),
@@ -33,9 +35,11 @@ export class Predictions {
   #earlier = html("p", { className: "earlier" });
   element = this.#stage.element;
 
-  /** @param {{answer: (number: number, letter: string) => void, open: (number: number) => void}} host */
-  constructor(host) {
+  /** @param {{answer: (number: number, letter: string) => void, open: (number: number) => void}} host
+   * @param {[number, boolean][]} results those of an earlier visit */
+  constructor(host, results = []) {
     this.#host = host;
+    this.#results = new Map(results);
     this.element.classList.add("predicts");
     this.element.prepend(this.#text);
     this.element.append(this.#options, this.#feedback, this.#earlier, this.#warning);
@@ -58,6 +62,7 @@ export class Predictions {
     const { number, count, text, commands, options, script } = question;
     const [opening] = script.beats;
     [this.#question, this.#pending] = [question, undefined];
+    if (!this.#nextUnsolved(question)) this.#results.clear(); // the learner starts over
     this.#text.replaceChildren(html("strong", {}, `${number} of ${count}`), ...withCode(text));
     const texts = options.map((option) => option.text);
     this.#options.replaceChildren(...answers(texts, (index) => this.#answer(index)));
@@ -108,14 +113,28 @@ export class Predictions {
     this.#pending = undefined;
     this.#feedback.className = `feedback ${chosen === question.right ? "right" : "wrong"}`;
     this.#verdict.replaceChildren(...withCode(question.options[chosen].feedback));
-    this.#more.textContent = question.number < question.count ? "Next question" : "Start over";
+    this.#results.set(question.number, chosen === question.right);
+    const next = this.#nextUnsolved(question);
+    if (next) {
+      this.#more.textContent = this.#results.has(next) ? `Retry question ${next}` : "Next question";
+    } else {
+      this.#more.textContent = "Start over";
+      this.#earlier.textContent = "You have answered every question correctly.";
+    }
+  }
+
+  /** The number of the next question that lacks a correct answer. The search wraps around.
+   * @param {Question} question */
+  #nextUnsolved({ number, count }) {
+    const numbers = Array.from({ length: count }, (_, offset) => ((number + offset) % count) + 1);
+    return numbers.find((next) => !this.#results.get(next));
   }
 
   #proceed() {
     const question = this.#question;
     this.element.focus({ preventScroll: true });
     if (!question) return;
-    if (this.#pending === undefined) return this.#host.open((question.number % question.count) + 1);
+    if (this.#pending === undefined) return this.#host.open(this.#nextUnsolved(question) ?? 1);
     this.#stage.pause();
     this.#stage.seek(question.script.stops.length - 1);
   }
@@ -124,10 +143,13 @@ export class Predictions {
 /** The anywidget module: Python has one question at a time, and records the answers.
  * @param {{model: Model, el: HTMLElement}} context */
 function render({ model, el }) {
-  const predictions = new Predictions({
-    answer: (number, letter) => model.send({ number, letter }),
-    open: (number) => (number === model.get("question").number ? show() : model.send({ number })),
-  });
+  const predictions = new Predictions(
+    {
+      answer: (number, letter) => model.send({ number, letter }),
+      open: (number) => (number === model.get("question").number ? show() : model.send({ number })),
+    },
+    model.get("results"),
+  );
   const show = () => predictions.ask(model.get("question"));
   keepCharacters(el);
   const stopFollowingTheme = followTheme(el);
