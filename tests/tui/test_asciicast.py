@@ -11,10 +11,12 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.recording import Recording
+from learnetcd.views.controller.acts import file_export
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.lists import LISTS
 from learnetcd.views.controller.target import Target
 from learnetcd_tui.app import Application
+from learnetcd_tui.canvas import tabular
 from learnetcd_tui.narrate import narrate
 from learnetcd_tui.screencast import MAX_STEPS, SIZE, record_screencast
 from tests.tui.screen_helpers import new_app
@@ -82,7 +84,7 @@ def test_each_export_writes_a_file_and_reports_its_name(
     controller = Controller(played_session())
     before = controller.session.digest()
     controller.do("export", name)
-    assert controller.notice == f"Wrote first-leader-25-{name}"
+    assert controller.notice.split(". ")[0] == f"Wrote first-leader-25-{name}"
     assert (tmp_path / f"first-leader-25-{name}").stat().st_size > 60
     assert controller.session.digest() == before
 
@@ -94,9 +96,19 @@ def test_the_tui_offers_a_cast_export(tmp_path: Path, monkeypatch: pytest.Monkey
     Application(controller, light=False)
     assert "run.cast" in [row.name for row in LISTS["exports"].rows(controller)]
     controller.do("export", "run.cast")
-    assert controller.notice == "Wrote first-leader-25-run.cast"
+    assert controller.notice == "Wrote first-leader-25-run.cast. `asciinema play` plays it."
     cast = (tmp_path / "first-leader-25-run.cast").read_text(encoding="utf-8")
     assert "step 25" in "\n".join(final_screen(cast))
+
+
+def test_a_preview_wraps_a_diagram_beside_its_lanes():
+    text = file_export.render_export(Controller(played_session()), "space-time.txt", 25)
+    lanes = text.splitlines()[1].index("S3") + 2
+    rows = [line.text for line in tabular(text, 70)]
+    assert max(map(len, rows)) <= 70 < max(map(len, text.splitlines()))
+    assert "".join(row[:lanes] for row in rows).split() == (
+        "".join(row[:lanes] for row in text.splitlines()).split()
+    )
 
 
 def test_the_cast_of_a_long_run_covers_only_its_end(monkeypatch: pytest.MonkeyPatch):

@@ -203,6 +203,18 @@ def preformatted(text: str, width: int, style: str = "") -> list[Line]:
     return [Line(part, style) for row in rows for part in split_to_width(row, width)]
 
 
+def tabular(text: str, width: int) -> list[Line]:
+    """Like `preformatted`, but a row with columns wraps within its last one."""
+    lines = []
+    for row in map(printable, text.split("\n")):
+        columns, gap, last = row.rpartition("  ")
+        if columns.strip() and width_of(columns) < 2 * width / 3:
+            lines += item(columns + gap, last, width)
+        else:
+            lines += preformatted(row, width)
+    return lines
+
+
 def split_to_width(text: str, width: int) -> list[str]:
     """Split text into pieces of at most `width` columns."""
     if width_of(text) <= width:

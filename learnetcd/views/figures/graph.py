@@ -97,7 +97,7 @@ def generate_dot(graph: Graph) -> Iterable[str]:
     yield "digraph {"
     yield f"  label={dot_quote(graph.title)}; labelloc=t; nodesep=0.35; ranksep=0.45;"
     yield "  node [shape=box, style=rounded, fixedsize=true, fontname=Courier, fontsize=15];"
-    yield f"  edge [arrowhead=none, fontname=Courier, fontsize={LABEL_FONT_SIZE + 2}];"
+    yield f"  edge [fontname=Courier, fontsize={LABEL_FONT_SIZE + 2}];"
     for box in graph.boxes:
         width, height = box_size(box)
         inches = f"width={width / UNITS_PER_INCH:.2f}, height={height / UNITS_PER_INCH:.2f}"

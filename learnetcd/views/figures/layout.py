@@ -70,7 +70,7 @@ def layout(dot: str) -> GraphLayout | None:
     if program is None:
         return None
     done = subprocess.run(
-        [program, "-Kdot", "-Tplain"],
+        [program, "-Kdot", "-Tplain", "-Earrowhead=none"],  # we draw the heads
         input=dot,
         capture_output=True,
         check=True,

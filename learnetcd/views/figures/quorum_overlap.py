@@ -16,6 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from itertools import combinations
+from textwrap import wrap
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.quorum import majority
@@ -35,6 +36,7 @@ MAX_SETS = 10
 CELL_WIDTH, CELL_HEIGHT = 50, 30
 EDGE = 70
 TOP = 92
+VERDICT_COLUMNS = 48
 
 Set = tuple[int, ...]
 
@@ -104,7 +106,7 @@ def _draw_table(sets: list[Set], title: str, verdict: str) -> str:
         ]
     for row, column in combinations(range(len(sets)), 2):
         inside.append(_draw_cell(row, column, intersection(sets[row], sets[column])))
-    for number, label in enumerate(verdict.split(", ", maxsplit=1)):
+    for number, label in enumerate(wrap(verdict, VERDICT_COLUMNS)):
         inside.append(draw_text(16, height - 40 + 20 * number, label, "dim", size=13))
     return picture(width, height, title, verdict, *inside)
 

@@ -13,9 +13,9 @@ import json
 from typing import Any
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Beat, Stage
+from learnetcd.stepping.stage import Beat, Stage, to_json
 from learnetcd.views.widgets import scripts
-from learnetcd.views.widgets.stage_script import build_film_script, build_switchable_script
+from learnetcd.views.widgets.stage_script import build_film_script, build_switchable_script, heading
 from learnetcd.views.widgets.styles import stage_style_sheet
 
 MAX_BEATS = 300
@@ -62,6 +62,17 @@ def render_stage_page(
     if end < last:
         script["notice"] = f"The run is longer: this page ends at step {end}."
     return render_page(script, light=light)
+
+
+def render_shown_page(stage: Stage) -> str:
+    """Build the page for the run that a view shows, in its picture. The session does not move."""
+    view = stage.view()
+    first = max(0, view.number - MAX_BEATS)
+    beats = list(stage.beats(first, view.number if view.at_end else first + MAX_BEATS))
+    script = build_film_script(heading(view.title), beats)
+    script["layers"] = sorted({*view.layers, "logs"})
+    script["code"] = [to_json(stage.code(beat)) for beat in beats]
+    return render_page(script, light=False)
 
 
 def render_beats_page(title: str, beats: list[Beat]) -> str:

@@ -23,7 +23,7 @@ from learnetcd.views.controller.view_state import ViewState
 from learnetcd.views.pages.branches import compare_branches
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION, Place
-from learnetcd_tui.canvas import preformatted
+from learnetcd_tui.canvas import tabular
 from learnetcd_tui.dialogs import course
 from learnetcd_tui.dialogs.comparison import comparison_text
 from learnetcd_tui.dialogs.dialog import Dialog, Result
@@ -142,7 +142,7 @@ class Dialogs:
         except UserError as error:
             self._notify(str(error))
             return
-        preview = TextDialog(name, partial(preformatted, text.rstrip()), "Enter write it to a file")
+        preview = TextDialog(name, partial(tabular, text.rstrip()), "Enter write it to a file")
         self._ask(preview, lambda _: self.host.perform("export", name))
 
     def _compare_with(self, branch: str) -> None:
