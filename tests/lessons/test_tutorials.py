@@ -7,7 +7,7 @@ import subprocess
 from functools import cache
 from importlib import import_module
 from pathlib import Path
-from textwrap import dedent
+from textwrap import dedent, indent
 from unittest.mock import patch
 
 import pytest
@@ -100,6 +100,7 @@ def test_the_students_loop_saves_the_write_that_the_first_attempt_lost(decorator
     text = run_cell(rerun, names).text
     assert "22 ms  OK" in text
     assert "value='red'" in text
+    assert indent(text, "    ") in PAGES["member"].text()
 
 
 def test_the_printed_commands_work_in_a_shell_that_has_no_python(tmp_path, capsys):
@@ -116,8 +117,8 @@ def your_turn(name):
     """Return the code of the cell that the reader is to change, and that of the folded answer."""
     parts = [part for _, part in PAGES[name].parts()]
     (answer,) = (part for part in parts if isinstance(part, Prose) and part.fold == "Answer")
-    lines = re.findall(r"^    .*\n", answer.text, re.M)
-    return parts[parts.index(answer) - 1].code, dedent("".join(lines))
+    code = re.search(r"(^    .*\n)+", answer.text, re.M)[0]
+    return parts[parts.index(answer) - 1].code, dedent(code)
 
 
 def insert_above(code, line, addition):
@@ -128,7 +129,9 @@ def insert_above(code, line, addition):
 def test_an_increment_in_the_store_loses_no_update(run):
     code, answer = your_turn("server")
     changed = insert_above(code, 'if request.method == "GET":', answer)
-    assert run_cell(Cell(changed), run("server")[0]).value == "10"
+    output = run_cell(Cell(changed), run("server")[0])
+    assert output.value == "10"
+    assert indent(output.text, "    ") in PAGES["server"].text()
 
 
 def test_a_constant_in_place_of_an_increment_is_visible(run):

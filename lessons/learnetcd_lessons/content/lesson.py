@@ -123,6 +123,11 @@ class Cell:
         return re.search(r"\blesson\.my_cluster\(|^mine[.\[]", self.code, re.M) is not None
 
     @property
+    def runs_solution(self) -> bool:
+        """Whether it says that its output depends on code that the reader has yet to write."""
+        return "# runs your solution" in self.code
+
+    @property
     def runs_in_browser(self) -> bool:
         """Whether the site's Python, which has no plotting packages, sockets or trio, runs it."""
         imports_trio = self.imports("trio") or self.imports("learnetcd.recipes")
