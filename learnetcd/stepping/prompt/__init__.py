@@ -16,7 +16,8 @@ An *incident* is an on-call exercise, whose members start, join and leave as str
 | `cluster` | the commands that reach the cluster: `etcdctl`, `kubectl` and faults |
 | `kubeadm` | a control plane node around the member, with its files and commands |
 
-Modules, in reading order: `prompt`, `follower`, `terminals`, `completion`, `tables`.
+Modules, in reading order: `prompt`, `follower`, `terminals`, `completion`, `tables`,
+`last_command`.
 """
 
 from learnetcd.stepping.prompt.cluster.faults import is_scene_command

@@ -23,7 +23,7 @@ from typing import NamedTuple, Protocol
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.stepping.session import table_runs
 from learnetcd.stepping.session.build_views.narration import TimelineNarrator
-from learnetcd.stepping.session.views.run import GoalStatus
+from learnetcd.stepping.session.views.run import Briefing, GoalStatus
 from learnetcd.stepping.simulator.class_vote import ClassVote
 from learnetcd.stepping.simulator.decisions import Decision, Deliver, Drop, FireTimer, TypeLine
 from learnetcd.stepping.simulator.invariants import InvariantChecker
@@ -168,6 +168,8 @@ class History:
         """The steps up to this one only set the scene, so the stage does not present them."""
         self.check_goal: Callable[[], GoalStatus] | None = None
         """In an exercise: grades the current branch."""
+        self.briefing: Briefing | None = None
+        """In an exercise: its task and hints."""
         self.jobs: Jobs | None = None
         """The prompt's background jobs, once it has been used. See `prompt.follower`."""
         self._times: dict[int, int] = {}

@@ -329,6 +329,8 @@ class BreakIt(Exercise):
     """Whether the learner must discover which rule is disabled. If so, neither the stub nor the TUI
     names it, and violating any invariant counts.
     """
+    progress: Callable[[Run], str] | None = field(default=None, kw_only=True)
+    """Describes a run in which the invariant still holds, or returns "". It affects no verdict."""
 
     @property
     def hidden_rule(self) -> str:

@@ -20,13 +20,31 @@ from learnetcd.etcd.member.request import KeyRequest, Method, Outcome, V3MemberR
 from learnetcd.etcd.store_v2.event import Event
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.tracing.elections import BecameLeader, ElectionStarted, VoteGranted
-from learnetcd.etcd.wire.rpcpb.kv import PutRequest, RangeResponse, TxnRequest, TxnResponse
+from learnetcd.etcd.wire.rpcpb.kv import (
+    PutRequest,
+    RangeRequest,
+    RangeResponse,
+    TxnRequest,
+    TxnResponse,
+)
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Crash, Pause, StartMember
 from learnetcd_lessons.checks.run import Run
 
 Goal = Callable[[Run], str]
+
+
+class Setback(str):
+    """Feedback on a missed chance. The run may still pass, but going back is simpler."""
+
+    __slots__ = ()
+
+
+class DeadEnd(str):
+    """Feedback that objects to the run's history, so that no further command can make it pass."""
+
+    __slots__ = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +77,29 @@ def leaders(run: Run) -> dict[int, list[int]]:
     for election in run.events(BecameLeader):
         elected[election.event.term].append(election.member)
     return dict(elected)
+
+
+def describe_leaders(run: Run) -> str:
+    """Say who won the last two terms that had a winner, in a run where none had two."""
+    wins = [f"{member_name(winners[0])} won term {term}" for term, winners in leaders(run).items()]
+    if not wins:
+        return ""
+    if len(wins) == 1:
+        return f"Only {wins[0]}."
+    return f"{wins[-2]}, but {wins[-1]}."
+
+
+def describe_last_read(run: Run) -> str:
+    """Say why the last read that found a key was allowed to, in a run without a stale one."""
+    found = reads(run)
+    if not found:
+        return ""
+    read = found[-1]
+    match read.record.request:
+        case V3Request(message=RangeRequest(serializable=True)) | KeyRequest(quorum=False):
+            return "Only a linearizable read counts, because any other is allowed to be stale."
+    name = member_name(read.record.member)
+    return f"{name} returned {read.key}={read.value}, which was a correct result."
 
 
 def successful_v2_requests(run: Run) -> list[tuple[ClientRecord, Event]]:
@@ -155,14 +196,27 @@ def _filter_by_key(operations: list[Operation], key: str) -> list[Operation]:
 # --- guards ---------------------------------------------------------------------------------------
 
 
+@dataclass(frozen=True, slots=True)
+class Prohibition:
+    """A guard against an action, which nothing later in the run can make up for."""
+
+    find_action: Goal
+
+    def __call__(self, run: Run) -> str:
+        """Return the objection, or ""."""
+        return DeadEnd(self.find_action(run))
+
+
 def with_guards(goal: Goal, *guards: Goal) -> Goal:
     """Return a goal that also requires the guards, which rule out shortcuts such as a wiped disk.
 
-    The guards are checked only once the goal itself is met.
+    A `Prohibition` objects at once. Other guards are checked only once the goal itself is met.
     """
+    prohibitions = [guard for guard in guards if isinstance(guard, Prohibition)]
+    others = [guard for guard in guards if guard not in prohibitions]
 
     def guarded_goal(run: Run) -> str:
-        for check in (goal, *guards):
+        for check in (*prohibitions, goal, *others):
             if objection := check(run):
                 return objection
         return ""
@@ -180,7 +234,7 @@ def forbid_write(key: str) -> Goal:
             return f"You wrote {key} yourself. Reach the goal without writing it."
         return ""
 
-    return guard
+    return Prohibition(guard)
 
 
 def forbid_wipe(*members: int) -> Goal:
@@ -194,11 +248,11 @@ def forbid_wipe(*members: int) -> Goal:
                 return f"`start {name}` erased {name}'s disk. To keep its data, use `restart`."
         return ""
 
-    return guard
+    return Prohibition(guard)
 
 
 def forbid_crash(run: Run) -> str:
     """A guard that forbids crashing or pausing a member."""
     if any(isinstance(decision, Crash | Pause) for decision in run.decisions[run.start_step :]):
-        return "Reach the goal without crashing or pausing a member."
+        return DeadEnd("Reach the goal without crashing or pausing a member.")
     return ""

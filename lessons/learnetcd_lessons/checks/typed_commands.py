@@ -35,10 +35,17 @@ def read_run(path: Path, hidden_rule: str = "", start_erases: bool = False) -> R
     lines = normalize_newlines(read_text(path, "run")).split("\n")
     if start_erases:
         lines = _with_erasing_starts(lines)
-    first = next((number for number, line in enumerate(lines) if is_shell_line(line)), None)
-    if first is None or path.suffix == ".recording":
+    if path.suffix == ".recording" or not any(map(is_shell_line, lines)):
         return Run.read(path, hidden_rule)
-    scene = parse(path.stem, "\n".join(lines[:first]))
+    return run_lines(path.stem, lines, hidden_rule)
+
+
+def run_lines(name: str, lines: list[str], hidden_rule: str = "") -> Run:
+    """Run the lines of a file of commands."""
+    first = next((number for number, line in enumerate(lines) if is_shell_line(line)), None)
+    scene = parse(name, "\n".join(lines[:first]))
+    if first is None:
+        return Run.from_scene(scene, hidden_rule)
     if hidden_rule:
         scene = with_broken_rule(scene, hidden_rule)
     return _type_lines(scene, lines, scene_length=first)

@@ -21,6 +21,7 @@ from learnetcd.stepping.simulator.setup import SettingValue, Setup
 from learnetcd.util.text import count
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.fairness import find_violation_with_all_rules
+from learnetcd_lessons.checks.goals import DeadEnd
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, CommandFailedError, Run
 from learnetcd_lessons.checks.typed_commands import may_erase_disks, read_run
 from learnetcd_lessons.checks.verdict import ExerciseResult, describe_error, result_from_error
@@ -113,7 +114,9 @@ def grade_final_state(exercise: MakeIt | BreakIt, run: Run, start_run: Run) -> E
     run.start_step = start_run.world.step  # tells the goal which steps are the learner's
     command_count = run.command_count - start_run.command_count
     if any(map(is_from_log_table, run.decisions[len(start_run.decisions) :])):
-        missing = "Finding the history is the exercise, so solve it without a table of logs."
+        missing = DeadEnd(
+            "Finding the history is the exercise, so solve it without a table of logs."
+        )
     elif isinstance(exercise, MakeIt):
         missing = check_disabled_rules(run, allowed="") or exercise.goal(run)
     else:
@@ -191,7 +194,7 @@ def check_disabled_rules(run: Run, allowed: str) -> str:
     disabled = set(run.setup.broken_rules)
     disabled |= {decision.rule for decision in run.decisions_of_type(SetRule) if not decision.on}
     wrong = sorted(disabled - {allowed})
-    return f"The rule {wrong[0]} must stay on." if wrong else ""
+    return DeadEnd(f"The rule {wrong[0]} must stay on.") if wrong else ""
 
 
 def check_invariant_violated(exercise: BreakIt, run: Run, command_count: int) -> str:
@@ -209,12 +212,12 @@ def check_invariant_violated(exercise: BreakIt, run: Run, command_count: int) ->
             f"The invariant says: {statement}{also}"
         )
     if command_count > exercise.max_commands:
-        return (
+        return DeadEnd(
             f"You violated it, but with {command_count} commands; {exercise.max_commands} are "
             "enough."
         )
     if also_violated := find_violation_with_all_rules(run):
-        return (
+        return DeadEnd(
             f"These commands also break a correct build: they violate {also_violated} even with "
             "all rules on. Find a failure that the missing rule would have prevented."
         )

@@ -15,6 +15,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Steps, Wait
 from learnetcd.stepping.prompt.shell.syntax import ShellError
+from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Cut
 from learnetcd.stepping.simulator.language import scene_commands
 from learnetcd.stepping.simulator.language.time_commands import settle_remark
@@ -56,7 +57,7 @@ def run(context: Context, words: Sequence[str]) -> Steps[int]:
     except UserError as error:
         context.stderr.write(f"{words[0]}: {error}\n")
         return 1
-    context.hint(_replacement_note(line, context.scheduler.world))
+    context.hint(note_on(line, context.scheduler.world))
     for decision in decisions:
         yield Wait(decision=decision)
     return 0
@@ -100,7 +101,12 @@ def is_scene_command(line: str) -> bool:
 
 def note_on(line: str, world: World) -> str:
     """What may surprise an operator in a scene command that is about to run."""
-    return _ambiguity_note(line) or _replacement_note(line, world) or settle_remark(line, world)
+    return (
+        _ambiguity_note(line)
+        or _timeout_note(line, world)
+        or _replacement_note(line, world)
+        or settle_remark(line, world)
+    )
 
 
 def _ambiguity_note(line: str) -> str:
@@ -110,6 +116,16 @@ def _ambiguity_note(line: str) -> str:
         return ""
     verb, member = found.groups()
     return f"Sent to member {member}. If {member} is a key, type `etcdctl {verb} {member} ...`."
+
+
+def _timeout_note(line: str, world: World) -> str:
+    """Say so if `time out` is aimed at a leader."""
+    found = re.fullmatch(r"time out S(\d)", line)
+    if found is None or int(found[1]) not in world.alive_ids:
+        return ""
+    if world_queries.role_name(world, int(found[1])) != "leader":
+        return ""
+    return f"S{found[1]} is a leader, and has no election timer, so this did nothing."
 
 
 def _replacement_note(line: str, world: World) -> str:

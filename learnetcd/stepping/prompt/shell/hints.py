@@ -21,7 +21,8 @@ Members: member list, member add, member remove, move-leader 2
 Repair: stop S1, start S1 FLAGS, etcd --help, defrag
 Backups: snapshot save FILE, etcdutl snapshot restore
 Kubernetes: kubectl get pods, kubectl help
-Faults: crash S1, restart S1, pause S1, resume S1, partition 1|23, heal
+Faults: crash S1, restart S1, pause S1, resume S1, time out S1
+Network: partition 1|23, cut 1>3, heal, delay S1>S2 500
 """
 READS_INPUT = "This command reads what you type. End with the line ^D, or cancel with ^C."
 FAULTS = f"To cause a fault, type {faults.EXAMPLES}."

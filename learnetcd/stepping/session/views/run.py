@@ -153,6 +153,17 @@ class SpanView:
         return self.steps[-1].step
 
 
+@dataclass(frozen=True, slots=True, eq=False)
+class Briefing:
+    """What the prompt says about an exercise. Each attempt has its own."""
+
+    welcome: str
+    task: str
+    hints: tuple[str, ...]
+    opening_step: int
+    """The step at which the learner takes over."""
+
+
 @dataclass(frozen=True, slots=True)
 class GoalStatus:
     """One line of the list of goals."""

@@ -21,7 +21,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import forbid_wipe, value_at, with_guards, writes
+from learnetcd_lessons.checks.goals import Setback, forbid_wipe, value_at, with_guards, writes
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import mismatch
 from learnetcd_lessons.content.chapter import read_chapter
@@ -49,7 +49,7 @@ def check_key_survived_failover(run: Run) -> str:
         return "etcdctl does not read the v2 store. Write a key with `etcdctl put`."
     if not acknowledged:
         if crashes:
-            return (
+            return Setback(
                 "The leader crashed before any write was acknowledged. Write a key, wait for the "
                 "OK, and then crash whichever member leads."
             )
@@ -59,7 +59,7 @@ def check_key_survived_failover(run: Run) -> str:
     step, crashed = crashes[-1]
     earlier = [write for write in acknowledged if write.record.answered_in < step]
     if not earlier:
-        return "Every write was acknowledged after the crash, so none had to survive it."
+        return Setback("Every write was acknowledged after the crash, so none had to survive it.")
     leader = world_queries.leader_of_latest_term(run.world)
     if not leader:
         if world_queries.can_elect(run.world):

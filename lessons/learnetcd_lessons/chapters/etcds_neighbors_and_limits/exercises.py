@@ -13,6 +13,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import describe_last_read
 from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
@@ -100,6 +101,7 @@ result. Waiting is free.
     disabled_rule="read-quorum",
     invariant="linearizable reads",
     max_commands=5,
+    progress=describe_last_read,
 )
 
 # --- quizzes --------------------------------------------------------------------------------------

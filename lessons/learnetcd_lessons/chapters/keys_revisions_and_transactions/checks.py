@@ -14,10 +14,10 @@ from learnetcd.etcd.store_v2.errors import KEY_EXISTS
 from learnetcd.etcd.wire.rpcpb.kv import CompareResult, CompareTarget, TxnRequest, TxnResponse
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.clients import ME
-from learnetcd_lessons.checks.goals import writes
+from learnetcd_lessons.checks.goals import DeadEnd, Setback, writes
 from learnetcd_lessons.checks.run import Run
 
-FIRST_WON = "The first attempt that reached a member got the lock. Go back to the start."
+FIRST_WON = DeadEnd("The first attempt that reached a member got the lock.")
 
 
 def is_lock_creation(record: ClientRecord) -> bool:
@@ -68,7 +68,9 @@ def check_first_attempt_rejected(run: Run) -> str:
     """Two clients try to create the same key, and the one that sent its request first loses."""
     attempts = [record for record in run.world.clients.values() if is_lock_creation(record)]
     if any(write.record not in attempts for write in writes(run, "lock")):
-        return "An unconditional write always succeeds. Create `lock` only if it does not exist."
+        return DeadEnd(
+            "An unconditional write always succeeds. Create `lock` only if it does not exist."
+        )
     if not attempts:
         return "No client has tried to create the key `lock` yet."
     first, *later = attempts
@@ -81,7 +83,7 @@ def check_first_attempt_rejected(run: Run) -> str:
             return "The first attempt has no result yet. It must reach the log, after the winner."
         before_winner = takewhile(lambda id_: id_ != winner.request_id, committed)
         if first.request_id in before_winner:
-            return FIRST_WON
+            return Setback(FIRST_WON)  # an earlier winner's response may still be on its way
     return "" if winner else "No later attempt has been acknowledged as the winner yet."
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 
 from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator import world_queries
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -20,7 +21,14 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import has_crash_or_pause, votes
+from learnetcd_lessons.checks.goals import (
+    DeadEnd,
+    Setback,
+    describe_leaders,
+    has_crash_or_pause,
+    leaders,
+    votes,
+)
 from learnetcd_lessons.checks.raft_calls import check_vote
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.server_state import find_wrong_client_url, find_wrong_peer_url
@@ -101,7 +109,7 @@ network delays, and predict the winner.
 def check_split_vote(run: Run) -> str:
     """In some term, every member has voted and no candidate has a majority."""
     if has_crash_or_pause(run):
-        return "All three members must keep running: don't crash or pause one."
+        return DeadEnd("All three members must keep running: don't crash or pause one.")
     ballots = votes(run)
     members = run.setup.members
     if not ballots:
@@ -112,7 +120,9 @@ def check_split_vote(run: Run) -> str:
     term = max(ballots)
     candidate, count = Counter(ballots[term].values()).most_common(1)[0]
     if count > 1:
-        return f"In term {term}, {member_name(candidate)} received {count} votes: a majority."
+        return Setback(
+            f"In term {term}, {member_name(candidate)} received {count} votes: a majority."
+        )
     undecided = " and ".join(
         member_name(member) for member in members if member not in ballots[term]
     )
@@ -172,6 +182,24 @@ that breaks these rules.
 
 # --- break it -------------------------------------------------------------------------------------
 
+
+def describe_elections(run: Run) -> str:
+    """Say who has won, and whether another member can still run in the same term."""
+    elected = leaders(run)
+    if not elected:
+        return ""
+    world = run.world
+    term = max(elected)
+    can_have_rival = world_queries.has_candidate(world) or any(
+        world_queries.term(world, member) < term for member in world.member_ids
+    )
+    if len(elected) > 1:
+        return Setback(describe_leaders(run))
+    if can_have_rival:
+        return describe_leaders(run)
+    return Setback(f"{describe_leaders(run)} Any new candidate would start a later term.")
+
+
 TWO_LEADERS = BreakIt(
     name="two_leaders",
     title="Elect two leaders in one term",
@@ -194,6 +222,7 @@ Use `time out S1`, `crash S2` and `restart S2`. `partition 1|23` separates S1 fr
     disabled_rule="vote-memory",
     invariant="election safety",
     max_commands=8,
+    progress=describe_elections,
 )
 
 # --- real servers ---------------------------------------------------------------------------------

@@ -19,7 +19,7 @@ from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.clients import ME, SAVED
-from learnetcd_lessons.checks.goals import value_at, writes
+from learnetcd_lessons.checks.goals import Setback, value_at, writes
 from learnetcd_lessons.checks.run import Run
 
 TTL_S = 10
@@ -78,6 +78,8 @@ def check_delayed_write(run: Run) -> str:
                 sent.append(record)
             case V3Request(LeaseRevokeRequest()):
                 is_revoked = True
+    if not sent and run.events(LeaseEnded):
+        return Setback("Oak's lease ended before it sent its write of prices=oak.")
     if not sent:
         return "Oak has not sent its write of prices=oak yet."
     if not run.world.alive_ids:
@@ -88,7 +90,7 @@ def check_delayed_write(run: Run) -> str:
         return "Oak still holds the lock, whose lease has a TTL of five seconds."
     expiries = [end for end in run.events(LeaseEnded) if end.event.revision == revisions[1]]
     if is_revoked or not expiries:
-        return "Oak's lock was taken away. Let its lease expire instead."
+        return Setback("Oak's lock was taken away. Let its lease expire instead.")
     return check_write_overtaken(run, sent, expiries[0].at_ms, "v3")
 
 
@@ -100,7 +102,7 @@ def newest_member(run: Run) -> int:
 def check_write_overtaken(run: Run, sent: list[ClientRecord], expired_at: int, api: str) -> str:
     """Oak's writes were sent before its lock expired, and Elm's later write was applied first."""
     if late := [record for record in sent if record.asked_at >= expired_at]:
-        return (
+        return Setback(
             f"Oak sent its write at {late[0].asked_at:,} ms, but its lock expired at "
             f"{expired_at:,} ms. It must send the write while it holds the lock."
         )
@@ -113,7 +115,10 @@ def check_write_overtaken(run: Run, sent: list[ClientRecord], expired_at: int, a
     if prices[-1].asked_in < locks[0].answered_in:
         return "Elm wrote before it knew that it had the lock. Make it wait for the response."
     if value_at(run, newest_member(run), "prices") != "oak":
-        return "The final prices are Elm's. Oak's write must be applied after them."
+        missing = "The final prices are Elm's. Oak's write must be applied after them."
+        acknowledged = [write.record for write in writes(run, "prices")]
+        has_arrived = all(record in acknowledged for record in sent)
+        return Setback(missing) if has_arrived else missing
     return ""
 
 

@@ -26,7 +26,13 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import reads, writes
+from learnetcd_lessons.checks.goals import (
+    Setback,
+    describe_last_read,
+    reads,
+    value_at,
+    writes,
+)
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -51,16 +57,28 @@ def check_stale_read(run: Run) -> str:
         if read.api == bar.api and read.record.asked_in > bar.record.asked_in
     ]
     if not later:
-        return "Both writes are done, but no later read of x has returned a value."
+        return describe_stores(
+            run, "Both writes are done, but no later read of x has returned a value."
+        )
     old = [read for read in later if read.value == "foo"]
     if not old:
-        return "Every later read returned bar. Read from a member that has not applied x=bar."
+        return describe_stores(run, "Every later read returned bar.")
     stale = [read for read in old if read.record.asked_in > bar.record.answered_in]
     if not stale:
         return "The read overlapped the write of x=bar, so foo was a valid result."
     if all(applied_index(read) >= applied_index(bar) for read in stale):
         return "That member had already applied x=bar, so the read was not stale."
     return ""
+
+
+def describe_stores(run: Run, missing: str) -> str:
+    """Add to what is missing whether any member could return foo now."""
+    values = {value_at(run, member, "x") for member in run.world.alive_ids}
+    if "foo" in values:
+        return f"{missing} A member still has x=foo in its own store."
+    if values == {"bar"}:
+        return Setback(f"{missing} All running members have already applied x=bar.")
+    return Setback(f"{missing} No running member has x=foo.")
 
 
 FOO_BAR_FOO = MakeIt(
@@ -198,6 +216,7 @@ You can also crash and restart members. As in chapter 6, they don't store their 
     disabled_rule="own-entry-before-read",
     invariant="fresh reads",
     max_commands=6,
+    progress=describe_last_read,
 )
 
 # --- code -----------------------------------------------------------------------------------------

@@ -7,6 +7,7 @@ from learnetcd.etcd.tracing.replication import EntriesRemoved, LeaderAppended
 from learnetcd.stepping.session.build_views.request_outcomes import is_read, locate_entries
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.decisions import Crash
 from learnetcd_lessons.chapters.log_replication.claim_checks import (
     CLAIM_FAULTS,
     check_owner_reported,
@@ -33,7 +34,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import forbid_wipe, with_guards
+from learnetcd_lessons.checks.goals import Setback, forbid_wipe, with_guards, writes
 from learnetcd_lessons.checks.raft_calls import check_commit
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
@@ -168,6 +169,17 @@ commit index after the events described?
 # --- make it happen -------------------------------------------------------------------------------
 
 
+def describe_answered_writes(run: Run) -> str:
+    """Describe a run in which no write has ended without a response."""
+    acknowledged = writes(run)
+    if not acknowledged:
+        return "No write has timed out or lost its connection yet."
+    later = run.decisions[acknowledged[-1].record.answered_in :]
+    if any(isinstance(decision, Crash) for decision in later):
+        return Setback("The crash came too late for that write: its client already had the OK.")
+    return Setback("That write got its OK. No write has timed out or lost its connection yet.")
+
+
 def unanswered_writes(run: Run) -> list[ClientRecord]:
     """Return the writes, through either API, that ended without a response."""
     return [
@@ -183,16 +195,13 @@ def check_applied_without_response(run: Run) -> str:
     """A running member has applied the very entry of a write that got no response."""
     unknown = unanswered_writes(run)
     if not unknown:
-        return "No write has timed out or lost its connection yet."
+        return describe_answered_writes(run)
     locations = locate_entries(run.world)
     for record in unknown:
         for index, member in locations.get(record.request_id, []):
             if index <= world_queries.applied_index(run.world, member):
                 return ""
-    return (
-        f"Request c{unknown[0].request_id} got no response, but no running member has applied "
-        "its entry."
-    )
+    return "A write got no response, but no running member has applied its entry."
 
 
 DONE_UNANSWERED = MakeIt(
@@ -202,9 +211,9 @@ DONE_UNANSWERED = MakeIt(
 Make a write take effect although its client never gets a response. The client gives up if its
 member crashes, or after five seconds. In the end, a running member must have applied that write.
 
-Make S1 the leader with `time out S1` and `sleep 1`, and write with `etcdctl put x 1`. Use `crash`,
-`restart`, `partition 1|23` and `heal` as you like. These members append no no-op entry, so a new
-leader commits earlier entries only along with a new write (chapter 8 explains why).
+Make S1 the leader with `time out S1` and `sleep 1`, and write with `etcdctl put x 1`. Use
+`crash S2`, `restart S2`, `partition 1|23` and `heal` as you like. These members append no no-op
+entry, so a new leader commits earlier entries only along with a new write (chapter 8 explains why).
 """,
     hints=Hints(
         question="What could keep an entry from committing for five seconds, without losing it?",

@@ -17,6 +17,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import describe_leaders
 from learnetcd_lessons.checks.server_commands import serve_command
 from learnetcd_lessons.checks.server_state import configurations, find_wrong_peer_url, longest_log
 from learnetcd_lessons.checks.servers import Servers
@@ -136,6 +137,7 @@ each line. Use these commands:
     disabled_rule="one-change",
     invariant="election safety",
     max_commands=8,
+    progress=describe_leaders,
 )
 
 # --- code -----------------------------------------------------------------------------------------

@@ -31,7 +31,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import forbid_crash
+from learnetcd_lessons.checks.goals import DeadEnd, forbid_crash
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -46,7 +46,7 @@ def check_terms_increased(run: Run) -> str:
         return forbidden
     by_learner = run.decisions[run.start_step :]
     if any(isinstance(decision, Campaign | SetTimer | Skew | Transfer) for decision in by_learner):
-        return "You forced an election or changed a timer. Only the network may fail here."
+        return DeadEnd("You forced an election or changed a timer. Only the network may fail here.")
     terms = {member: run.world.member(member).raft.term for member in run.world.alive_ids}
     lowest = min(terms, key=terms.__getitem__)
     if terms[lowest] <= HIGHEST_TERM:

@@ -256,7 +256,8 @@ In this cluster, the rule `own-term` is disabled: a leader commits any entry tha
 Violate State Machine Safety, so that two members apply different entries at the same index, with at
 most 12 commands, not counting waits.
 
-You need the same commands as in "Overwrite an entry that a majority has".
+You need the same commands as in "Overwrite an entry that a majority has": `time out S1`,
+`sleep 0.3`, `partition 1|23` and `etcdctl --endpoints=S1 put x 1 --command-timeout=50ms`.
 """,
     hints=Hints(
         question="Earlier, you overwrote an entry that a majority had. What would S1 have "

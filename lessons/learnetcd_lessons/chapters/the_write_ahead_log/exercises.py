@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator import world_queries
+from learnetcd.util.text import join_with_and
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -18,7 +19,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import forbid_wipe, forbid_write, value_at, with_guards
+from learnetcd_lessons.checks.goals import Setback, forbid_wipe, forbid_write, value_at, with_guards
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -112,6 +113,24 @@ does, and their disks keep only what was synced.
 
 # --- break it -------------------------------------------------------------------------------------
 
+
+def describe_copies(run: Run) -> str:
+    """Say which disks have the last committed write now."""
+    history = run.checker.history
+    if history is None or not len(history.committed):
+        return "No write has been committed yet."
+    index = history.committed.end - 1
+    term = history.committed[index].term
+    disks = sorted(run.checker.disks.items())
+    holders = [member_name(member) for member, disk in disks if disk.holds(index, term)]
+    names = join_with_and(holders)
+    if len(holders) > len(disks) / 2:
+        return Setback(f"{names} have the write on disk by now, so it is safe.")
+    if not holders:
+        return "The write is committed, but no disk has it."
+    return f"The write is on disk only at {names}, but no member has been elected without it."
+
+
 LOST_WRITE = BreakIt(
     name="lost_write",
     title="Lose a committed write",
@@ -120,7 +139,8 @@ In this cluster, the rule `sync-before-reply` is disabled: followers acknowledge
 waiting for their fsync, which takes 50 ms. S1 is the leader.
 
 Commit a write, and then get a member elected that doesn't have it, with at most 8 commands, not
-counting waits. To crash and restart a member, type `crash S2` and `restart S2`.
+counting waits. To crash and restart a member, type `crash S2` and `restart S2`. `sleep 3` is long
+enough for an election.
 
 Timing matters: after a line that writes, the cluster runs until it is idle. To act at the very
 moment of the OK, add your next command to the same line, as in `etcdctl put x 1 && crash S2`.
@@ -136,6 +156,7 @@ moment of the OK, add your next command to the same line, as in `etcdctl put x 1
     disabled_rule="sync-before-reply",
     invariant="leader completeness",
     max_commands=8,
+    progress=describe_copies,
 )
 
 # --- make it happen -------------------------------------------------------------------------------
@@ -154,7 +175,9 @@ def check_write_survived(run: Run) -> str:
         if value_at(run, member, "x") != "1":
             name = member_name(member)
             if run.violated_invariants():
-                return f"The cluster is running, but {name} lacks x=1: a committed write is lost."
+                return Setback(
+                    f"The cluster is running, but {name} lacks x=1: a committed write is lost."
+                )
             return f"{name} has not applied x=1 yet. Give it some time: `sleep 2`."
     return ""
 

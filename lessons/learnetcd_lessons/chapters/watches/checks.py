@@ -9,7 +9,7 @@ from learnetcd.etcd.store_v2.node import Node
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.stepping.simulator.clients import ClientRecord
-from learnetcd_lessons.checks.goals import forbid_crash, successful_v2_requests, writes
+from learnetcd_lessons.checks.goals import Setback, forbid_crash, successful_v2_requests, writes
 from learnetcd_lessons.checks.run import Run
 
 SILENT_S = 5
@@ -75,18 +75,18 @@ def check_watch_stays_silent(run: Run) -> str:
         if watched_api(watcher, "x") == write.api and watcher.request_id < write.record.request_id
     ]
     if not pairs:
-        return "Start the watch before the write, and use the same API for both."
+        return Setback("Start the watch before the write, and use the same API for both.")
     objections = [explain_why_watch_not_silent(run, watcher, write) for watcher, write in pairs]
-    return objections[0] if all(objections) else ""  # one silent watch is enough
+    return objections[-1] if all(objections) else ""  # one silent watch is enough
 
 
 def explain_why_watch_not_silent(run: Run, watcher: ClientRecord, write: ClientRecord) -> str:
     """Say why a watcher does not count as having been left unaware of a write, or return ""."""
     name = member_name(watcher.member)
     if watcher.notices:
-        return f"{name} has notified its watcher."
+        return Setback(f"{name} has notified its watcher.")
     if not watcher.watches:
-        return "The watch must stay open."
+        return Setback("The watch must stay open.")
     assert write.answer is not None, "the write was acknowledged"
     if run.world.member(watcher.member).applied_index >= write.answer.raft_index:
         return f"{name} has applied the write, and your watch only excluded it. Use no options."

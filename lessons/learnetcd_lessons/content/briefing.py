@@ -1,0 +1,51 @@
+"""An exercise's task and hints as its prompt prints them, where rows are scarce."""
+
+from __future__ import annotations
+
+import re
+
+from learnetcd.stepping.prompt import is_scene_command
+from learnetcd.stepping.session.views.run import Briefing
+from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
+from learnetcd_lessons.checks.typed_commands import is_shell_line
+from learnetcd_lessons.content.chapter import Chapter
+
+INDENT = "    "
+SEPARATOR = " · "
+
+
+def briefing_for(chapter: Chapter, exercise: MakeIt | BreakIt, opening_step: int) -> Briefing:
+    """Return what the prompt says about an exercise."""
+    commands = SEPARATOR.join(task_commands(exercise.task))
+    return Briefing(
+        welcome=f"Use commands like: {commands}" if commands else "Type `help` for the task.",
+        task=_unwrap(exercise.task),
+        hints=tuple(map(_join_commands, chapter.hints(exercise))),
+        opening_step=opening_step,
+    )
+
+
+def task_commands(task: str) -> list[str]:
+    """The commands that a task names: the first column of its tables, or else its code spans."""
+    rows = [line.strip() for line in task.splitlines() if line.startswith(INDENT)]
+    cells = [row.partition("  ")[0] for row in rows if not row.startswith(">")]
+    candidates = [command for cell in cells for command in cell.split(", ")]
+    if not candidates:
+        candidates = re.findall("`([^`]+)`", " ".join(task.split()))
+    return [
+        text for text in dict.fromkeys(candidates) if is_scene_command(text) or is_shell_line(text)
+    ]
+
+
+def _unwrap(markdown: str) -> str:
+    """Give each paragraph, list item and table row one line, and drop the blank lines."""
+    joined = re.sub(r"(?<=\S)\n(?![\s-])", " ", markdown.strip())
+    return "\n".join(line.removeprefix(INDENT) for line in joined.splitlines() if line)
+
+
+def _join_commands(hint: str) -> str:
+    """Put a hint's commands on one line, unless some lines are a transaction's input."""
+    text, *commands = hint.split(f"\n{INDENT}")
+    has_input = any(command.startswith(">") for command in commands)
+    separator = "\n" if has_input else SEPARATOR
+    return text + separator.join(commands)
