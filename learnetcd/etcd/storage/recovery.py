@@ -118,7 +118,7 @@ def recover(
     else:
         snapshot = _decode_snapshot(directory, selected)
     first_segment = _first_segment(directory, wal_scan, snapshot.index)
-    replay = _replay_from(directory, wal_scan, first_segment, snapshot)
+    replay = _replay_from(directory, wal_scan, first_segment, snapshot, rules)
     try:
         stored = replay.stored_state()
     except InvalidHistoryError as error:
@@ -185,10 +185,14 @@ def _entries(directory: Directory, wal_scan: Scan) -> Iterator[Entry]:
 
 
 def _replay_from(
-    directory: Directory, wal_scan: Scan, first_segment: SegmentName, snapshot: Snapshot
+    directory: Directory,
+    wal_scan: Scan,
+    first_segment: SegmentName,
+    snapshot: Snapshot,
+    rules: Rules,
 ) -> Replay:
     """Replay `first_segment` and all later segments on top of a snapshot."""
-    replay = Replay(snapshot)
+    replay = Replay(snapshot, rules)
     for record in wal_scan.records:
         if record.segment >= first_segment:
             _replay_record(directory, record, replay)

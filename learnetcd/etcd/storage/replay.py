@@ -27,6 +27,7 @@ from __future__ import annotations
 
 from learnetcd.etcd.raft.chunks import Chunks
 from learnetcd.etcd.raft.entry import NO_MEMBER, Entry, HardState, Snapshot, StoredState
+from learnetcd.etcd.raft.rules import DEFAULT_RULES, Rules
 
 
 class InvalidHistoryError(Exception):
@@ -39,9 +40,10 @@ class Replay:
     Invariants: `entries` starts immediately after the snapshot and has no gaps.
     """
 
-    def __init__(self, snapshot: Snapshot) -> None:
+    def __init__(self, snapshot: Snapshot, rules: Rules = DEFAULT_RULES) -> None:
         """Start from the selected snapshot, whose marker has not been read yet."""
         self.snapshot = snapshot
+        self.rules = rules
         self.hard_state = HardState()
         self.entries: Chunks[Entry] = Chunks(start=snapshot.index + 1)
         self.last_written = 0
@@ -52,6 +54,8 @@ class Replay:
         """The index and term of each newer snapshot that the commit index has not yet reached."""
         self._base_term: int | None = None
         """The term of the log's own entry at the snapshot's index, if there is one."""
+        self._vote_change = ""
+        """How the vote changed within one term, as it can while a lesson has disabled a rule."""
 
     @property
     def last_index(self) -> int:
@@ -105,11 +109,15 @@ class Replay:
             )
         is_second_vote = old.vote not in (NO_MEMBER, hard_state.vote)
         if hard_state.term == old.term and is_second_vote:
-            raise InvalidHistoryError(
-                f"the vote changes from {old.vote:x} to {hard_state.vote:x} within one term"
-            )
+            self._vote_change = f"from {old.vote:x} to {hard_state.vote:x}"
+            self.validate_vote()
         self.hard_state = hard_state
         self._retire_committed_markers()
+
+    def validate_vote(self) -> None:
+        """Reject a second vote in one term, unless the rules let a member forget the first."""
+        if self._vote_change and "vote-memory" not in self.rules.broken:
+            raise InvalidHistoryError(f"the vote changes {self._vote_change} within one term")
 
     def read_marker(self, index: int, term: int) -> None:
         """Process a snapshot marker. Only the selected snapshot's marker affects the entries."""
@@ -168,7 +176,8 @@ class Replay:
 
     def rebase(self, snapshot: Snapshot) -> Replay:
         """Replay the same records from a newer snapshot, whose marker was the last record."""
-        replay = Replay(snapshot)
+        replay = Replay(snapshot, self.rules)
+        replay._vote_change = self._vote_change
         for entry in self.entries:
             replay.read_entry(entry)
         replay.read_state(self.hard_state)
@@ -177,7 +186,8 @@ class Replay:
 
     def fork(self) -> Replay:
         """Return a cheap, independent copy."""
-        copy = Replay(self.snapshot)
+        copy = Replay(self.snapshot, self.rules)
+        copy._vote_change = self._vote_change
         copy.hard_state = self.hard_state
         copy.entries = self.entries.fork()
         copy.last_written = self.last_written

@@ -135,6 +135,10 @@ class IncrementalReplay:
         except InvalidHistoryError as error:
             self._error = str(error)
 
+    def set_rules(self, rules: Rules) -> None:
+        """Judge the records by these rules."""
+        self._replay.rules = rules
+
     def mark_corrupt(self, reason: str) -> None:
         """Mark the log as unreadable, keeping the first reason given."""
         self._error = self._error or reason
@@ -164,6 +168,10 @@ class IncrementalReplay:
             raise CorruptDiskError(str(error), StoredState(self._replay.snapshot)) from None
         if self._error:
             raise CorruptDiskError(self._error, stored)
+        try:
+            self._replay.validate_vote()  # its rule may have been enabled again
+        except InvalidHistoryError as error:
+            raise CorruptDiskError(str(error), stored) from None
         return stored
 
     def fork(self) -> IncrementalReplay:
@@ -250,6 +258,10 @@ class ValueDisk(BaseDisk):
         for record in self._records.slice(self.synced + 1, surviving + 1):
             replay.read(record)
         return replay.stored()
+
+    def set_rules(self, rules: Rules) -> None:
+        """Use these rules for recovery."""
+        self._durable.set_rules(rules)
 
     def fork(self) -> ValueDisk:
         """Return a cheap copy."""
