@@ -1,0 +1,146 @@
+"""The prompt of an exercise, which also offers the task, the hints and the way back.
+
+    $ crash S1
+    $ undo
+    Took back `crash S1`.
+
+`help`, `hint`, `undo` and `start over` are about the run, so they are not recorded in it, and never
+count as commands. Outside an exercise, this is an ordinary prompt.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.prompt import Prompt, PromptLine
+from learnetcd.stepping.prompt.last_command import step_before_last_command
+from learnetcd.stepping.prompt.shell.shell import PS1
+from learnetcd.stepping.session.run_tree import Position
+from learnetcd.stepping.session.session import stepper_of
+from learnetcd.stepping.session.views.run import Briefing
+
+if TYPE_CHECKING:
+    from learnetcd.views.controller.controller import Controller
+
+WORDS = ("help", "hint", "undo", "start over")
+OTHER_HELP = "Also: `hint`, `undo` (one command), `start over` and `etcdctl help`."
+
+
+class Reply(NamedTuple):
+    """What one of the `WORDS` has printed."""
+
+    after: tuple[PromptLine, ...]
+    """The run's transcript at that time. The reply is shown as long as these lines are."""
+    word: str
+    text: str
+
+
+class ExercisePrompt(Prompt):
+    """The prompt of a controller's session."""
+
+    def __init__(self, controller: Controller) -> None:
+        super().__init__(controller.session)
+        self._controller = controller
+        self._replies: dict[Briefing, list[Reply]] = {}
+        self._hint_counts: dict[Briefing, int] = {}
+
+    def enter(self, line: str) -> None:
+        """Run a line. While a command reads its input, the `WORDS` are input too."""
+        briefing = self._controller.briefing
+        word = " ".join(line.lower().split())
+        if briefing is None or word not in WORDS or self.ps1 != PS1:
+            super().enter(line)
+            return
+        self._remember(line)
+        if word == "help":
+            self._reply(briefing, word, f"{briefing.task}\n{OTHER_HELP}")
+        elif word == "hint":
+            self._reply(briefing, word, self._next_hint(briefing))
+        elif not self.can_undo:
+            self._reply(briefing, word, "You are at the start of the exercise.")
+        elif word == "undo":
+            self.undo()
+        else:
+            self.start_over()
+
+    def lines_at(
+        self, step: int | None = None, *, with_cleared: bool = False
+    ) -> tuple[PromptLine, ...]:
+        """The task's commands, and then the run's transcript with the replies in their places."""
+        recorded = super().lines_at(step, with_cleared=with_cleared)
+        briefing = self._controller.briefing
+        if briefing is None:
+            return recorded
+        lines = list(recorded)
+        for after, word, text in reversed(self._replies_within(briefing, recorded)):
+            lines[len(after) : len(after)] = [PromptLine("command", word, PS1), *_as_lines(text)]
+        return (*_as_lines(briefing.welcome), *lines)
+
+    def complete(self, text: str) -> tuple[str, ...]:
+        """The whole lines that complete `text`."""
+        lines = super().complete(text)
+        if self._controller.briefing is None or self.ps1 != PS1:
+            return lines
+        words = (word for word in WORDS if word.startswith(text) and word not in lines)
+        return (*lines, *words)
+
+    @property
+    def can_undo(self) -> bool:
+        """Whether the run is an exercise that has moved on from its start."""
+        briefing = self._controller.briefing
+        return briefing is not None and self.session.view().step > briefing.opening_step
+
+    def undo(self) -> None:
+        """Take back the last command, whether typed or clicked, with the steps that followed it."""
+        briefing = self._started_exercise()
+        session = self.session.full()
+        before = super().lines_at(with_cleared=True)
+        with session.lock:
+            self._return_to(briefing, step_before_last_command(session, briefing.opening_step))
+        removed = before[len(super().lines_at(with_cleared=True)) :]
+        commands = (f"`{line.text}`" for line in removed if line.kind == "command")
+        self._reply(briefing, "undo", f"Took back {next(commands, 'your last action')}.")
+
+    def start_over(self) -> None:
+        """Take back all commands."""
+        briefing = self._started_exercise()
+        self._return_to(briefing, briefing.opening_step)
+
+    def _started_exercise(self) -> Briefing:
+        briefing = self._controller.briefing
+        if briefing is None or not self.can_undo:
+            raise UserError("There is nothing to undo.")
+        return briefing
+
+    def _return_to(self, briefing: Briefing, step: int) -> None:
+        """Go back to a step. Of the replies, only the latest hint comes along."""
+        session = self.session.full()
+        cursor = stepper_of(session).cursor
+        with session.lock, cursor.move():
+            cursor.go_to(Position(cursor.history_index, cursor.timeline.branch, step))
+            cursor.branch_here("undo")  # or Next would repeat the mistake
+        self._controller.set_session(session)  # the selection may no longer exist
+        self._controller.notice = ""
+        hints = [reply for reply in self._replies.pop(briefing, []) if reply.word == "hint"]
+        if hints:
+            self._reply(briefing, "hint", hints[-1].text)
+
+    def _next_hint(self, briefing: Briefing) -> str:
+        """The next hint; after the last one, the last one again."""
+        number = min(self._hint_counts.get(briefing, 0) + 1, len(briefing.hints))
+        self._hint_counts[briefing] = number
+        return f"Hint {number} of {len(briefing.hints)}: {briefing.hints[number - 1]}"
+
+    def _reply(self, briefing: Briefing, word: str, text: str) -> None:
+        recorded = super().lines_at()
+        earlier = self._replies_within(briefing, recorded)
+        self._replies[briefing] = [*earlier, Reply(recorded, word, text)]
+
+    def _replies_within(self, briefing: Briefing, recorded: tuple[PromptLine, ...]) -> list[Reply]:
+        replies = self._replies.get(briefing, [])
+        return [reply for reply in replies if recorded[: len(reply.after)] == reply.after]
+
+
+def _as_lines(text: str) -> list[PromptLine]:
+    return [PromptLine("hint", line) for line in text.splitlines()]
