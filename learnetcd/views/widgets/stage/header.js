@@ -38,15 +38,14 @@ export class Header {
   }
 
   /** @param {Script} script @param {import("./controls.js").Position} position @param {boolean} hasPrompt */
-  showButtons(script, { isAtEnd, canGoBack, isPoster }, hasPrompt) {
+  showButtons(script, { isAtEnd, isPoster }, hasPrompt) {
     const tools = script.picture === "kubernetes" ? "kubectl or etcdctl" : "etcdctl";
     this.#promptOffer.textContent = `Type ${tools}`;
     const offersPrompt = script.prompt && (isAtEnd || isPoster);
     this.#promptOffer.hidden = !offersPrompt || hasPrompt;
-    // In an exercise, "Start over" takes the place of Undo.
     const offersStartOver = Boolean(script.prompt?.is_exercise) && !this.hostStartsOver;
-    this.#startOver.hidden = !offersStartOver || !canGoBack;
-    this.#undo.hidden = offersStartOver || !script.can_undo;
+    this.#startOver.hidden = !offersStartOver || !script.can_undo;
+    this.#undo.hidden = !script.can_undo;
     this.#actions.hidden = !script.interactive;
   }
 }

@@ -17,7 +17,9 @@ import { button, div, html, span } from "./shapes.js";
 const TYPING_PAUSE_MS = 60;
 const MAX_OPTIONS = 12;
 const INVITATION = "Type a command, such as etcdctl put x 1";
-const EXERCISE_INVITATION = "Type a command from the task";
+const EXERCISE_INVITATION = "Type a command, or: help, hint, undo, start over";
+/** In an exercise, these print a text that is read from its top. */
+const REQUESTS_FOR_TEXT = ["$ help", "$ hint"];
 const EMPTY_LINE = "(an empty line)";
 /** The start of a line that is typed in a named terminal, such as `Ann$ `. */
 const TERMINAL = /^[A-Za-z][\w-]*\$ /;
@@ -172,14 +174,26 @@ export class Prompt {
     this.#log.append(...wanted.slice(kept).map(drawLine));
     for (const [index, { kind }] of wanted.entries()) this.#log.children[index].className = `is-${kind}`;
     if (kept < wanted.length) this.#scrollToEnd();
+    if (this.#state.is_exercise && kept < Math.max(wanted.length, rows.length)) this.#fitText();
+  }
+
+  /** If the log ends with the task's commands, its text or a hint, ask for room, and scroll to its top. */
+  #fitText() {
+    const command = [...this.#log.querySelectorAll(".is-command")].at(-1);
+    const isText = !command || REQUESTS_FOR_TEXT.includes(command.textContent ?? "");
+    const top = () => (command ?? this.#log).getBoundingClientRect().top;
+    const height = isText ? this.#log.getBoundingClientRect().bottom - top() : 0;
+    this.element.style.setProperty("--text-height", `${height}px`);
+    if (isText) this.#output.scrollBy(0, top() - this.#output.getBoundingClientRect().top);
+    else this.#scrollToEnd();
   }
 
   #drawField() {
     const { commands, ps1, lines, inputs = [] } = this.#state;
     const runs = commands.flatMap((_, index) => (inputs.includes(index) ? [] : [index]));
     const [text, next] = [this.#input.value, this.#nextCommand];
-    const opening = this.#state.is_exercise ? EXERCISE_INVITATION : INVITATION;
-    const invitation = commands.length ? "Now type your own" : lines.length ? "" : opening;
+    const ordinary = commands.length ? "Now type your own" : lines.length ? "" : INVITATION;
+    const invitation = this.#state.is_exercise ? EXERCISE_INVITATION : ordinary;
     const isInvited = !text && next === undefined && ps1 === EMPTY.ps1;
     this.#ps1.textContent = TERMINAL.test(text || next || "") ? "" : ps1;
     this.#typed.textContent = text;
