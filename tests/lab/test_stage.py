@@ -255,12 +255,18 @@ def test_an_exercise_offers_to_start_over_once_its_run_has_changed(still_page: P
     save_screenshot(still_page, "exercise before starting over")
     view.press("Start over")
     assert view.session.view().step == opening
-    expect(log).to_be_empty()
+    expect(log.locator(".is-command")).to_have_count(0)
+    expect(log).to_contain_text("delay S3>S1 8000")
     expect(view.button("Start over")).to_be_hidden()
     still_page.keyboard.type(attempt("S2", "ann") + attempt("S1", "bob") + "settle\n")
     expect(view.stage.locator(".goals > strong")).to_have_text("Done")
     expect(view.button("Start over")).to_be_visible()
-    expect(view.button("Undo")).to_be_hidden()
+    view.press("Undo")
+    expect(log).to_contain_text("Took back `settle`")
+    height = view.stage.bounding_box()["height"]
+    still_page.keyboard.type("help\n")
+    expect(log.get_by_text("Ann and Bob each try")).to_be_in_viewport(ratio=1)
+    assert view.stage.bounding_box()["height"] == height
 
 
 def test_members_links_and_messages_have_menus(still_page: Page):

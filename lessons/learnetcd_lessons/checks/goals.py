@@ -86,7 +86,7 @@ def describe_leaders(run: Run) -> str:
         return ""
     if len(wins) == 1:
         return f"Only {wins[0]}."
-    return f"{wins[-2]}, but {wins[-1]}."
+    return Setback(f"{wins[-2]}, but {wins[-1]}.")
 
 
 def describe_last_read(run: Run) -> str:
@@ -97,9 +97,9 @@ def describe_last_read(run: Run) -> str:
     read = found[-1]
     match read.record.request:
         case V3Request(message=RangeRequest(serializable=True)) | KeyRequest(quorum=False):
-            return "Only a linearizable read counts, because any other is allowed to be stale."
+            return Setback("Only a linearizable read counts, because any other may be stale.")
     name = member_name(read.record.member)
-    return f"{name} returned {read.key}={read.value}, which was a correct result."
+    return Setback(f"{name} returned {read.key}={read.value}, which was correct.")
 
 
 def successful_v2_requests(run: Run) -> list[tuple[ClientRecord, Event]]:

@@ -32,9 +32,12 @@ def task_commands(task: str) -> list[str]:
     candidates = [command for cell in cells for command in cell.split(", ")]
     if not candidates:
         candidates = re.findall("`([^`]+)`", " ".join(task.split()))
-    return [
-        text for text in dict.fromkeys(candidates) if is_scene_command(text) or is_shell_line(text)
-    ]
+    return [text for text in dict.fromkeys(candidates) if _is_command(text)]
+
+
+def _is_command(text: str) -> bool:
+    """A single word, such as `x=1` or `lock`, is rarely meant for the shell."""
+    return is_scene_command(text) or (" " in text and is_shell_line(text))
 
 
 def _unwrap(markdown: str) -> str:

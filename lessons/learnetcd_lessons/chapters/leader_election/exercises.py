@@ -193,9 +193,7 @@ def describe_elections(run: Run) -> str:
     can_have_rival = world_queries.has_candidate(world) or any(
         world_queries.term(world, member) < term for member in world.member_ids
     )
-    if len(elected) > 1:
-        return Setback(describe_leaders(run))
-    if can_have_rival:
+    if can_have_rival or len(elected) > 1:
         return describe_leaders(run)
     return Setback(f"{describe_leaders(run)} Any new candidate would start a later term.")
 
