@@ -92,7 +92,13 @@ def test_the_footer_follows_the_situation():
         assert "K crash S2" in footer(user)
         await user.type("K")
         assert "U restart S2" in footer(user)
-        await user.type("u", "c", "enter")  # without Shift
+        await user.type("u")
+        assert "Run until" in user.screen
+        await user.type("escape")
+        assert "To restart S2, press Shift-U." in user.screen
+        await user.type("p")
+        assert "To put, press Shift-P." in user.screen
+        await user.type("U", "c", "enter")  # the help has no `c`
         assert "H heal" in footer(user)
         await user.type("h")
         assert "To heal, press Shift-H." in user.screen

@@ -81,7 +81,7 @@ def test_the_tour_ends_with_a_write_and_is_shown_once(tmp_path):
         for hint, keys in [
             (tiny_tour.START, ["N"]),
             (tiny_tour.ELECT, ["NNN"]),
-            (tiny_tour.WRITE, ["p", "enter"]),
+            (tiny_tour.WRITE, ["P", "enter"]),
             (tiny_tour.FOLLOW, ["N", "eeeeeee"]),
             (tiny_tour.FINISHED, ["q"]),
         ]:

@@ -43,7 +43,7 @@ ANSWER = Key(
     action="answer",
     group="open",
     help="answer this page's question",
-    prompt="type the letter of your answer, or just Enter for A",
+    prompt="your answer: type its letter, or just Enter for A",
 )
 GUIDE_KEYS = {
     name: key for key in (NEXT_PAGE, PREVIOUS_PAGE, ANSWER) for name in key.keys.split(",")

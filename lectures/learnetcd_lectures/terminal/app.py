@@ -199,8 +199,8 @@ class LectureApp(Application):
         assert self.presentation.open_question is not None
         option_count = len(self.presentation.open_question.options)
         letters = ", ".join(ascii_uppercase[:option_count])
-        prompt = f"Hands for {letters}, as in {hands_example(option_count)}. Enter records them."
-        self.ask(error or prompt, record, typed)
+        prompt = f"Hands for {letters}: Type each count, as in {hands_example(option_count)}."
+        self.ask(prompt, record, typed, note=error, verb="record")
         self._counts_field = self.question
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:

@@ -35,8 +35,9 @@ def follow(controller):
     found = []
     receipt, *rows = rows_of(controller)
     controller.select(receipt.target)
-    (offer,) = catalog.build("code", Subject.of(controller)).blocks
-    assert "tiny edition" in offer.text
+    handler = code_of(controller)
+    assert (handler.path, handler.function) == ("learnetcd/tiny/server.py", "handle_key")
+    assert not any(line.ran for line in handler.lines)
     for row in rows:
         if row.target:
             controller.select(row.target)

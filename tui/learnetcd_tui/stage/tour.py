@@ -10,9 +10,6 @@ from learnetcd.stepping.stage import Frame, Member
 FINISHED = "Tour complete. Press / and type tiny to step the trio code, or s for lessons."
 SKIPPED = "The tour is closed. To take it later, press s and choose tour."
 
-KEYS = ("P", "H")
-"""The letters that the hints name, and that work without Shift. The footer offers U when it can."""
-
 
 def next_tour_hint(frame: Frame) -> str:
     """What the user should do next."""
@@ -23,9 +20,9 @@ def next_tour_hint(frame: Frame) -> str:
     is_waiting = any(client.state == "waiting" for client in frame.clients)
     is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)
     if 2 * len(down) >= len(frame.members):
-        return "Tour: without a majority, nothing can be decided. Press U to restart."
+        return "Tour: without a majority, nothing can be decided. Press Shift-U to restart."
     if is_cut:
-        return "Tour: press H to heal the partition, or → to watch it."
+        return "Tour: press Shift-H to heal the partition, or → to watch it."
     if not leaders and has_written:
         return "Tour 3/4: press → until a new leader is elected."
     if not leaders:
@@ -40,11 +37,13 @@ def next_tour_hint(frame: Frame) -> str:
         step = "3/4" if has_written else "1/4"
         return f"Tour {step}: a new leader first commits an empty entry, a no-op. Press →."
     if not has_written:
-        return "Tour 2/4: press P, then Enter, to write a key."
+        return "Tour 2/4: press Shift-P, then Enter, to write a key."
     if down and is_first_leader:
-        return f"Tour 3/4: a majority works without {down[0].name}. Press U to restart it."
+        return f"Tour 3/4: a majority works without {down[0].name}. Press Shift-U to restart it."
     if down:
-        return f"Tour 4/4: the cluster and its data survived. Press U to restart {down[0].name}."
+        return (
+            f"Tour 4/4: the cluster and its data survived. Press Shift-U to restart {down[0].name}."
+        )
     if is_first_leader:
         return f"Tour 3/4: press Shift-K to crash the leader, {leaders[0].name}."
     return FINISHED

@@ -119,9 +119,11 @@ def _add_block(block: Block, layout: PageLayout, page: Page) -> None:
         case Code():
             code = draw_code(block.code, width, shows_callers=page.outline is None)
             top = len(lines)
-            layout.decisive = {top + row for row in code.decisive}
-            layout.ran = {top + row for row in code.ran}
-            layout.continued = {*range(1, top), *(top + row for row in code.continued)}
+            if not layout.ran:  # do not start in the middle of the summary
+                layout.continued.update(range(1, top))
+            layout.decisive.update(top + row for row in code.decisive)
+            layout.ran.update(top + row for row in code.ran)
+            layout.continued.update(top + row for row in code.continued)
             lines += code.lines
         case Table():
             _add_table(block, layout)
