@@ -38,8 +38,8 @@ async def follow_tour(user):
         assert hint.startswith("Tour"), kinds
         assert len(kinds) < 40, hint
         assert hint in " ".join(user.screen.split()) or user.app.state.notice
-        key = hint.lower().partition("press ")[2].split()[0]
-        names = {"→": "right", "→.": "right", "p,": "p enter", "shift-k": "K", "↑": "up enter"}
+        key = hint.lower().partition("press ")[2].split()[0].removeprefix("shift-")
+        names = {"→": "right", "→.": "right", "p,": "p enter", "↑": "up enter"}
         await user.type(*names.get(key, key.upper()).split())
         kinds.append(user.app.state.view.beat.kind)
     return kinds
