@@ -63,11 +63,13 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
         frame = with_commit_meters(replace(frame, is_at_risk=True))
     if violations := world_queries.violations(world):
         frame = replace(frame, violation=violation_text(violations[-1], frame))
+    configs = map(world.config, world.member_ids)
     drawn = [with_lost_entries(member, frame.members, builder.truth) for member in frame.members]
     return replace(
         frame,
         members=with_membership(drawn, members, world),
         marks=marks_of(world),
+        max_timeout_ms=max(one.longest_election_ticks * one.tick_ms for one in configs),
         step=world.step,
         now_ms=builder.now,
         clients=clients_from_world(world),

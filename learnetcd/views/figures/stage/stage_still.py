@@ -207,7 +207,7 @@ def timers(frame: Frame, longest_ms: int) -> dict[int, float]:
 
 def longest_timeout(frames: Sequence[Frame]) -> int:
     """The time that a full ring stands for."""
-    return max(1, *(member.timeout_ms for frame in frames for member in frame.members))
+    return max(frame.timer_scale_ms for frame in frames)
 
 
 def placed(at: PixelBox, *parts: Markup) -> Markup:

@@ -67,31 +67,20 @@ export function messages(moment, { flights, effect }) {
   return [...resting, ...flying];
 }
 
-/** The elements of the messages that a beat sends, delivers or loses, and of a client that sends a request.
- * @type {(beat: Beat) => string[]} */
-export function ownElements(beat) {
-  const { lost = [], arrived = [] } = beat.after;
-  const sent = beat.flights.filter(({ start }) => start === 0).map(({ message }) => message);
-  const elements = [...sent, ...lost, ...arrived].map(({ id }) => `message-${id}`);
-  const request = sentRequest(beat);
-  return request ? [...elements, `client-${request.id}`] : elements;
-}
-
 /** The messages in flight, and the others that the beat is about. @param {Frame} frame */
 const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived, ...messages];
 
-/** A reply of an earlier term names that term. @type {(message: Message, frame: Frame) => Message} */
-const withOldTerm = (message, { old_replies = [] }) =>
-  old_replies.includes(message.id)
-    ? { ...message, label: `${message.label}, term ${message.term}` }
-    : message;
+/** @type {(message: Message, frame: Frame) => Message & {remark?: string[]}} */
+const withText = (message, frame) => ({
+  ...message,
+  ...frame.message_texts?.find(({ id }) => id === message.id),
+});
 
 /** @type {(message: Message & {copies?: number}, isBrief: boolean, most?: number) => string} */
-function labelOf({ label, held, copies }, isBrief, most = LABEL) {
+function labelOf({ label, copies }, isBrief, most = LABEL) {
   const count = copies ? ` ×${copies}` : "";
   const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL) - 7 * count.length;
-  const words = fitted(label, held ? room - 16 : room) + count;
-  return held ? `‖ ${words}`.trim() : words;
+  return fitted(label, room) + count;
 }
 
 /** @type {(message: Message, isBrief: boolean) => {width: number, height: number}} */
@@ -105,7 +94,7 @@ function sizeOf(message, isBrief) {
 /** @type {(moment: Moment, message: Message, box: Place, opacity: number, state: string) => Shape} */
 function token({ beat, layout, button }, message, box, opacity, state) {
   const { heading, edge } = bearing(message, box, layout);
-  const named = { ...withOldTerm(message, beat.after), copies: box.copies };
+  const named = { ...withText(message, beat.after), copies: box.copies };
   const label = box.height === DOT ? "" : labelOf(named, box.height === BRIEF_HEIGHT, box.width - 8);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
@@ -188,7 +177,7 @@ function restingPlaces(frame, layout, beat) {
   const request = sentRequest(beat);
   if (request) fixed.push(requestHead(layout, request.member));
   const wire = request ? wirePoints(layout, request.member) : [];
-  const subjects = [...ownElements(beat), ...(beat.subjects ?? [])];
+  const subjects = [...(beat.own_elements ?? []), ...(beat.subjects ?? [])];
   const isCrowded = layout.isLarge || (layout.ids.length > 3 && layout.cluster.width < 400);
   const clearance = isCrowded ? layout.radius + 2 : layout.reach + 3; // in a crowd, it may cover a timer
   /** @type {(box: Box, gap: number, receiver?: number) => boolean} */
@@ -206,7 +195,7 @@ function restingPlaces(frame, layout, beat) {
   // A message at its receiver touches it, or is left out: anywhere else, it would seem to be in flight.
   for (const message of visible(frame).filter(({ position }) => position === 1)) {
     const box = [isCrowded, true]
-      .flatMap((isBrief) => againstReceiver(message, sizeOf(withOldTerm(message, frame), isBrief), layout))
+      .flatMap((isBrief) => againstReceiver(message, sizeOf(withText(message, frame), isBrief), layout))
       .find((one) => isFree(one, 0, message.receiver));
     if (!box) continue;
     places.set(message.id, box);
@@ -235,7 +224,7 @@ function restingPlaces(frame, layout, beat) {
         const box = places.get(other.id);
         return turn < 0 || !box || (index < turn ? left(box) < left(point) : left(point) < left(box));
       });
-    const named = { ...withOldTerm(message, frame), copies };
+    const named = { ...withText(message, frame), copies };
     const usual = sizeOf(named, isCrowded);
     // On the line of the beat's request, an older message would seem to be that request.
     /** @param {Point} point */
@@ -250,7 +239,7 @@ function restingPlaces(frame, layout, beat) {
         .map((point) => ({ ...point, ...size }))
         .find((box) => keepsOrder(box) && isFree(box, gap) && isFree(headOf(message, box, layout), 0));
     // Heartbeats that travel the same way share one dot.
-    const way = labelOf(message, false) ? message.id : `${message.sender} ${message.receiver}`;
+    const way = labelOf(named, false) ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };
     // The beat's message becomes smaller to stay on its link, unless that would shorten its label.
     const mayShrink = rank(message) === 2 && labelOf(named, true) === labelOf(named, isCrowded);

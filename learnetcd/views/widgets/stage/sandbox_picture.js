@@ -58,7 +58,6 @@ export function sandboxShapes(state, layout, flights, now) {
       beat: { before: frame, ready: frame, after: frame },
       schedule: { begins: 0, drained: 0, receives: 0, changes: 0 },
       time: Infinity,
-      longestTimeout: 2 * state.sliders.election,
       layout,
       button: clickable,
     })

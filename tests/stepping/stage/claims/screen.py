@@ -72,9 +72,15 @@ def check_tallies(beat, expect):
 def check_votes(frame, expect):
     headings = " ".join(meter.heading for meter in frame.tally if meter.kind == "votes")
     terms = set(map(int, re.findall(r"in term (\d+)", headings)))
+    open_terms = {member.term for member in frame.members if member.role == "candidate"}
     for member, text in card_texts(frame):
         if headings and "voted" in text:
-            expect("a vote is of the tally's term", member.term in terms, text, headings)
+            is_rival = member.term in open_terms and member.voted_for != frame.tally[0].owner
+            expect(
+                "a vote is of the tally's term", member.term in terms or is_rival, text, headings
+            )
+        if not headings and member.role == "candidate" and not member.was_leader:
+            expect("a candidate's vote stays visible", "voted" in text, text)
 
 
 def check_client(beat, expect):
@@ -153,7 +159,7 @@ def check_drawn_timers(beat, expect):
     arcs = re.findall(r'rotate\(-90\)" stroke-dasharray="([\d.]+) ([\d.]+)"', svg)
     for member, (length, circumference) in zip(timed, arcs, strict=True):
         drawn = float(length) / float(circumference)
-        share = member.timer_ms / max(one.timeout_ms for one in frame.members)
+        share = member.timer_ms / frame.timer_scale_ms
         expect("a ring has the timer", abs(drawn - share) < 0.01, drawn, member)
 
 
