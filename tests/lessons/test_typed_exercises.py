@@ -163,6 +163,16 @@ def test_undo_takes_back_one_command_of_any_kind():
     assert learner.decisions == earlier[0]
 
 
+def test_undo_works_in_a_run_that_the_site_has_reloaded():
+    earlier = Learner("3.split_vote")
+    earlier.type("time out S1, crash S2")
+    learner = Learner("3.split_vote")
+    for decision in earlier.decisions:
+        learner.session.choose(decision)
+    learner.type("undo")
+    assert learner.printed[1:] == ["$ time out S1", "$ undo", "Took back `crash S2`."]
+
+
 def test_help_and_hints_come_on_request_and_leave_no_record(tmp_path):
     folder.write(tmp_path / folder.PROGRESS_FILE, folder.NO_PROGRESS)
     learner = Learner("3.split_vote", tmp_path)

@@ -27,13 +27,16 @@ def step_before_last_command(session: Session, opening: int) -> int:
     # Scene commands and clicks bypass the shell. Each is a series of interventions in one move.
     ends_of_moves = history.stops(timeline.branch).by_step
     world = timeline.world_at(end_of_lines).fork(tracer=discard)
-    follows_intervention = False
+    is_within_command = False
     for decision in timeline.decisions_between(end_of_lines, timeline.step):
-        is_typed = isinstance(decision, Note) and bool(decision.typed_command)
-        intervenes = is_typed or is_intervention(world, decision)
-        is_same_move = follows_intervention and world.step not in ends_of_moves
-        if is_typed or (intervenes and not is_same_move):
+        if isinstance(decision, Note) and decision.typed_command:
             start = world.step
-        follows_intervention = intervenes
+            is_within_command = not decision.outcome  # a rejected command has no further steps
+        elif is_intervention(world, decision):
+            if not is_within_command:
+                start = world.step
+            is_within_command = world.step + 1 not in ends_of_moves
+        else:
+            is_within_command = False
         world.decide(decision)
     return max(start, opening)

@@ -17,7 +17,7 @@ import { button, div, html, span } from "./shapes.js";
 const TYPING_PAUSE_MS = 60;
 const MAX_OPTIONS = 12;
 const INVITATION = "Type a command, such as etcdctl put x 1";
-const EXERCISE_INVITATION = "Type a command, or: help, hint, undo, start over";
+const EXERCISE_INVITATION = "help, hint, undo, start over";
 /** In an exercise, these print a text that is read from its top. */
 const REQUESTS_FOR_TEXT = ["$ help", "$ hint"];
 const EMPTY_LINE = "(an empty line)";

@@ -203,8 +203,9 @@ cluster has no leader yet.
     sleep 0.1                         let it finish
     etcdctl put x 1                   write, and wait for the acknowledgment
     etcdctl --endpoints=S2 get x      send S2 a linearizable read
+    crash S2, restart S2              stop a member, and start it from its disk
 
-You can also crash and restart members. As in chapter 6, they don't store their commit index.
+As in chapter 6, members don't store their commit index.
 """,
     hints=Hints(
         question="How can a member have a committed entry without knowing that it is committed?",
