@@ -22,7 +22,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
  On Debian: apt-get install $(2)"; exit 1; }
 
 .PHONY: help tui lab class units test test-all tests quick-tests slow-tests lint types quick-types spelling javascript
-.PHONY: site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
+.PHONY: book site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
 .PHONY: fault-test colab-test webkit-test lowest-test wine-test platform-types platform-wheels
 .NOTPARALLEL:
 
@@ -30,6 +30,7 @@ help:
 	@echo "make tui      open a cluster in the terminal (ARGS='--scene NAME' is passed on)"
 	@echo "make lab      open chapter 1 of the course in JupyterLab"
 	@echo "make class    give the lecture on elections (for another: ARGS=NAME)"
+	@echo "make book     typeset the course as book/how-etcd-works.pdf"
 	@echo "make site     build the course's website in build/site (needs npm)"
 	@echo "make fast     compile the core for more speed (needs a C compiler)"
 	@echo "make test     check style, types and spelling, and run the quick tests"
@@ -49,6 +50,9 @@ LECTURE = $(if $(filter-out -%,$(firstword $(ARGS))),,election)
 
 class: $(VENV)/installed
 	@$(BIN)/learnetcd class $(LECTURE) $(ARGS)
+
+book: $(VENV)/installed-pdf
+	@$(BIN)/learnetcd book --pdf book/how-etcd-works.pdf $(ARGS)
 
 fast: $(VENV)/installed
 	$(INSTALL) -e '.[fast]'
@@ -264,7 +268,7 @@ clean:
 	rm -rf .venv .venv-* build dist node_modules .mypy_cache .pytest_cache .ruff_cache .hypothesis
 
 # The script runs every time, and returns at once if the environment works and is up to date.
-ENVIRONMENTS = $(addprefix $(VENV)/,installed installed-lab installed-test installed-dev)
+ENVIRONMENTS = $(addprefix $(VENV)/,installed installed-lab installed-pdf installed-test installed-dev)
 .PHONY: $(ENVIRONMENTS)
 $(ENVIRONMENTS):
 	@sh packaging/install.sh $(VENV) $(word 2,$(subst -, ,$(@F)))

@@ -123,7 +123,7 @@ install_packages() {
     if [ $status -lt 128 ]; then rm "$in_progress"; fi
     if [ $status -ne 0 ]; then fail "The installation failed. Fix the error above, and try again."; fi
     fingerprint | tee "$venv/installed" >"$stamp"
-    if [ "$extra" = dev ]; then fingerprint | tee "$venv/installed-lab" >"$venv/installed-test"; fi
+    if [ "$extra" = dev ]; then fingerprint | tee "$venv/installed-lab" "$venv/installed-pdf" >"$venv/installed-test"; fi
     if ! command -v learnetcd >/dev/null; then
         echo "To run learnetcd's other commands, first type: source $venv/bin/activate"
     fi

@@ -11,13 +11,20 @@ import typst
 from pypdf import PdfReader
 
 from learnetcd.cli import main
+from learnetcd.stepping.stage import Stage
 from learnetcd_book.printed import chapter as printed_chapter
 from learnetcd_book.printed import document, markup
 from learnetcd_book.printed.command import output_file
+from learnetcd_book.printed.panels import story_of
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.content.course import ROUTES
+from learnetcd_lessons.content.glossary import GLOSSARY
+from learnetcd_lessons.content.unnumbered import TUTORIALS, folders_with_cells
 from learnetcd_lessons.jupyter import lab
+from learnetcd_lessons.terminal.pages import played
+from tests.paths import ROOT
 
 PRINTED = (3, 11)
 
@@ -45,7 +52,7 @@ def test_the_contents_give_the_page_of_each_chapter_and_of_the_glossary(pages: l
 
 
 def test_a_left_page_has_its_number_and_chapter_in_the_running_head(pages: list[str]):
-    assert pages[6].startswith(f"6 {chapter_by_number(3).title}")
+    assert pages[8].startswith(f"8 {chapter_by_number(3).title}")
 
 
 @pytest.mark.parametrize("number", PRINTED)
@@ -79,12 +86,15 @@ def test_the_prose_of_every_chapter_and_the_claims_can_be_typeset():
 
 def test_no_advice_for_a_screen_is_printed(pages: list[str]):
     texts = [" ".join(pages), document.common_claims("B")]
+    for page in TUTORIALS:
+        parts = page.subfolder().body()
+        texts += [markup.blocks(part.text) for part in parts if isinstance(part, lesson.Prose)]
     for chapter in chapters():
         prose = [part.text for part in chapter.body() if isinstance(part, lesson.Prose)]
         current = [each for each in chapter.exercises if not chapter.is_retired(each)]
         tasks = [text for each in current for text in (each.task, *each.hints.levels[:2])]
         texts += map(markup.blocks, prose + tasks)
-    screen = r"(?i)\b(?:click|press (?:Next|Enter)|notebook|widget|editor|noqa|Try it, in place)\b"
+    screen = r"(?i)\b(?:click|press|notebook|widget|editor|noqa|Try it, in place)\b"
     assert re.findall(screen, " ".join(texts).replace('"#" "#"', " ")) == []
 
 
@@ -94,6 +104,52 @@ def test_only_the_sentence_for_a_screen_is_left_out():
     )
     assert markup.blocks(text) == markup.blocks("Type `a`. Then wait.\n\nEnd.")
     assert markup.blocks("Try it: press Enter for each\ncommand.") == markup.blocks("Try it.")
+
+
+@pytest.mark.parametrize(
+    ("number", "scene", "shown", "last"),
+    [
+        (3, "vote-memory", [2, 7], 7),
+        (3, "first-leader", [3, 9], 9),  # the restart after it is left out
+        (7, "possible-logs", [0, 2], 2),  # the logs before and after their repair
+        (6, "crash-durability", [2, 3], 6),
+    ],
+)
+def test_a_scene_has_two_panels_and_each_step_once(number, scene, shown, last):
+    story = story_of(Stage(played(chapter_by_number(number).scene(scene))))
+    assert [panel.number for panel in story.panels] == shown
+    assert [step for panel in story.panels for step in panel.steps] == [*range(1, last + 1)]
+
+
+def test_a_build_along_has_its_solved_output_in_the_answers_and_reports_no_progress():
+    text, answers = printed_chapter.tutorial_files("member").values()
+    assert text.count("Key not found") == 1
+    assert "22 ms  OK" in answers
+    assert "22 ms  OK" not in text
+    assert not re.search("until you solve|none of your methods", text)
+
+
+def test_a_handout_has_the_build_along_that_follows_its_chapter():
+    assert '#include "06a_a_write_ahead_log.typ"' in document.main_file(
+        [chapter_by_number(6)], "a4"
+    )
+
+
+def test_the_glossary_gives_the_page_that_introduces_a_term(pages: list[str]):
+    page = re.search(r"split vote [^.]+\.\D*(\d+)", " ".join(pages[-4:]))[1]
+    assert "split vote" in pages[int(page)]
+
+
+def test_the_text_introduces_each_term_of_the_glossary_that_it_uses():
+    text = "".join(folder.full_text() for folder in folders_with_cells())
+    introduced = {" ".join(term.split()) for term in lesson.find_markup_roles(text, "term")}
+    assert [term for term in GLOSSARY.keys() - introduced if f" {term} " in text] == []
+
+
+@pytest.mark.parametrize("folder", ["book", "lessons"])
+def test_a_readme_lists_the_chapters_in_reading_order(folder):
+    titles = [re.escape(page.title) for route in ROUTES for page in route.pages()]
+    assert re.search(".*?".join(titles), (ROOT / folder / "README.md").read_text("utf-8"), re.S)
 
 
 def test_a_prediction_has_one_figure_and_states_common_options_once():

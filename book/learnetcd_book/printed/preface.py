@@ -1,0 +1,84 @@
+"""The book's preface: its readers, its routes, a key to its pictures, and how to install."""
+
+from __future__ import annotations
+
+from learnetcd_book.printed.markup import blocks, call
+from learnetcd_lessons.content.course import PATHS, ROUTES
+
+INTRODUCTION = """\
+This book explains how etcd keeps its data safe while machines crash and networks fail. It is for
+students, for engineers who operate etcd or Kubernetes, and for their teachers. You should be able
+to read Python, but you need no knowledge of distributed systems, and no computer. The answers to
+the quizzes and predictions are at the back.
+"""
+
+ROUTES_TEXT = """\
+## Routes
+
+Begin with the first route. Its four *build-alongs*, chapters 2a, 6a, 8a and 12a, build and test a
+small etcd of your own, the *tiny edition*. You can skip them at first. If you have only an hour,
+read chapters {short}.
+
+| route | chapters | with the exercises |
+|---|---|---|
+{rows}
+"""
+
+INSTALLING = """\
+## Running the examples
+
+Every figure comes from a run of learnetcd, an implementation of etcd in Python. A listing on a gray
+background is a *cell*, which can use the names that its chapter has defined so far. Its output
+follows in a frame. In a cell, `lesson.my_cluster()` is your own etcd; here, it runs our solutions.
+
+To run the examples, you need Python 3.11 or newer, and a clone of learnetcd's repository. There,
+`make lab` installs learnetcd, and opens these chapters in JupyterLab. To work in a terminal:
+
+```
+pipx install '.[lab]'
+learnetcd lesson start raft
+cd raft
+```
+
+Run this book's commands in that folder, which has a file for each exercise. The command below a
+figure opens its whole run, and `learnetcd lesson 3` opens chapter 3.
+"""
+
+PICTURES = """\
+## How to read the pictures
+
+Most figures tell a story in numbered steps. Each panel shows the cluster just after the step whose
+number is in its corner. What that step is about stands out, and the rest is paler.
+"""
+
+KEY = """\
+| symbol | meaning |
+|---|---|
+| a circle | A member. A leader is gold and has a crown, a candidate is purple, and a follower is \
+gray. A crashed member has a red cross. |
+| an arc around it | What is left of its election timer. |
+| a line between members | A network link. A red cross marks one that is cut. |
+| a label or a dot on a line | A message on its way. |
+| a row of boxes | A member's log, by index. An entry is dashed while it is only in memory, and \
+green once that member knows that it is committed. |
+| slots with names | A tally of votes or copies. The upright line marks the majority. |
+| a card | A client, with its request and the response. |
+
+Other pictures have a row for each key, client or part of a member, and time runs from left to
+right. Their arrows are requests and responses, and red marks what is lost, stale or rejected. The
+small circles in their corner are the members.
+"""
+
+
+def preface(example: str) -> str:
+    """Return the preface. `example` is the picture above its key."""
+    rows = [f"| {route.title} | {_listed(route.numbers)} | {route.time} |" for route in ROUTES]
+    routes = ROUTES_TEXT.format(short=_listed(PATHS["lecture"].numbers), rows="\n".join(rows))
+    text = blocks("\n".join([INTRODUCTION, routes, INSTALLING]))
+    key = blocks(PICTURES) + example + blocks(KEY)
+    return call("preface", f"{text}#pagebreak()\n{key}")
+
+
+def _listed(numbers: tuple[int, ...]) -> str:
+    *others, last = numbers
+    return f"{', '.join(map(str, others))} and {last}"
