@@ -128,7 +128,10 @@ def anchors_of(page):
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-@pytest.mark.parametrize("path", sorted({"README.md", *contents.page_names(ROOT)}))
+READMES = [f"{folder}/README.md" for folder in ("book", "lectures", "lessons", "tests", "tui")]
+
+
+@pytest.mark.parametrize("path", sorted({"README.md", *READMES, *contents.page_names(ROOT)}))
 def test_every_link_leads_to_a_file_and_a_heading(path):
     page = ROOT / path
     for link in LINK.finditer(page.read_text("utf-8")):
