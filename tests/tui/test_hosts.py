@@ -61,6 +61,7 @@ def test_the_pane_and_the_prompt_are_usable_in_a_narrow_panel():
     ("variables", "colors"),
     [
         ({}, "256"),
+        ({"TERM": "linux"}, "standard"),
         ({"COLORTERM": "truecolor"}, "truecolor"),
         ({"TEXTUAL_COLOR_SYSTEM": "standard"}, "standard"),
     ],

@@ -40,7 +40,9 @@ class TerminalApp(App[Result]):
     def __init__(self, *, light: bool = False, ascii_only: bool = False) -> None:
         self._ascii_filters = [AsciiFilter()] if ascii_only else []
         super().__init__()
-        if self.console.color_system == "standard" and "TEXTUAL_COLOR_SYSTEM" not in os.environ:
+        # Most terminals that announce 16 colors have 256, but Linux's console does not.
+        keeps_colors = "TEXTUAL_COLOR_SYSTEM" in os.environ or os.environ.get("TERM") == "linux"
+        if self.console.color_system == "standard" and not keeps_colors:
             self.console = _console_with_256_colors(self.console)
         self.type_ahead = TypeAhead(self, self.deliver_input)
         self.long_work = LongWork(self._show_progress)
