@@ -155,8 +155,9 @@ class Config:
     """During an fsync, a member sends nothing, applies nothing and counts no ticks, as in etcd.
     Otherwise it keeps working, and withholds only the messages that depend on the fsync.
 
-    Differs: a server keeps working during an fsync, so a slow disk on its leader neither delays
-    writes nor causes an election. A new simulated cluster with an etcd profile waits as etcd does.
+    Differs: a server keeps working during an fsync, so a slow disk on its leader causes no
+    election, although it delays that member's writes. A new simulated cluster with an etcd profile
+    waits as etcd does.
     """
     alarm_on_apply: bool = False
     """A member whose database is full raises NOSPACE when it applies any write, as in etcd.

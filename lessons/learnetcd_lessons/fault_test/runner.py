@@ -40,7 +40,7 @@ def run_test(
         return violations | {NO_CRASH: history.changes_of("crashed")}
 
     async def stop_at_violation(history: History, scope: trio.CancelScope) -> None:
-        """A broken cluster often hangs, so the nemesis would wait in vain."""
+        """A broken cluster often hangs, so the nemesis would wait until it times out."""
         while not any(find_violations(history).values()):  # noqa: ASYNC110 (checks are costly)
             await trio.sleep(CHECK_INTERVAL_S)
         scope.cancel()

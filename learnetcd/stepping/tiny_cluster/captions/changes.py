@@ -101,7 +101,7 @@ def _store(step: Step) -> Iterator[str]:
 
 
 def _changes_no_key(step: Step) -> bool:
-    """Whether writes were applied in vain, as a compare-and-swap is if its condition is false."""
+    """Whether writes changed nothing, like a compare-and-swap whose condition is false."""
     old = step.old
     new = step.new
     is_same = (old.store_index, old.store) == (new.store_index, new.store)
