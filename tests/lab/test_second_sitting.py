@@ -54,7 +54,7 @@ def work(page: Page, name: str) -> None:
     quiz = cell(page, 1)
     quiz.locator(".options button").nth(0).click()
     expect(quiz.locator(".feedback.wrong")).to_be_visible()
-    expect(quiz.locator(".le-stage:not(.quiz)")).to_be_visible()  # the run that refutes it
+    expect(quiz.locator(".feedback")).to_contain_text("The next cell shows this run.")
     save_screenshot(page, f"{name} 1 quiz")
     cell(page, 2).get_by_role("button", name="S2, follower").click()
     cell(page, 2).locator(".predicts").press("End")
@@ -89,12 +89,15 @@ def expect_stills(page: Page, name: str) -> None:
 
 def resume(page: Page, name: str) -> None:
     """The second sitting continues where the first one ended."""
-    cell(page, 2).get_by_role("button", name="Run all cells to continue").click()
+    cell(page, 2).get_by_role("button", name="Continue from here").click()
     question = page.locator(".predicts .question")
     expect(question).to_contain_text("2 of")
     expect(question).to_be_in_viewport()
     expect(page.locator(".predicts .earlier")).to_contain_text("1: B ✓")
     save_screenshot(page, f"{name} 4 resumed")
+    page.wait_for_function(IDLE)
+    expect(cell(page, 3).locator(".le-stage")).to_have_count(0)  # a later cell has not run
+    cell(page, 3).get_by_role("button", name="Continue from here").press("Enter")
     expect(cell(page, 3).locator(".le-stage")).to_contain_text("You solved this with 3 commands")
     save_screenshot(page, f"{name} 5 resumed")
     expect(cell(page, 1).locator(".options button").nth(0)).to_have_attribute(
