@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
 from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage import Beat, StageView
 from learnetcd.stepping.stage.animation.partial_beat import beat_until
 from learnetcd.stepping.stage.run import Run
+from learnetcd.views.controller import idle_time
 
 
 class Visit(NamedTuple):
@@ -83,7 +85,7 @@ class CallWalk:
         """Return to the previous place, or without one, to the previous step."""
         *trail, here = self._trail
         if not trail or trail[-1].beat is not here.beat:
-            self._move(self._run.back)
+            self._move(self._run.back if trail else partial(idle_time.step_back, self._run))
         self._visits = trail
 
     def end(self) -> None:

@@ -64,6 +64,7 @@ class LectureApp(Application):
             presenter.controller, light=light, ascii_only=ascii_only, animates=animates
         )
         self.controller.notice = notice
+        self.player.shows_races = False
         self.presenter = presenter
         self.presentation = presenter.presentation
         self.presentation.show = self._show_effect_of_key

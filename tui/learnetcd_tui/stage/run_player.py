@@ -6,7 +6,8 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from learnetcd.stepping.stage import StageView
-from learnetcd.stepping.stage.run import Run
+from learnetcd.stepping.stage.run import Action, Run
+from learnetcd.views.controller import idle_time
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.player import Player
@@ -25,6 +26,8 @@ class RunPlayer(Player):
         self.run = run
         self.controller = RunController(run)
         self.selected = None
+        self._race = None
+        self._scripted_stops = run.view().stops
 
     def state(self) -> StageState:
         """Keys keep acting on the selected member after a move has ended its mark."""
@@ -34,6 +37,26 @@ class RunPlayer(Player):
 
     def _view(self) -> StageView:
         return self.controller.walk.view()
+
+    @property
+    def _follows_script(self) -> bool:
+        view = self.run.view()
+        return self.controller.is_film or (not view.at_end and view.stops == self._scripted_stops)
+
+    def _play_next(self) -> bool:
+        with self.controller.history.playing():
+            return self.move(lambda: idle_time.step_forward(self.run))
+
+    def _idle_notice(self, view: StageView) -> str:
+        return idle_time.pause_notice(view.stops, is_tiny=True)
+
+    def _next_beat(self) -> None:
+        self.move(lambda: idle_time.step_forward(self.run))
+
+    def perform(self, action: Action, answer: str = "") -> None:
+        """Perform an action, after the end of any race. Play goes on."""
+        self._finish_race()
+        self.report_errors(lambda: self.controller.perform(action, answer))
 
     def back(self) -> None:
         """Go to the previous call, or else to the previous beat."""

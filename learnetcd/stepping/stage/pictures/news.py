@@ -1,0 +1,24 @@
+"""News: the faults and elections that would pass unseen behind a board."""
+
+from __future__ import annotations
+
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.decisions import Pause, Resume
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.pictures.disk import DISK
+from learnetcd.stepping.stage.steps import Step
+
+
+def is_hidden_news(step: Step, picture: str, member: int) -> bool:
+    """Whether a board about a member leaves out a step's fault or election."""
+    if step.cause is None:
+        return False
+    if step.cause.kind in ("crash", "restart"):
+        return (picture, member) != (DISK.name, step.cause.member)
+    is_pause = isinstance(step.decision, Pause | Resume)
+    return is_pause or step.cause.kind in ("partition", "heal", "timeout", "elected")
+
+
+def hides_next_election(world: World, picture: str) -> bool:
+    """Whether a board has nothing to show before an election. A recovery needs no leader."""
+    return not (picture == DISK.name or world.clients.pending or world_queries.can_commit(world))
