@@ -37,13 +37,13 @@ def test_switching_pictures_keeps_the_run_and_the_step(page: Page):
     expect(view.stage.locator(".board .value")).to_have_text(["<b>"])
 
     view.press("Pictures ▾")
-    view.press("Raft")
+    view.press("Cluster")
     expect(view.stage.locator(".member")).to_have_count(3)
     view.press("Pictures ▾")
     view.press("Logs")
     expect(view.button("Pictures ▾")).to_be_focused()
     page.keyboard.press("Enter")
-    view.press("Store")
+    view.press("Data")
     expect(view.caption).to_have_text("Ann writes first.")
     assert view.session.view().step == step
     assert PAGE_ERRORS == []
@@ -52,15 +52,15 @@ def test_switching_pictures_keeps_the_run_and_the_step(page: Page):
 def test_exported_page_switches_pictures_without_python(page: Page):
     page.emulate_media(reduced_motion="reduce")
     page.set_content(render_stage_page(session()))
-    for name in ("Next", "Next", "Pictures", "Raft", "Back"):
+    for name in ("Next", "Next", "Pictures", "Cluster", "Back"):
         page.get_by_role("button", name=name).click()
     expect(page.locator(".member")).to_have_count(3)
     position = page.locator(".position").inner_text()
     page.get_by_role("button", name="Pictures").click()
-    page.get_by_role("button", name="Store").click()
+    page.get_by_role("button", name="Data").click()
     expect(page.get_by_role("status")).to_have_text("Bob writes second.")
     page.get_by_role("button", name="Pictures").click()
-    page.get_by_role("button", name="Raft").click()
+    page.get_by_role("button", name="Cluster").click()
     expect(page.locator(".position")).to_have_text(position)
     assert PAGE_ERRORS == []
 
@@ -90,7 +90,7 @@ def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Pag
         run.act(command)
     view = StagePage(page, run)
     view.press("Pictures ▾")
-    view.press("Inside a member", "Type etcdctl", "Why?")
+    view.press("Inside", "Type etcdctl", "Why?")
     view.panel.get_by_text("S1 commits it").click()
     expect(view.stage.locator(".board [data-subject]")).to_have_text(["commit"])
     view.press("Show its code")

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage.pictures.catalog import TITLES
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import entries_of
 from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows, scene_rows
@@ -81,6 +82,8 @@ def view_places(controller: Controller) -> list[Place]:
 
 
 def _view(kind: Kind, name: str, key: str, text: str, keywords: str) -> Place:
+    if kind == "picture":
+        keywords += f" {TITLES[name].lower()}"
     if name not in AMBIGUOUS_NAMES:
         keywords += f" {name}"
     keywords += f" show see view {kind}"

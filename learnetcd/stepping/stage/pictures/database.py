@@ -109,4 +109,4 @@ def progress(world: World, member: int) -> Hashable:
     return running.v3.database_bytes, len(running.v3.store.keys.records), running.v3.store.alarms
 
 
-DATABASE = Picture("database", "Show the database", draw, describe, progress)
+DATABASE = Picture("database", "Size", draw, describe, progress)

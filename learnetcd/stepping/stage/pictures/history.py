@@ -322,4 +322,4 @@ def progress(world: World, member: int) -> Hashable:
     return tuple((record.request_id, record.outcome) for record in records), late
 
 
-HISTORY = Picture("history", "Show the requests", draw, describe, progress)
+HISTORY = Picture("history", "Requests", draw, describe, progress)

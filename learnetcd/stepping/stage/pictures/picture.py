@@ -66,8 +66,8 @@ class Picture:
 
     name: str
     """As in a scene's header."""
-    label: str
-    """For the button that switches to it: `Show the store`."""
+    title: str
+    """What every view calls it: one word, and none that a tab of the pane has."""
     draw: Callable[[BeatContext], Board]
     describe: Callable[[BeatContext], Caption | None]
     """Computes a beat's caption and reason. With None, the beat keeps those about Raft."""

@@ -127,4 +127,4 @@ def _last_unacknowledged_revision(world: World) -> int:
     return 0
 
 
-STORE = Picture("store", "Show the store", draw, describe, progress)
+STORE = Picture("store", "Data", draw, describe, progress)

@@ -273,4 +273,4 @@ def _event_arrows(context: BeatContext, caches: dict[str, WatchCache]) -> Iterat
                 )
 
 
-KUBERNETES = Picture("kubernetes", "Show Kubernetes", draw, describe, progress)
+KUBERNETES = Picture("kubernetes", "Kubernetes", draw, describe, progress)
