@@ -158,6 +158,25 @@ def test_a_goal_reached_in_the_tui_is_saved_and_passes(lesson_folder: Path):
     assert grade(lesson_folder, "3.2").passed
 
 
+def test_an_exercise_is_solved_at_the_prompt_with_its_feedback_in_sight():
+    app = app_at_page("split_vote ")
+    position = app.guide.position
+
+    async def scenario(user):
+        assert "Press $ before you type" in user.screen
+        assert "$ type commands" in user.screen
+        await user.type("$")
+        assert "Use commands like: time out S1" in user.screen
+        await user.paste("crash S1\n")
+        assert "All three members must keep running" in user.screen
+        await user.paste("undo\ntime out S1\ntime out S2\ntime out S3\n")
+        assert "You reached the goal with 3 commands" in user.screen
+        await user.type("pagedown")
+
+    use(app, scenario, (80, 24))
+    assert app.guide.position == position + 1
+
+
 def test_a_run_is_saved_in_a_folder_that_is_older_than_its_chapter(tmp_path: Path):
     (tmp_path / "learnetcd-lessons.json").write_text("{}")
     screen_after(app_at_page("split_vote ", tmp_path), "1", "T", "2", "T", "3", "T")

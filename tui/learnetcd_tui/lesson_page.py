@@ -44,6 +44,7 @@ class LessonPage(Vertical):
     def __init__(self, guide: Guide) -> None:
         super().__init__()
         self._guide = guide
+        self._verdict_text = ""
         self._page: GuidePage | None = None
         self._title = Static(id="page-title", markup=False)
         self._number = Static(id="page-number")
@@ -61,14 +62,15 @@ class LessonPage(Vertical):
 
     def on_mount(self) -> None:
         """Show the first page."""
-        self.call_later(lambda: self.show(self._guide))
+        self.call_later(lambda: self.show(self._guide, self._verdict_text))
 
-    def show(self, guide: Guide) -> None:
-        """Show a guide's open page and verdict."""
+    def show(self, guide: Guide, verdict: str) -> None:
+        """Show a guide's open page, and a verdict below it."""
         self._guide = guide
+        self._verdict_text = verdict
         if not self.is_mounted:
             return
-        verdict = printable_lines(guide.verdict)
+        verdict = printable_lines(verdict)
         if verdict != self._verdict.content:
             self._verdict.update(verdict)
             self._verdict_scroll.display = bool(verdict)

@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from learnetcd_tui.console.editor import Editor
 
 WELCOME = "Type an etcdctl command, such as `put x 1`, or `help`."
+EXERCISE_INVITATION = "Type a command, or: help, hint, undo, start over"
 MAX_CANDIDATES = 40
 SCROLLBACK_LINES = 200
 """The transcript grows by this many lines whenever the user has scrolled to its top."""
@@ -114,6 +115,8 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
         if welcome or not lines:
             lines = (PromptLine("hint", welcome or WELCOME), *lines[1:])
         self._ps1 = prompt.ps1 if step is None else ""
+        is_invited = self._controller.briefing is not None and self._ps1 == PS1
+        self._input.placeholder = EXERCISE_INVITATION if is_invited else ""
         self._draw_ps1()
         if lines != self._lines:
             self._lines = lines

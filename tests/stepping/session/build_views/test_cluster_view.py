@@ -240,6 +240,7 @@ def test_an_unrecoverable_disk_is_still_shown(elected: Session):
     elected.restart(2)
     for _ in range(60):
         elected.forward()
+    elected.set_rule("vote-memory", True)
     description = elected.view().members[1].after_crash()
     assert description == "cannot restart: the vote changes from 1 to 0 within one term"
     elected.crash(2)
