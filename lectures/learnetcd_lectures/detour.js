@@ -4,7 +4,7 @@
 import { isShortcut } from "../../learnetcd/views/widgets/stage/keys.js";
 import { button } from "../../learnetcd/views/widgets/stage/shapes.js";
 import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
-import { element, press, send, shrinkToFit } from "./lecturer.js";
+import { element, send, shrinkToFit } from "./lecturer.js";
 import { Toolbar } from "./toolbar.js";
 
 /** @typedef {import("./lecturer.js").Screen} Screen */
@@ -81,11 +81,6 @@ const choice = (label, action, target) =>
 const crashes = element("div", "");
 const preVote = element("button", "about-raft");
 
-const letRun = button("Let it run", () => {
-  whatIf.close();
-  press("play");
-});
-
 const logsForm = form(
   () => ({ do: "logs", words: logs.value }),
   element("label", "", "Or start a new cluster, with a row of terms for each member", logs),
@@ -97,7 +92,7 @@ const whatIf = dialog(
   "What if…?",
   sharedControls,
   crashes,
-  form(() => ({ do: "pre_vote", words: screen.pre_vote ? "off" : "on" }), preVote, letRun),
+  form(() => ({ do: "pre_vote", words: screen.pre_vote ? "off" : "on" }), preVote),
   element(
     "div",
     "about-raft",
@@ -120,7 +115,7 @@ const crashOrRestart = ({ id, name, up, role }) =>
     : choice(`Restart ${name}`, "restart", `member ${id}`);
 
 export function askWhatIf() {
-  const current = shownStage?.script?.beats.at(-1)?.after.members ?? [];
+  const current = (shownStage?.race?.shown ?? shownStage?.script?.beats.at(-1))?.after.members ?? [];
   crashes.replaceChildren(
     ...current.filter(({ membership }) => membership !== "not started").map(crashOrRestart),
   );
@@ -173,6 +168,7 @@ export function clickableStage(box, onRest) {
       onRest?.();
     },
     onMenu: followMenu,
+    onRace: () => toolbar?.followStage(),
   });
   toolbar = new Toolbar(stage, askWhatIf);
   shownStage = stage;

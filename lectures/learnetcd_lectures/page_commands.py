@@ -5,6 +5,7 @@
     {"do": "logs", "words": "1 1 2 / 1 1 / 1"}
     {"do": "counts", "words": "4 19 2"}
     {"do": "played", "words": "57"}             the page has played step 57; see `lecturer.playback`
+    {"do": "raced", "words": "57"}              it has shown the race in the beat that ends there
 
 A page can act only on the simulated cluster. It cannot open or save a file, or use the prompt.
 """
@@ -52,6 +53,7 @@ TARGETS = {
     "new_cluster": "",
     "undo": "",
     "played": "",
+    "raced": "",
     "pre_vote": "",
     "logs": "",
     "outlook": "",

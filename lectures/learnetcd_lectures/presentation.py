@@ -18,6 +18,7 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.stepping.simulator.class_vote import ClassVote
 from learnetcd.views.controller.controller import NEW_BRANCH, Controller
+from learnetcd.views.controller.idle_time import step_back
 from learnetcd.views.controller.keys import Key
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import revealed_votes
@@ -149,7 +150,7 @@ class Presentation:
         can_go_back = self.controller.stage.view().can_go_back
         if can_go_back:
             self.controller.pause()
-            self.controller.stage.back()
+            step_back(self.controller.stage)
         if self.is_on_script or not can_go_back:
             self.go_to(self.position)
 
@@ -268,6 +269,7 @@ class Presentation:
         """Show the class the cluster, in the picture that the lecturer sees."""
         picture = self.controller.stage.chosen_picture
         self.room.play_speed = self.playback.speed if self.playback.is_playing else 0
+        self.room.race_speed = self.playback.race_speed
         self.room.show(self.controller.session.full(), self.spoilers, picture)
 
     def publish(self) -> None:

@@ -125,9 +125,9 @@ function draw() {
   if (state.shown?.stage) {
     find("stage").classList.toggle("with-logs", state.shown.stage.layers.includes("logs"));
     find("stage").style.setProperty("--members", state.shown.stage.beats.at(-1).after.members.length);
-    stage.show(state.shown.stage);
+    stage.show(behind ? { ...state.shown.stage, race_speed: null } : state.shown.stage);
   }
-  const why = state.shown?.stage?.beats.at(-1).why;
+  const why = stage.race ? "" : state.shown?.stage?.beats.at(-1).why;
   find("reason").hidden = !why || find("stage").hidden;
   find("reason").lastElementChild.textContent = why;
   find("place").textContent = behind ? `${behind} back` : "latest";

@@ -39,7 +39,7 @@ from learnetcd.stepping.session.lock import RLock, locked
 from learnetcd.stepping.session.session import Session
 from learnetcd.util.input_limits import parse_nested
 from learnetcd.util.text import read_text
-from learnetcd_lectures.cluster_feed import ClusterFeed
+from learnetcd_lectures.cluster_feed import ClusterFeed, ClusterUpdate
 from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.spoilers import NO_SPOILERS, Spoilers
 
@@ -135,6 +135,10 @@ class Room:
 
         self.play_speed: float = 0
         """How fast all pages play while the cluster is left running, and otherwise 0."""
+        self.race_speed: float | None = None
+        """How fast they show a race of the timers: 0 while it is frozen, and None without one."""
+        self._drawn_race_speed: float | None = None
+        self._latest: ClusterUpdate | None = None
         self._feed = ClusterFeed()
         self._drawn_appearance = (NO_SPOILERS, "")
         """The spoilers and the picture with which the pages show the cluster."""
@@ -260,18 +264,24 @@ class Room:
     def draw(self) -> None:
         """Publish the cluster's current state if it has changed."""
         latest = self._feed.take()
+        has_new_speed = self.race_speed != self._drawn_race_speed
+        if latest is None and has_new_speed:
+            latest = self._latest
         if latest is None:
             return
+        self._latest = latest
         spoilers = latest.spoilers
         appearance = (spoilers, latest.picture)
         has_moved = latest.view.step != self._step or _last_frame(latest.script) != self._frame
-        if has_moved or appearance != self._drawn_appearance:
+        if has_moved or has_new_speed or appearance != self._drawn_appearance:
+            speeds = {"play_speed": self.play_speed, "race_speed": self.race_speed}
+            self._drawn_race_speed = self.race_speed
             self._drawn_appearance = appearance
             self._append(
                 shown={
                     "scene": spoilers.title or latest.view.scene,
                     "step": latest.view.step,
-                    "stage": latest.script | {"play_speed": self.play_speed},
+                    "stage": latest.script | speeds,
                     "is_voting": spoilers.is_voting,
                     "is_detour": spoilers.is_detour,
                 }

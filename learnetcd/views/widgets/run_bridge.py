@@ -11,6 +11,7 @@ from typing import Any
 from learnetcd.errors import UserError
 from learnetcd.stepping.stage import to_json
 from learnetcd.stepping.stage.run import Action, Run, Topic
+from learnetcd.views.controller.idle_time import pause_notice
 from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd.views.controller.run_menu import Definition, RunMenu
@@ -21,6 +22,7 @@ from learnetcd.views.widgets.controls.pane import DIAGRAM, Pane
 from learnetcd.views.widgets.controls.picker import Choice, Picker
 from learnetcd.views.widgets.controls.run_clicks import perform_click
 from learnetcd.views.widgets.stage_bridge import PRELOADED_BEATS, parse_click_target
+from learnetcd.views.widgets.stage_script import beat_to_json, stops_to_json
 
 IMPOSSIBLE = "That is not possible at this step."
 
@@ -42,6 +44,10 @@ class RunBridge:
         self.notice = ""
         controller = self.controller
         match command:
+            case {"do": "next", "is_played": True} if self._run.view().at_end:
+                with controller.history.playing():
+                    controller.move(self._run.next)
+                self.notice = pause_notice(self._run.view().stops, is_tiny=True)
             case {"do": "next"}:
                 controller.move(self._run.next)
             case {"do": "seek", "step": int(number)}:
@@ -142,11 +148,11 @@ class RunBridge:
         return {
             "title": view.title,
             "layers": view.layers,
-            "stops": to_json(view.stops),
+            "stops": stops_to_json(view.stops),
             "number": view.number,
             "first": first,
             "counts_from": 0,
-            "beats": to_json(beats),
+            "beats": [beat_to_json(beat) for beat in beats],
             "is_live": False,
             "is_tiny": True,
             "goes_back_by_call": self.controller.walk.is_active,

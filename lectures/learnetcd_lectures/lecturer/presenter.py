@@ -14,8 +14,10 @@ from typing import get_args
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.explain.subjects import Explanation
 from learnetcd.stepping.simulator.decisions import Note
+from learnetcd.stepping.stage.race import race_of
 from learnetcd.util.text import count
 from learnetcd.views.controller.controller import NEW_BRANCH
+from learnetcd.views.controller.idle_time import pause_notice
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_lectures.lecturer.projector import (
     Cover,
@@ -28,6 +30,7 @@ from learnetcd_lectures.page_commands import Action, PageCommand, PlayAction
 from learnetcd_lectures.presentation import Presentation
 
 VOTING_NOTICE = "The vote is open. Press → to close it."
+LONG_RUN_NOTICE = "Paused, because the cluster has run for a long time."
 LEFT_RUNNING = Note("From here on, the cluster runs by itself.")
 
 REVEALING = ("advance", "play", "why", "outlook", "show_loss")
@@ -82,7 +85,7 @@ class Presenter:
                 if self.presentation.is_on_script:  # its next steps may be the lecture's own
                     self.controller.session.full().execute([LEFT_RUNNING])
                     self.presentation.follow_manual_steps()
-                else:
+                elif self.playback.race_step is None:
                     self._play_beat()
             case "pause":
                 self.playback.pause()
@@ -96,8 +99,20 @@ class Presenter:
     def _play_beat(self) -> None:
         self.playback.beats_left -= 1
         self._go_forward()
+        view = self.controller.stage.view()
         if self.controller.was_rejected:
             self.playback.pause()
+        elif not self.playback.beats_left:
+            self._pause_with(LONG_RUN_NOTICE)
+        elif view.at_end and (notice := pause_notice(view.stops)):
+            self._pause_with(notice)
+        elif race_of(view.beat):
+            self.playback.race_step = view.beat.last
+
+    def _pause_with(self, notice: str) -> None:
+        self.playback.pause()
+        self.controller.notice = notice
+        self._page_notice = notice
 
     def _go_forward(self) -> None:
         """Advance, or say why a detour cannot."""
@@ -111,6 +126,11 @@ class Presenter:
             self._play_beat()
             self.publish()
 
+    def _end_race(self, raced_step: str) -> None:
+        if raced_step == str(self.playback.race_step):
+            self.playback.race_step = None
+            self.publish()
+
     def _act_on_lecture(self, action: Action) -> None:
         presentation = self.presentation
         if action == "switch":
@@ -119,6 +139,8 @@ class Presenter:
         was_explaining = self.shows_why
         self._close_explanation()
         match action:
+            case "next" | "advance" if self.playback.race_step is not None:
+                self.playback.race_step = None
             case "next" | "advance":
                 self._go_forward()
             case "back":
@@ -133,6 +155,9 @@ class Presenter:
         controller = self.controller
         if command.action == "played":
             self._follow_page(command.words)
+            return
+        if command.action == "raced":
+            self._end_race(command.words)
             return
         if command.action == "counts":
             self._record_counts_from_page(command.words)
@@ -215,6 +240,9 @@ class Presenter:
             self.playback.pause()
         elif self.shows_why:
             self.playback.pause()
+        has_moved = self.playback.race_step != self.controller.session.view().step
+        if has_moved or self.shows_why or self.presentation.is_on_script:
+            self.playback.race_step = None
         overlays = Overlays(self.cover, self.explanation, self._page_notice, undo.is_enabled)
         self.publisher.publish(overlays)
 

@@ -13,8 +13,8 @@ from typing import NamedTuple
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.cursor import Cursor
 from learnetcd.stepping.session.run_tree import Position
-from learnetcd.stepping.session.session import Session, stepper_of
 from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.play import cursor_of
 
 
 class _Action(NamedTuple):
@@ -35,12 +35,12 @@ class UndoButton:
     @property
     def is_enabled(self) -> bool:
         """Whether there is an action to take back."""
-        return bool(self._actions) and self._actions[-1].cursor is self._cursor()
+        return bool(self._actions) and self._actions[-1].cursor is cursor_of(self._controller)
 
     @contextmanager
     def recording(self) -> Iterator[None]:
         """Count the block as an action if it adds steps to the run, or starts another run."""
-        cursor = self._cursor()
+        cursor = cursor_of(self._controller)
         if cursor is None:
             yield
             return
@@ -80,9 +80,3 @@ class UndoButton:
     def clear(self) -> None:
         """Forget the actions, because taking one back would also take back someone else's."""
         self._actions.clear()
-
-    def _cursor(self) -> Cursor | None:
-        session = self._controller.session
-        if not isinstance(session, Session) or session.is_live:
-            return None
-        return stepper_of(session).cursor

@@ -9,7 +9,7 @@ const READING_MS_PER_WORD = 90;
 /** After a longer jump, only the last beat is played. */
 const MOST_BEHIND = 6;
 
-/** The captions of a cluster at rest. Their second sentence suggests what to try. @param {Beat} beat */
+/** The captions of a cluster at rest. @param {Beat} beat */
 const isAtRest = ({ kind, topic }) => kind === "idle" || topic === "idle" || topic === "stalled";
 
 /** If Python has gone a few beats ahead of the shown one, they are played in order, starting with this one.
@@ -26,7 +26,7 @@ export function firstToPlay(script, beat, old, shown) {
 /** How long Play waits after a beat, at normal speed. In a recorded run, heartbeats may have a caption of their own.
  * @type {(beat: Beat, reason: string, isRecorded: boolean) => number} */
 export function pauseMs(beat, reason, isRecorded) {
-  const isIdle = ["heartbeat", "idle"].includes(beat.kind) && (!isRecorded || isAtRest(beat));
+  const isIdle = beat.is_idle && (!isRecorded || isAtRest(beat));
   if (isIdle) {
     const isAnimated = beat.flights.length > 0 && !beat.board && !prefersStillness();
     return isAnimated ? 0 : READING_MS;
@@ -35,20 +35,9 @@ export function pauseMs(beat, reason, isRecorded) {
   return READING_MS + READING_MS_PER_WORD * words.length;
 }
 
-/** The suggestions take turns, so they would flicker in a running cluster. @type {(beat: Beat) => Beat} */
-export function withoutAdvice(beat) {
-  if (!isAtRest(beat)) return beat;
-  const sentence = [];
-  for (const part of beat.sentence ?? [beat.caption]) {
-    const end = typeof part === "string" ? /^.*?\.(?= |$)/.exec(part) : null;
-    if (end) {
-      sentence.push(end[0]);
-      break;
-    }
-    sentence.push(part);
-  }
-  return { ...beat, sentence };
-}
+/** The beat that Back goes to, which skips a long idle stretch. @type {(stops: Script["stops"], number: number) => number} */
+export const unfoldedBefore = (stops, number) =>
+  stops.findLastIndex(({ is_folded }, index) => index < number && (!is_folded || index === 0));
 
 /** The simulated time, as in `1.250 s`. @param {Frame} frame */
 export const timeOf = ({ now_ms }) => `${(now_ms / 1000).toFixed(3)} s`;
