@@ -29,7 +29,7 @@ class Tag:
     wordings: tuple[str, ...]
     """The longest first."""
     is_redundant: bool = False
-    """The member's crown or tally implies it, so a ring leaves it out."""
+    """A crown, a tally or an earlier step has shown it, so a ring leaves it out."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,13 +79,14 @@ def tag_of(frame: Frame, member: Member) -> Tag | None:
     if member.outdated:
         return Tag(member.id, "outdated", ("outdated",))
     if member.was_leader or member.has_led:
-        return Tag(member.id, "former", ("was leader",))
+        return Tag(member.id, "former", ("was leader",), is_redundant=not member.was_leader)
     if member.id not in frame.shown_votes:
         return None
     name = frame.name(member.voted_for)
     if member.voted_for != member.id:
         return Tag(member.id, "vote", (f"voted for {name}", f"voted {name}"))
-    is_redundant = member.role == "leader" or any(one.owner == member.id for one in frame.meters)
+    is_covered = any(one.owner == member.id or one.term != member.term for one in frame.meters)
+    is_redundant = is_covered or member.role == "leader"
     return Tag(member.id, "own-vote", ("voted for itself", f"voted {name}"), is_redundant)
 
 

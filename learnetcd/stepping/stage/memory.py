@@ -23,20 +23,19 @@ from learnetcd.etcd.tracing.membership import ReadIndexGiven
 from learnetcd.etcd.tracing.replication import EntriesRemoved, EntryCommitted, SnapshotAccepted
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
-from learnetcd.stepping.simulator.decisions import Crash, Drop
+from learnetcd.stepping.simulator.decisions import Crash, Drop, Sync
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.animation.journeys import responses_in
 from learnetcd.stepping.stage.captions.endings import is_uneventful
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet
+from learnetcd.stepping.stage.key_messages import LOST_POSITION
 from learnetcd.stepping.stage.meters import read_meter, vote_meters, voters_in
 from learnetcd.stepping.stage.model import Frame, Member, Message, Meter
 from learnetcd.stepping.stage.reasons.disks import lost_indexes
 from learnetcd.stepping.stage.spans import Span
 from learnetcd.stepping.stage.steps import ACTIONS, Step
 from learnetcd.util.fast_dataclass import fast_dataclass
-
-LOST_POSITION = 0.3
-"""Where a lost message is drawn on its link: 0 is the sender, and 1 the receiver."""
 
 
 class _EntryCopy(NamedTuple):
@@ -88,6 +87,8 @@ class Memory:
     """How many rounds of heartbeats or elections have passed since anything else happened."""
     unstarted: frozenset[int] = frozenset()
     """The members that a scene has kept down from its first moment."""
+    has_just_responded: bool = False
+    """Whether only messages and fsyncs have followed the latest response to a client."""
 
     def after(self, span: Span) -> Memory:
         """The memory at the end of a span."""
@@ -101,6 +102,7 @@ class Memory:
             furthest=self._furthest_after(span),
             idle_rounds=self._idle_rounds_after(span),
             unstarted=self.unstarted.difference(span.after.alive_ids),
+            has_just_responded=self._has_just_responded_after(span),
         )
 
     def annotate_frame(self, frame: Frame, since: int, subjects: Collection[str] = ()) -> Frame:
@@ -180,6 +182,10 @@ class Memory:
         if self.furthest:
             members.append(self.furthest)
         return max(members, key=lambda member: member.applied_index, default=None)
+
+    def _has_just_responded_after(self, span: Span) -> bool:
+        is_aftermath = all(step.packet or isinstance(step.decision, Sync) for step in span.steps)
+        return (self.has_just_responded and is_aftermath) or bool(responses_in(span))
 
     def _idle_rounds_after(self, span: Span) -> int:
         if not all(map(is_uneventful, span.steps)):

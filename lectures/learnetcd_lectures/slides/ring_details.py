@@ -24,7 +24,7 @@ from learnetcd.views.figures.stage.stage_sprites import (
     stack_meters,
     text,
 )
-from learnetcd.views.figures.stage.stage_still import longest_timeout, timers
+from learnetcd.views.figures.stage.stage_still import timers
 from learnetcd.views.figures.svg import Markup
 
 MAJORITY_OFFSET = 31
@@ -53,7 +53,7 @@ def _draw_timer_bars(frame: Frame, area: PixelBox) -> Iterator[Markup]:
     top = area.y - pitch * len(frame.members) / 2
     left = area.x - area.width / 2 + NAME_WIDTH
     length = area.width - NAME_WIDTH - TIME_WIDTH
-    fractions = timers(frame, longest_timeout([frame]))
+    fractions = timers(frame, frame.timer_scale_ms)
     yield text(area.x, top, "Time until election timeout", DIM)
     for row, member in enumerate(frame.members, 1):
         y = top + pitch * row

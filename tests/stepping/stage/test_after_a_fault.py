@@ -8,6 +8,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.frames import frame_from_world
+from learnetcd.views.figures.stage.message_sprites import message_sprites
 from learnetcd.views.figures.stage.stage_layout import lay_out
 from tests.stepping.stage.claims.audit import Audit
 from tests.stepping.stage.claims.diagram import DiagramCheck, Witness
@@ -86,11 +87,11 @@ def test_with_the_rule_off_a_leader_is_drawn_counting_an_earlier_entry():
 def test_no_message_rests_beyond_a_cut_in_a_still_picture(members):
     frame = partitioned_write(members).view().beat.after
     layout = lay_out([frame], 900)
-    places = layout.resting_positions(frame)
+    places = message_sprites(frame, layout, ())
     blocked = [one for one in frame.messages if one.sender == 1 and one.id in places]
     assert blocked
     for message in blocked:
-        place = places[message.id].center
+        place = places[message.id].at.center
         behind = math.dist(place, layout.positions[message.sender].center)
         assert behind < math.dist(place, layout.positions[message.receiver].center)
 

@@ -5,6 +5,7 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.stepping.stage import Stage
+from learnetcd.views.figures.stage.message_sprites import message_sprites
 from learnetcd.views.figures.stage.stage_layout import lay_out
 from learnetcd.views.figures.stage.stage_still import NARROW, film_strip, select_key_beats
 from learnetcd_lessons.content.chapter import chapter_by_number
@@ -45,7 +46,7 @@ def test_both_leaders_of_a_term_have_their_tally():
 
 def test_the_entries_for_all_four_followers_are_drawn():
     frame = open_scene(4, "nearest-two").beats()[1].after
-    resting = lay_out([frame], NARROW).resting_positions(frame)
+    resting = message_sprites(frame, lay_out([frame], NARROW), ())
     assert sum(one.id in resting for one in frame.messages if one.kind == "entry") == 4
 
 

@@ -34,6 +34,9 @@ ON_LEADER = LIGHT["on-leader"].upper()
 TERMS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
 """The backgrounds that tell an entry's term from its neighbor's."""
 
+SIDES = ("#0e9aa7", "#a08a3c", WIRE)
+"""The tints of the sides of a partition."""
+
 OUTLINES = {
     color.light: palette.recede(color, 0.35)
     for name, color in PALETTE.items()

@@ -32,13 +32,17 @@ from learnetcd.views.figures.stage.film import (
     keyframe_css,
 )
 from learnetcd.views.figures.stage.log_animation import LogAnimationBuilder
+from learnetcd.views.figures.stage.message_sprites import (
+    draw_message,
+    measure_message,
+    message_sprites,
+)
 from learnetcd.views.figures.stage.stage_layout import PixelBox, RingLayout, lay_out
 from learnetcd.views.figures.stage.stage_sprites import (
     Layer,
     Sprite,
     build_sprites,
     cross,
-    draw_message,
     draw_timer_arc,
 )
 from learnetcd.views.figures.stage.stage_still import (
@@ -152,12 +156,10 @@ class AnimationBuilder(KeyframeAnimation):
         """Where each member's log ends on the screen."""
         self.messages: dict[str, Sprite] = {}
         """The messages that rest on their links."""
-        resting = layout.resting_positions(opening.after, opening.subjects)
-        for message in opening.after.messages:
-            if message.id in resting:
-                sprite = self._make_unique(draw_message(message, layout))
-                self.messages[message.id] = sprite
-                self._fade_in(sprite, 0, resting[message.id])
+        self.resting = message_sprites(opening.after, layout, opening.subjects)
+        """The same at the end of the current beat."""
+        for id_, sprite in self.resting.items():
+            self._show_message(id_, sprite.markup, 0, sprite.at)
         self._change_to(opening.after, opening, ms=0)
         self._end_beat(opening, layout, ends=0)
 
@@ -166,6 +168,10 @@ class AnimationBuilder(KeyframeAnimation):
         hops = beat.hops
         drawn = self.layout.positions.keys()
         ms = self.now
+        self.resting = message_sprites(beat.after, self.layout, beat.subjects)
+        for id_ in sorted(self.messages.keys() - {flight.message.id for flight in beat.flights}):
+            sprite = self.messages.pop(id_)  # it had arrived, or was lost
+            self._fade_out(sprite, ms, self.tracks[sprite][-1].at)
         for number, hop in enumerate(hops):
             ends = [self._drain_timers(hop, ms, beat.speed)]
             for flight in beat.flights:
@@ -206,15 +212,16 @@ class AnimationBuilder(KeyframeAnimation):
         layout = self.layout
         departs = begins + FADE_MS
         arrives = departs + FLIGHT_MS / beat.speed
+        label, start = measure_message(message, beat.ready, layout)
+        receiver = layout.positions[message.receiver]
         if message.id not in self.messages:
-            sprite = self._make_unique(draw_message(message, layout))
-            self.messages[message.id] = sprite
-            self._fade_in(sprite, begins, layout.position_on_link(message, flight.start))
+            markup = draw_message(message, label, start, layout)
+            self._show_message(message.id, markup, begins, start.toward(receiver, flight.start))
         keys = self.tracks[self.messages[message.id]]
-        rests = layout.resting_positions(beat.after, beat.subjects).get(message.id)
+        rests = self.resting.get(message.id)
         is_stopped = flight.fate != "arrives" and beat.after.is_blocked(message)
         end = min(flight.end, LOST_AT) if is_stopped else flight.end
-        goal = rests or layout.position_on_link(message, end)
+        goal = rests.at if rests else start.toward(receiver, end)
         keys.append(Keyframe(departs, keys[-1].at, opacity=1))
         if hop < flight.moves_in(len(beat.hops))[-1]:
             keys.append(Keyframe(arrives, keys[-1].at.toward(goal, 0.5), opacity=1))
@@ -225,9 +232,15 @@ class AnimationBuilder(KeyframeAnimation):
             self._fade_in(mark, arrives, goal)
             arrives += FADE_MS + HOLD_MS / beat.speed
             self._fade_out(mark, arrives, goal)
-        if not rests:
+        if not rests or rests.markup != self.messages[message.id].markup:
             self._fade_out(self.messages.pop(message.id), arrives, goal)
+            if rests:
+                self._show_message(message.id, rests.markup, arrives, goal)
         return arrives
+
+    def _show_message(self, id_: str, markup: Markup, ms: float, at: PixelBox) -> None:
+        self.messages[id_] = self._make_unique(markup)
+        self._fade_in(self.messages[id_], ms, at)
 
     def _change_to(self, frame: Frame, beat: Beat, ms: float) -> float:
         """Replace the sprites that differ in a frame, and return when all are in place."""

@@ -16,8 +16,8 @@ from itertools import product
 from textwrap import wrap
 from typing import NamedTuple
 
-from learnetcd.stepping.labels import fit_label, width_in_cells
-from learnetcd.stepping.stage import CLIENT, Frame, Message
+from learnetcd.stepping.labels import width_in_cells
+from learnetcd.stepping.stage import CLIENT, Frame, badges
 from learnetcd.util.graphemes import graphemes
 
 CHARACTER_WIDTH = 7.9
@@ -31,9 +31,6 @@ NOTE_HEIGHT = 15
 INDEX_HEIGHT = 20
 NAME_WIDTH = 34
 """The room for the indexes above the logs, and for the members' names to their left."""
-DOT = 10
-"""The size of a message that has no label."""
-MESSAGE_CELLS = 14
 LONG_ENTRY_CELLS = 24
 LONG_LOG = 5
 MIN_CLUSTER_WIDTH = 396
@@ -68,6 +65,16 @@ class PixelBox(NamedTuple):
         """This box, with a margin on each side."""
         return self._replace(width=self.width + 2 * margin, height=self.height + 2 * margin)
 
+    def contains(self, other: PixelBox) -> bool:
+        """Whether another box lies wholly within this one."""
+        fits_across = abs(self.x - other.x) <= (self.width - other.width) / 2
+        return fits_across and abs(self.y - other.y) <= (self.height - other.height) / 2
+
+    def distance_to(self, other: PixelBox) -> float:
+        """From this box's edge to another's center."""
+        across = max(0, abs(self.x - other.x) - self.width / 2)
+        return math.hypot(across, max(0, abs(self.y - other.y) - self.height / 2))
+
     def overlaps(self, other: PixelBox) -> bool:
         """Whether two boxes share any area."""
         is_beside = abs(self.x - other.x) >= (self.width + other.width) / 2
@@ -87,6 +94,8 @@ class RingLayout:
     """The room for the first member's entries; None if there are no logs."""
     meters: PixelBox
     labels: Collection[str]
+    cluster: PixelBox
+    """The area of the ring."""
 
     def log_row(self, member: int) -> PixelBox:
         """The room for a member's entries."""
@@ -113,7 +122,10 @@ class RingLayout:
         placed = {}
         for member in frame.members:
             if member.notes:
-                candidates = _note_candidates(member.notes, self.positions[member.id], right)
+                at = self.positions[member.id]
+                if badges.tag_of(frame, member):
+                    at = at._replace(height=at.height + NOTE_HEIGHT)
+                candidates = _note_candidates(member.notes, at, right)
                 box, rows = min(candidates, key=cost)
                 placed[member.id] = box, rows
                 taken.append(box)
@@ -126,84 +138,6 @@ class RingLayout:
             start = PixelBox(*self.positions[link.a].center, width=4, height=4)
             dots += [start.toward(self.positions[link.b], n / 12) for n in range(12)]
         return dots
-
-    def resting_positions(
-        self, frame: Frame, subjects: Collection[str] = ()
-    ) -> dict[str, PixelBox]:
-        """Where each message rests on its link. One for which there is no room is left out.
-
-        The `subjects` choose first. No label rests ahead of one that will arrive before it.
-        """
-        taken = [*self.positions.values(), *(box for box, _ in self.notes(frame).values())]
-        crowded = self._crosses(frame)
-        placed: dict[str, PixelBox] = {}
-        traveled: dict[str, int] = {}
-        for message in self._in_placement_order(frame, subjects):
-            start = self.position_on_link(message, 0)
-            goal = self.positions[message.receiver]
-            # Try percentages of the way that are clear of both ends, nearest to the true one first.
-            stop = 50 if frame.is_blocked(message) else 79  # a cut is in the middle of its link
-            ahead, behind = _queue_around(message, frame)
-            wanted = 100 * message.position
-            if ahead or behind:
-                wanted = 22 + (stop - 22) * len(behind) / (len(ahead) + len(behind))
-            parts = sorted(range(22, stop, 2), key=lambda part: abs(part - wanted))
-            low = max((traveled[id_] for id_ in behind if id_ in traveled), default=0)
-            high = min((traveled[id_] for id_ in ahead if id_ in traveled), default=100)
-            boxes = {start.toward(goal, part / 100): part for part in parts if low < part < high}
-            free = [box for box in boxes if not any(map(box.overlaps, taken))]
-            choices = [box for box in free if not any(map(box.overlaps, crowded))]
-            if message.label:  # unlike a dot, it is worth a tight place
-                choices += sorted(free, key=lambda box: math.dist(box.center, start.center))
-            if choices:
-                box = placed[message.id] = choices[0]
-                traveled[message.id] = boxes[box]
-                taken.append(box.padded(10))
-                crowded.append(box.padded(25))
-        return placed
-
-    def _in_placement_order(self, frame: Frame, subjects: Collection[str]) -> list[Message]:
-        """Labeled messages come first: the subjects, then those on short links, with less room."""
-
-        def rank(message: Message) -> tuple[bool, bool, int]:
-            start = self.positions[message.sender].center
-            goal = self.positions[message.receiver].center
-            is_subject = f"message-{message.id}" in subjects
-            return not message.label, not is_subject, round(math.dist(start, goal))
-
-        known = self.positions.keys()
-        messages = (one for one in frame.drawn_messages if {one.sender, one.receiver} <= known)
-        return sorted(messages, key=rank)
-
-    def _crosses(self, frame: Frame) -> list[PixelBox]:
-        """The middle of each link that is cut in both directions."""
-        return [
-            PixelBox(*self.positions[link.a].center).toward(self.positions[link.b], 0.5).padded(9)
-            for link in frame.links
-            if not (link.a_to_b or link.b_to_a)
-        ]
-
-    def message_text(self, message: Message) -> str:
-        """The text on a message; empty for a dot."""
-        return fit_label(message.label, MESSAGE_CELLS, self.labels)
-
-    def position_on_link(self, message: Message, part: float) -> PixelBox:
-        """A message that has traveled a part of its link."""
-        label = self.message_text(message)
-        width = max(width_in_cells(label) * CHARACTER_WIDTH, prose_width(label, is_bold=True))
-        size = (width + 14, 26) if label else (DOT, DOT)
-        start = PixelBox(*self.positions[message.sender].center, *size)
-        return start.toward(self.positions[message.receiver], part)
-
-
-def _queue_around(message: Message, frame: Frame) -> tuple[list[str], list[str]]:
-    """The IDs of the labeled messages that arrive before and after one, on its link."""
-    link = message.sender, message.receiver
-    ids = [one.id for one in frame.messages if one.label and (one.sender, one.receiver) == link]
-    if message.id not in ids:
-        return [], []
-    turn = ids.index(message.id)
-    return ids[:turn], ids[turn + 1 :]
 
 
 def _note_candidates(
@@ -253,7 +187,7 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
             share = max(share, 1 - MIN_CLUSTER_WIDTH / width)
         cluster, panel = _wide_areas(width, len(ids), share)
     positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
-    if any(frame.clients for frame in frames):
+    if any(frame.client for frame in frames):
         positions[CLIENT] = _client_position(cluster, list(positions.values()))
     first_log = None
     if length:
@@ -269,7 +203,7 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     if not is_narrow and any(member.notes for member in members):
         height += 20
     labels = {label for frame in frames for label in frame.labels}
-    return RingLayout(width, height, radius, positions, first_log, meters, labels)
+    return RingLayout(width, height, radius, positions, first_log, meters, labels, cluster)
 
 
 def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[PixelBox, _Panel]:

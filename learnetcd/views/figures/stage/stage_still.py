@@ -18,6 +18,7 @@ from learnetcd.views.figures.stage.caption import caption
 from learnetcd.views.figures.stage.colors import GROUND, RULE, in_focus
 from learnetcd.views.figures.stage.entry_sprites import entry_sprites
 from learnetcd.views.figures.stage.log_sprites import LogLayout, lay_out_logs, log_sprites
+from learnetcd.views.figures.stage.message_sprites import message_sprites
 from learnetcd.views.figures.stage.stage_layout import PixelBox, RingLayout, lay_out
 from learnetcd.views.figures.stage.stage_sprites import Layer, Sprite
 from learnetcd.views.figures.svg import Markup, element
@@ -91,7 +92,11 @@ def film_strip(stage: Stage) -> Markup:
     for index, beat in enumerate(beats):
         divider = element("path", d=f"M0,0V{height}", stroke=RULE) if index else Markup()
         below, _ = captions[index]
-        parts = divider, picture(beat.after, layout, beat.subjects, beat.subject_index), below
+        parts = (
+            divider,
+            picture(beat.after, layout, beat.subjects, beat.subject_index, beat.own_elements),
+            below,
+        )
         panels.append(placed(PixelBox(index * NARROW, 0), *parts))
     return image(NARROW * len(beats), height, " ".join(beat.caption for beat in beats), *panels)
 
@@ -154,23 +159,22 @@ def kind_rank(kind: str) -> int:
 
 
 def picture(
-    frame: Frame, layout: RingLayout, subjects: Collection[str], subject_index: int = 0
+    frame: Frame,
+    layout: RingLayout,
+    subjects: Collection[str],
+    subject_index: int = 0,
+    own_elements: Collection[str] = (),
 ) -> Markup:
-    """Draw a frame, in which the elements whose IDs are among `subjects` stand out."""
+    """Draw a frame, in which the elements whose IDs are among `subjects` stand out.
+
+    Without subjects, a beat's `own_elements` stand out among the messages.
+    """
     shapes = list(sprites.build_sprites(frame, layout, subjects))
     shapes += entry_sprites(frame, layout, subjects, subject_index)
-    resting = layout.resting_positions(frame, subjects)
-    cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
-    cuts |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
-    for message in frame.drawn_messages:
-        if message.id not in resting:
-            continue
-        markup = in_focus(sprites.draw_message(message, layout), f"message-{message.id}", subjects)
-        shapes.append(Sprite(Layer.MESSAGE, markup, resting[message.id]))
-        if message in frame.lost and (message.sender, message.receiver) not in cuts:
-            end = resting[message.id].toward(layout.positions[message.receiver], 0.5)
-            shapes.append(Sprite(Layer.NOTE, sprites.cross(PixelBox(0, 0), 8), end))
-    for member, left in timers(frame, longest_timeout([frame])).items():
+    emphasized = subjects or own_elements
+    for id_, sprite in message_sprites(frame, layout, emphasized).items():
+        shapes.append(sprite._replace(markup=in_focus(sprite.markup, f"message-{id_}", emphasized)))
+    for member, left in timers(frame, frame.timer_scale_ms).items():
         if left:
             arc = sprites.draw_timer_arc(layout.radius, left)
             shapes.append(Sprite(Layer.TIMER, arc, layout.positions[member]))
@@ -184,7 +188,9 @@ def draw_beat(beat: Beat, width: float) -> tuple[Markup, RingLayout | SvgBoardLa
         return assemble(log_sprites(grid, log_layout, beat.subjects)), log_layout
     if beat.board is None:
         layout = lay_out([beat.after], width)
-        return picture(beat.after, layout, beat.subjects, beat.subject_index), layout
+        return picture(
+            beat.after, layout, beat.subjects, beat.subject_index, beat.own_elements
+        ), layout
     (board,) = fit_boards([beat.board])
     (board_layout,) = lay_out_boards([board], width)
     shapes = board_sprites(board, board_layout, beat.after, beat.subjects)

@@ -5,7 +5,7 @@ import { CLIENT } from "./layout.js";
 import { arrow, obstacles, requestHead, sentRequest, wirePoints } from "./members.js";
 import { noteBoxes } from "./notes.js";
 import { nameOf, progress } from "./schedule.js";
-import { cross, fitted, place, rectangle, shape, text } from "./shapes.js";
+import { cross, fitted, group, place, rectangle, shape, text } from "./shapes.js";
 import { widthOf } from "./typesetting.js";
 
 const DOT = 12;
@@ -14,6 +14,7 @@ const LABEL = 112;
 const BRIEF_LABEL = 80;
 const BRIEF_HEIGHT = 20;
 const NARROWEST = 56;
+const REMARK_ROW = 14;
 /** The room that an arrowhead needs, in any direction. */
 const ARROW = 16;
 /** How many places along a link are tried. */
@@ -24,7 +25,7 @@ const TURNS = [0, 0.3, -0.3, 0.6, -0.6, 0.9, -0.9, 1.2, -1.2];
 const OUTWARD_FIRST = [0, 16, -16, 32, 46, -32, 62, -46, -62];
 const INWARD_FIRST = [0, -16, 16, -32, 32, 46, 62, -46, -62];
 
-/** @typedef {Box & {copies?: number}} Place Identical messages share one place. */
+/** @typedef {Box & {copies?: number, remark?: Box}} Place Identical messages share one place. */
 
 /** A flight can span several hops, so this moment has the frames of the whole beat.
  * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
@@ -43,7 +44,11 @@ export function messages(moment, { flights, effect }) {
     const fate = beat.after.lost?.includes(message) ? "stopped" : "resting";
     const isCovered = box.copies && filled.has(box);
     filled.add(box);
-    return [token(moment, message, box, 1, isCovered ? "resting copy" : fate)];
+    if (isCovered) return [token(moment, message, box, 1, "resting copy")];
+    const { remark = [] } = withText(message, beat.after);
+    const rows = remark.map((row, index) => text(0, REMARK_ROW * (index - (remark.length - 1) / 2), row));
+    const notes = box.remark && time >= effect ? [group(box.remark, "remark", rows)] : [];
+    return [token(moment, message, box, 1, fate), ...notes];
   });
   const flying = unfinished.flatMap(({ message, moves, fate, start, end }) => {
     const origin = before.get(message.id);
@@ -188,6 +193,8 @@ function restingPlaces(frame, layout, beat) {
     !taken.some((other) =>
       overlap({ ...box, width: box.width + 2 * gap, height: box.height + 2 * gap }, other),
     );
+  /** @param {Box} box */
+  const isClear = (box) => ![...fixed, ...taken].some((other) => overlap(box, other));
   /** @type {Map<string, Box>} */
   const dots = new Map();
   /** @param {Message} message */
@@ -196,10 +203,10 @@ function restingPlaces(frame, layout, beat) {
   for (const message of visible(frame).filter(({ position }) => position === 1)) {
     const box = [isCrowded, true]
       .flatMap((isBrief) => againstReceiver(message, sizeOf(withText(message, frame), isBrief), layout))
-      .find((one) => isFree(one, 0, message.receiver));
+      .find((one) => isFree(one, 0, message.receiver) && isClear(headOf(message, one, layout)));
     if (!box) continue;
     places.set(message.id, box);
-    taken.push(box);
+    taken.push(box, headOf(message, box, layout));
   }
   const others = visible(frame).filter(({ position }) => position !== 1);
   for (const message of others.sort((a, b) => rank(b) - rank(a))) {
@@ -255,8 +262,23 @@ function restingPlaces(frame, layout, beat) {
     places.set(message.id, { ...box, copies });
     taken.push(box, headOf(message, box, layout));
   }
+  for (const { id, remark } of frame.message_texts ?? []) {
+    const box = places.get(id);
+    if (!box || box.remark || !remark.length) continue;
+    box.remark = remarkBoxes(remark, box).find((one) => isFree(one, 0));
+    if (box.remark) taken.push(box.remark);
+  }
   known.set(frame, { layout, places });
   return places;
+}
+
+/** The places for a remark around its message, the corners last. @type {(rows: string[], box: Box) => Box[]} */
+function remarkBoxes(rows, box) {
+  const [width, height] = [Math.max(...rows.map((row) => widthOf(row))), REMARK_ROW * rows.length];
+  const [across, down] = [(box.width + width) / 2 + 4, (box.height + height) / 2 + 3];
+  const offsets = [0, 0.5, -0.5, 1, -1].flatMap((x) => [0, 1, -1].map((y) => ({ x, y })));
+  offsets.sort((a, b) => Math.abs(a.x * a.y) - Math.abs(b.x * b.y));
+  return offsets.map(({ x, y }) => ({ x: box.x + x * across, y: box.y + y * down, width, height }));
 }
 
 /** A message and the identical ones next to it in its queue. The beat's own messages stay apart.

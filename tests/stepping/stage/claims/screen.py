@@ -8,6 +8,7 @@ import re
 
 from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.occurrences import Change, Transit
+from learnetcd.views.figures.stage.message_sprites import message_sprites
 from learnetcd.views.figures.stage.stage_layout import lay_out
 from learnetcd.views.figures.stage.stage_still import WIDE, picture
 from learnetcd_tui.stage.diagram.cards import draw_cards
@@ -166,11 +167,13 @@ def check_drawn_timers(beat, expect):
 def check_order_on_links(beat, expect):
     frame = beat.after
     layout = lay_out([frame], WIDE)
-    places = layout.resting_positions(frame, beat.subjects)
+    places = message_sprites(frame, layout, beat.subjects)
     distances = {}
     for message in frame.messages:
         if message.label and message.id in places:
-            left = math.dist(places[message.id].center, layout.positions[message.receiver].center)
+            left = math.dist(
+                places[message.id].at.center, layout.positions[message.receiver].center
+            )
             link = message.sender, message.receiver
             if link in distances:
                 expect("a link keeps its order", distances[link] < left, beat.caption, message)

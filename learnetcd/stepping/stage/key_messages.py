@@ -1,0 +1,121 @@
+"""Key messages: those that a caption is about, which stay on the ring with a label.
+
+    A majority has x=1 on disk, so S2 commits it.       `ack 2` from S1 touches S2
+
+A frame has only the messages in flight, and draws a heartbeat as a dot. The message that decided a
+beat would therefore be gone by the time that its caption is read.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from learnetcd.stepping.stage.model import CLIENT, Beat, Message
+from learnetcd.stepping.stage.occurrences import OLD_TERM, PLAIN_LABELS, Change, Transit
+
+AT_RECEIVER = 1.0
+LOST_POSITION = 0.3
+"""Where a delivered and a lost message are drawn on their link, on which the sender is at 0."""
+
+MAX_ARRIVALS = 6
+"""More than these would only crowd the ring."""
+
+NAMES = {"heartbeat": "heartbeat", "heartbeat-reply": "reply"}
+"""The labels of the messages that are otherwise dots."""
+
+REJECTIONS = ("crossed-ballot", "reject")
+
+
+def at_receiver(message: Message) -> Message:
+    """A message as it is drawn once it has arrived."""
+    label = message.label or NAMES.get(message.kind, "")
+    return replace(message, label=label, position=AT_RECEIVER, held=False)
+
+
+def arrivals(beat: Beat, preferred: Collection[str]) -> tuple[Message, ...]:
+    """One message that each member has received from each other: a preferred one, or the last."""
+    deposed = {
+        one.id: f"term {one.term}" for one in beat.after.members if one.was_leader and one.up
+    }
+    delivered = [flight.message for flight in beat.flights if flight.fate == "arrives"]
+    delivered.sort(key=lambda message: _is_among(message, preferred))
+    last = {(one.sender, one.receiver): one for one in delivered}
+    messages = []
+    for link, message in last.items():
+        label = _label(message, beat)
+        if message.receiver in deposed and label != OLD_TERM:  # the term made it step down
+            label = deposed[message.receiver]
+        if CLIENT not in link:
+            messages.append(at_receiver(replace(message, label=label)))
+    return tuple(messages)
+
+
+def deciding_arrivals(
+    beat: Beat, arrived: Sequence[Message], subjects: Collection[str]
+) -> tuple[Message, ...]:
+    """The delivered messages among the subjects, unless the ring already shows their effect."""
+    causes = [one for one in arrived if _is_among(one, subjects)]
+    causes = [one for one in arrived if any(_is_same_news(one, cause) for cause in causes)]
+    traveling = [one for one in beat.after.messages if _is_among(one, subjects)]
+    sent = {flight.message.id for flight in beat.flights if flight.start == 0}
+    responders = {one.sender for one in traveling if one.id in sent and beat.topic != "resend"}
+    replies = [one for one in causes if one.kind in ("ballot", "ack", *REJECTIONS)]
+    covered = {(reply.receiver, reply.sender) for reply in replies}
+    covered |= {(one.sender, one.receiver) for one in traveling if not one.label}
+
+    def is_needed(message: Message) -> bool:
+        if message.kind == "ballot" or message.receiver in responders:  # the tally has a vote
+            return False
+        return message in replies or (message.sender, message.receiver) not in covered
+
+    deciding = tuple(filter(is_needed, causes))
+    return deciding if len(deciding) <= MAX_ARRIVALS else ()
+
+
+def with_labeled_subjects(beat: Beat) -> Beat:
+    """Label the dots that a caption is about, whether they are in flight or have just been lost."""
+
+    def labeled(message: Message) -> Message:
+        if _is_among(message, beat.subjects):
+            return replace(message, label=_label(message, beat))
+        return message
+
+    lost = beat.after.lost
+    if beat.kind == "lost" and not lost:
+        dropped = (labeled(flight.message) for flight in beat.flights if flight.fate == "lost")
+        by_link = {
+            (one.sender, one.receiver): one for one in dropped if _is_among(one, beat.subjects)
+        }
+        lost = tuple(replace(one, position=LOST_POSITION) for one in by_link.values())
+    return replace(
+        beat,
+        after=replace(beat.after, messages=tuple(map(labeled, beat.after.messages)), lost=lost),
+        flights=tuple(replace(flight, message=labeled(flight.message)) for flight in beat.flights),
+    )
+
+
+def _label(message: Message, beat: Beat) -> str:
+    """As in the diagram, a heartbeat with a purpose says so: `commit 2`."""
+    if message.kind == "heartbeat":
+        changes = (one for one in beat.occurrences if isinstance(one, Change))
+        commits = {change.step for change in changes if change.kind == "learned-commit"}
+        for one in reversed(beat.occurrences):
+            if isinstance(one, Transit) and one.id == message.id:
+                knows_purpose = one.phase == "sent" or one.step in commits
+                if knows_purpose and one.label != PLAIN_LABELS["heartbeat"]:
+                    return one.label
+    return message.label or NAMES.get(message.kind, "")
+
+
+def _is_same_news(message: Message, cause: Message) -> bool:
+    """Whether a message is the cause, another copy of its broadcast, or a like rejection."""
+    if (message.kind, message.label, message.term) != (cause.kind, cause.label, cause.term):
+        return False
+    if cause.kind in REJECTIONS:
+        return message.receiver == cause.receiver
+    return message.sender == cause.sender
+
+
+def _is_among(message: Message, elements: Collection[str]) -> bool:
+    return f"message-{message.id}" in elements
