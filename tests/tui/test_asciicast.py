@@ -101,6 +101,15 @@ def test_the_tui_offers_a_cast_export(tmp_path: Path, monkeypatch: pytest.Monkey
     assert "step 25" in "\n".join(final_screen(cast))
 
 
+def test_the_first_export_is_a_page_with_the_captions_on_the_screen(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    controller = Controller(played_session())
+    Application(controller, light=False)
+    controller.do("export", LISTS["exports"].rows(controller)[0].name)
+    page = (tmp_path / "first-leader-25-run.html").read_text(encoding="utf-8")
+    assert controller.stage.view().beat.caption in page
+
+
 def test_a_preview_wraps_a_diagram_beside_its_lanes():
     text = file_export.render_export(Controller(played_session()), "space-time.txt", 25)
     lanes = text.splitlines()[1].index("S3") + 2

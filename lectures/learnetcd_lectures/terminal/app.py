@@ -256,6 +256,9 @@ class LectureApp(Application):
 
     def execute(self, command: PageCommand) -> None:
         """Execute a command from a page. Play waits while the lecturer is typing here."""
+        if command.action == "raced":  # it changes nothing here
+            self.presenter.execute(command)
+            return
         if command.action == "played" and (self.is_typing or self.screen is not self.main_screen):
             return
         self._close_dialogs()
