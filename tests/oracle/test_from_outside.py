@@ -36,7 +36,7 @@ def test_attached_session_shows_what_etcd_exposes(folder: Path, start_etcd: Call
     try:
         assert session.view().members[0].keyspace(9).watchers, "the watch precedes the first poll"
         etcd.put("/d/x", "1")
-        expected = "notified its watchers: set /d/x=1 at etcd index 4."
+        expected = "has applied set /d/x=1 at etcd index 4."
         wait(session, lambda: expected in narration_text(session))
         wait(session, lambda: len(session.view().members[0].keyspace(9).keys) == 2)
         wait(session, lambda: has_applied_all(session))  # a status can predate the keys

@@ -75,7 +75,7 @@ def test_an_attached_session_shows_the_role_the_keys_and_each_change(server):
         etcdctl(server.url, "put", "b", "2")
         etcdctl(server.url, "del", "a")
         wait(session, lambda: "delete a at revision 4." in narration_text(session))
-        assert "n1 notified its watchers: put b=2 at revision 3." in narration_text(session)
+        assert "n1 has applied put b=2 at revision 3." in narration_text(session)
         wait(session, lambda: keys_in(session) == {"b": "2"})
 
     etcdctl(server.url, "user", "add", "root:secret")

@@ -268,7 +268,7 @@ def test_a_blocked_terminal_does_not_stall_the_cluster(folder, tmp_path):
         (("--attach", "http://127.0.0.1:1", "--live"), "--live cannot be used with --attach"),
         (("--attach", "http://127.0.0.1:1", "--seed", "2"), "--seed cannot be used with --attach"),
         (("--live", "--ca-file", "/a.pem"), "--ca-file requires --attach"),
-        (("--attach", "127.0.0.1:2379"), "expects a URL such as http://127.0.0.1:2379"),
+        (("--attach", "m1"), "expects a URL such as http://127.0.0.1:2379"),
         (("--attach", "http://[::1"), "expects a URL such as http://127.0.0.1:2379"),
         (("--attach", "http://127.0.0.1:1"), "Cannot attach to http://127.0.0.1:1"),
     ],

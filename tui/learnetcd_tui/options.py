@@ -201,12 +201,18 @@ def attach_to_servers(urls: list[str], overrides: dict[str, str]) -> ReadableSes
         AttachedSession,  # the simulator needs no sockets
     )
 
-    for url in urls:
-        if not is_server_url(url):
-            raise UserError(f"--attach expects a URL such as http://127.0.0.1:2379, not {url!r}.")
+    urls = [_endpoint_url(endpoint) for word in urls for endpoint in word.split(",")]
     return AttachedSession(
         urls, credentials_from_environment(credentials.credential_env_vars(overrides, os.environ))
     )
+
+
+def _endpoint_url(endpoint: str) -> str:
+    """As for etcdctl, an endpoint is a URL, or a host and a port."""
+    url = f"http://{endpoint}" if re.fullmatch(r"[^/]+:\d+", endpoint) else endpoint
+    if not is_server_url(url):
+        raise UserError(f"--attach expects a URL such as http://127.0.0.1:2379, not {endpoint!r}.")
+    return url
 
 
 def is_server_url(url: str) -> bool:

@@ -236,6 +236,11 @@ class Session(NavigationMethods, ActionMethods, RequestMethods, QueryMethods):
         return ""
 
     @property
+    def scene_note(self) -> str:
+        """Why the scene's script does not run; empty unless the members are real."""
+        return ""
+
+    @property
     def example_commands(self) -> tuple[str, ...]:
         """Commands that query the members from another terminal. Empty for a simulation."""
         return ()

@@ -67,6 +67,8 @@ class ClusterMode(Enum):
     REAL = "● real members"
     PAST = "◌ simulated past"
     """A simulation of real members' history; actions here don't affect the members."""
+    REPLAY = "◌ replay"
+    """The recent events of attached servers."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -11,6 +11,7 @@ from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import entries_of
 from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows, scene_rows
 from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.pages.attached import is_offered
 from learnetcd.views.pages.catalog import SECTIONS
 
 Kind = Literal["tab", "picture", "scene", "export", "profile", "glossary", "edition"]
@@ -78,7 +79,7 @@ def view_places(controller: Controller) -> list[Place]:
             places.append(_view("tab", name, section.key, text, TAB_KEYWORDS.get(name, "")))
     if isinstance(controller.session, Session):
         places += [_view("picture", name, "", *about) for name, about in PICTURES.items()]
-    return places
+    return [place for place in places if is_offered(place.name, controller.session)]
 
 
 def _view(kind: Kind, name: str, key: str, text: str, keywords: str) -> Place:
@@ -92,6 +93,8 @@ def _view(kind: Kind, name: str, key: str, text: str, keywords: str) -> Place:
 
 def library_places(controller: Controller) -> list[Place]:
     """What other keys list, so that a search finds it too."""
+    if not isinstance(controller.session, Session):
+        return []
     places = [_unlisted("export", "export", row) for row in export_rows(controller)]
     for row in profile_rows(controller):
         if row.group == "profiles" and not (row.status or controller.session.is_live):

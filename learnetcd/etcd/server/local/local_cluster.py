@@ -320,7 +320,7 @@ def _print_example_commands(
             f"v2: curl{curl_flags} {urls[0]}/v2/keys/greeting -XPUT -d value=hello, "
             f"or learnetcd ctl{flags} {endpoints} member list",
         )
-    if "--trace-stream" in command:
+    if "--trace-stream" in command or command[0] == ETCD_PROGRAM:
         terminal.print_line("", f"watch: learnetcd tui{flags} --attach {' '.join(urls)}")
 
 

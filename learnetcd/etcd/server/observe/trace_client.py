@@ -2,11 +2,13 @@
 
                         /debug/trace    each event, as it happens  --->  events
     learnetcd serve
-                        /debug/member   five times a second        --->  WatchedServer.responses
+                        /debug/member   five times a second        --->  status
     --trace-stream      /debug/gates    <---  hold, step, open
 
     a real etcd         a watch of all keys, as it happens         --->  events
-                        its status endpoints, twice a second       --->  WatchedServer.responses
+                        its status endpoints, twice a second       --->  status
+
+Each status is passed on together with the events that led to it (`reports`).
 
 An etcd's v3 store, and without v2 also its status, is observed through its gateway (`v3_observer`).
 
@@ -20,10 +22,9 @@ It keeps retrying an unreachable server for as long as it runs.
 from __future__ import annotations
 
 import json
-from collections import deque
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping
 from contextlib import aclosing, closing
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
@@ -33,7 +34,8 @@ from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.etcd.net.credentials import Credentials
 from learnetcd.etcd.net.http_client import ClientConnection, HttpClient, NoResponseError
 from learnetcd.etcd.server.observe import v3_observer
-from learnetcd.etcd.server.observe.v3_observer import V3Observer
+from learnetcd.etcd.server.observe.reports import Arrival, EventBuffer, Report
+from learnetcd.etcd.server.observe.v3_observer import GatewayError, V3Observer
 
 RESPONSE_TIMEOUT_S = 3
 RETRY_S = 0.5
@@ -44,7 +46,6 @@ MEMBER_POLL_S = 0.2
 ETCD_POLL_S = 0.5
 """The status polling intervals for a learnetcd member and for a real etcd."""
 
-MAX_EVENTS = 10_000
 MAX_LINE_BYTES = 1 << 24
 """A v3 watch response holds up to about 2 MB of events, which grow in JSON."""
 
@@ -61,7 +62,7 @@ MAX_KEYS_BYTES = 1 << 20
 
 AUTH_ERROR_STATUSES = (401, 403)
 NO_RESPONSE_YET = "it has not responded yet"
-OBSERVATION_ERRORS = (NoResponseError, ValueError, TypeError, RecursionError)
+OBSERVATION_ERRORS = (NoResponseError, LookupError, ValueError, TypeError, RecursionError)
 """Raised if a server is unreachable, or its JSON is invalid, misshapen or too deeply nested."""
 
 Json = dict[str, Any]
@@ -83,28 +84,29 @@ class WatchedServer:
     wants_keys: bool = True
     """For an etcd: whether its keys may have changed since they were fetched."""
     has_many_keys: bool = False
-    v3_keys: Json | None = None
-    """For an etcd that also serves v2: its first v3 keys, if they can be read."""
-
-    @property
-    def has_responded(self) -> bool:
-        """Whether the server is watched, or it is known why it can't be."""
-        if self.error:
-            return self.error != NO_RESPONSE_YET
-        return self.is_etcd or self.watcher > 0
+    v3: V3Observer | None = None
+    """For an etcd that also serves v2: the reader of its v3 keys, if they can be read."""
+    v3_error: str = ""
+    """Why they cannot be read."""
+    events: EventBuffer = field(default_factory=EventBuffer)
+    asked_at_ms: int = 0
+    """When the latest poll began."""
+    has_status: trio.Event = field(default_factory=trio.Event)
+    """Set when that poll's status has arrived."""
 
 
 class Attachment:
     """All watched servers."""
 
-    def __init__(self, urls: tuple[str, ...], credentials: Credentials) -> None:
+    def __init__(
+        self, urls: tuple[str, ...], credentials: Credentials, on_report: Callable[[Report], None]
+    ) -> None:
         """Prepare to watch these servers; `run` connects to them."""
         self.servers = [WatchedServer(url) for url in urls]
-        self.events: deque[tuple[int, WatchedServer, Json]] = deque(maxlen=MAX_EVENTS)
-        """The events of all servers in the order of their arrival, numbered from 1."""
-        self._event_count = 0
+        self._on_report = on_report
+        self._started_at = 0.0
         self.update_count = 0
-        """Incremented on every update."""
+        """Incremented on every report."""
         self._client = HttpClient(RESPONSE_TIMEOUT_S, credentials=credentials)
         self._credentials = credentials
         self._v3_client = HttpClient(RESPONSE_TIMEOUT_S, credentials=credentials.certificates)
@@ -113,6 +115,7 @@ class Attachment:
 
     async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Watch, until cancelled."""
+        self._started_at = trio.current_time()
         async with self._client, self._v3_client, trio.open_nursery() as nursery:
             for server in self.servers:
                 nursery.start_soon(self._keep_watching, server)
@@ -127,9 +130,9 @@ class Attachment:
                     await self._observe_v3(server)
                 else:
                     await self._observe(server)
-                self._note_change(server, "it closed the connection")
+                self._report_error(server, NoResponseError("it closed the connection"))
             except* OBSERVATION_ERRORS as problems:
-                self._note_change(server, str(unwrap_exception_group(problems)))
+                self._report_error(server, unwrap_exception_group(problems))
             server.watcher = 0
             server.wants_keys = True
             await trio.sleep(RETRY_S)
@@ -140,13 +143,21 @@ class Attachment:
         async with self._client.stream(server.url, path, {}) as (head, connection):
             check_authorized(head.status, path)
             if head.status != 200:
-                raise NoResponseError(f"it responded with {head.status} at {path}")
+                raise GatewayError(f"it responded with {head.status} at {path}")
             async with aclosing(lines(connection)) as stream, trio.open_nursery() as nursery:
-                nursery.start_soon(self._keep_polling, server)
                 if server.is_etcd:
-                    nursery.start_soon(self._observe_v3_beside_v2, server)
-                async for line in stream:
-                    self._on_event(server, parse_json_object(line))
+                    has_tried_v3 = trio.Event()
+                    nursery.start_soon(self._observe_v3_beside_v2, server, has_tried_v3)
+                    await has_tried_v3.wait()
+                    nursery.start_soon(self._keep_polling_v2, server)
+                    async for line in stream:
+                        self._on_key_change(server, line)
+                else:
+                    greeting = parse_json_object(await anext(stream, b"{}"))
+                    server.watcher = int(greeting.get("watcher", 0))
+                    nursery.start_soon(self._keep_polling_member, server)
+                    async for line in stream:
+                        self._on_trace_line(server, line)
                 nursery.cancel_scope.cancel()
 
     async def wait_until_polled(self) -> None:
@@ -154,28 +165,69 @@ class Attachment:
         with trio.move_on_after(RESPONSE_TIMEOUT_S):
             await self._all_polled.wait()
 
-    def _note_change(self, server: WatchedServer, error: str = "") -> None:
-        """Note that the state of a server has changed."""
-        server.error = error
+    # -- reporting ----------------------------------------------------------------------------
+
+    def _now_ms(self) -> int:
+        return round((trio.current_time() - self._started_at) * 1000)
+
+    def _report_status(
+        self, server: WatchedServer, responses: Mapping[str, Json | None], events: EventBuffer
+    ) -> None:
+        server.responses = {path: body for path, body in responses.items() if body is not None}
+        report = Report(server.url, server.asked_at_ms, self._now_ms(), responses=server.responses)
+        self._report(server, report, events)
+        server.has_status.set()
+
+    def _report_error(self, server: WatchedServer, problem: BaseException) -> None:
+        # A timeout is dated when the silence began, which is before any election that it caused.
+        at_ms = self._now_ms()
+        if not (server.error or server.has_status.is_set()):
+            at_ms = server.asked_at_ms
+        is_rejection = isinstance(problem, GatewayError) or not isinstance(problem, NoResponseError)
+        error = str(problem) or "the connection failed"
+        report = Report(server.url, at_ms, at_ms, error=error, is_rejection=is_rejection)
+        self._report(server, report, take_events(server))
+
+    def _report(self, server: WatchedServer, report: Report, events: EventBuffer) -> None:
+        arrivals = []
+        for at_ms, line in events.lines:
+            try:
+                arrivals.append(Arrival(at_ms, parse_json_object(line)))
+            except OBSERVATION_ERRORS:
+                events.skipped += 1
+        server.error = report.error
+        self._on_report(replace(report, events=arrivals, skipped=events.skipped))
         self.update_count += 1
-        if all(server.has_responded for server in self.servers):
+        if all(server.error != NO_RESPONSE_YET for server in self.servers):
             self._all_polled.set()
 
     # -- the status of a server ---------------------------------------------------------------
 
-    async def _keep_polling(self, server: WatchedServer) -> None:
+    def _begin_poll(self, server: WatchedServer) -> None:
+        server.asked_at_ms = self._now_ms()
+        server.has_status = trio.Event()
+
+    async def _keep_polling_member(self, server: WatchedServer) -> None:
+        """Request the status in the trace stream, where its place among the events is exact."""
         while True:
-            paths = ETCD_STATUS_PATHS if server.is_etcd else (MEMBER,)
-            responses = {path: await self._fetch_json(server, path) for path in paths}
-            if server.is_etcd:
-                responses[KEYS] = await self._keys(server)
-                responses[v3_observer.RANGE] = server.v3_keys
-            server.responses = {
-                path: response for path, response in responses.items() if response is not None
-            }
-            self._note_change(server)
-            interval_s = ETCD_POLL_S if server.is_etcd else MEMBER_POLL_S
-            await trio.sleep(interval_s)
+            self._begin_poll(server)
+            if status := await self._fetch_json(server, f"{MEMBER}?watcher={server.watcher}"):
+                # A server of release 0.10 or earlier responds directly.
+                self._report_status(server, {MEMBER: status}, take_events(server))
+            with trio.move_on_after(RESPONSE_TIMEOUT_S):
+                await server.has_status.wait()
+            if not server.has_status.is_set():
+                raise NoResponseError("its trace stream has stalled")
+            await sleep_until_next(MEMBER_POLL_S)
+
+    async def _keep_polling_v2(self, server: WatchedServer) -> None:
+        while True:
+            self._begin_poll(server)
+            events = take_events(server)  # first, so that the status includes their commits
+            responses = {path: await self._fetch_json(server, path) for path in ETCD_STATUS_PATHS}
+            responses |= await self._keys(server)
+            self._report_status(server, responses, events)
+            await sleep_until_next(ETCD_POLL_S)
 
     async def _fetch_json(self, server: WatchedServer, path: str) -> Json | None:
         """Fetch an endpoint. Return None if it is missing; raise `ValueError` if not JSON."""
@@ -183,32 +235,36 @@ class Attachment:
         check_authorized(response.status, path)
         return parse_json_object(response.body) if response.status == 200 else None
 
-    async def _keys(self, server: WatchedServer) -> Json | None:
-        """The keys of an etcd, fetched only after a change."""
-        if server.wants_keys and not server.has_many_keys:
-            server.wants_keys = False
+    async def _keys(self, server: WatchedServer) -> Mapping[str, Json | None]:
+        """The keys of both stores of an etcd, fetched only after a change."""
+        paths = (KEYS, v3_observer.RANGE) if server.v3 else (KEYS,)
+        if not server.wants_keys:
+            return {path: server.responses.get(path) for path in paths}
+        server.wants_keys = False
+        keys = {}
+        if server.v3:
+            keys[v3_observer.RANGE] = await server.v3.keys()
+        if not server.has_many_keys:
             response = await self._client.request(server.url, "GET", KEYS)
             server.has_many_keys = len(response.body) > MAX_KEYS_BYTES
             if response.status == 200 and not server.has_many_keys:
-                return parse_json_object(response.body)
-        if server.has_many_keys:
-            return None
-        return dict(server.responses.get(KEYS, {}))  # the keys of the last poll
+                keys[KEYS] = parse_json_object(response.body)
+        return keys
 
     # -- the events of a server ---------------------------------------------------------------
 
-    def _on_event(self, server: WatchedServer, line: Json) -> None:
-        if "watcher" in line:
-            server.watcher = int(line["watcher"])
-            self._note_change(server, server.error)
-            return
-        self._add_event(server, line)
+    def _on_trace_line(self, server: WatchedServer, line: bytes) -> None:
+        if line.startswith(b'{"status":'):
+            status = dict(parse_json_object(line)["status"])
+            self._report_status(server, {MEMBER: status}, take_events(server))
+        elif line.startswith(b'{"missed":'):
+            server.events.skipped += int(parse_json_object(line)["missed"])
+        else:
+            server.events.add_trace_line(self._now_ms(), line)
 
-    def _add_event(self, server: WatchedServer, line: Json) -> None:
+    def _on_key_change(self, server: WatchedServer, line: bytes) -> None:
         server.wants_keys = True
-        self._event_count += 1
-        self.events.append((self._event_count, server, line))
-        self.update_count += 1
+        server.events.add_key_change(self._now_ms(), line)
 
     # -- the v3 API of an etcd ----------------------------------------------------------------
 
@@ -222,24 +278,25 @@ class Attachment:
         else:
             await self._watch_v3(server, observer, keep_polling)
 
-    async def _observe_v3_beside_v2(self, server: WatchedServer) -> None:
+    async def _observe_v3_beside_v2(self, server: WatchedServer, has_tried: trio.Event) -> None:
         """Observe the v3 store if possible. A v2 account may be unable to, which is no error."""
         observer = V3Observer(self._v3_client, server.url, self._credentials)
 
-        async def keep_fetching_keys() -> None:
-            events_seen = None
-            while True:
-                if events_seen != self._event_count:
-                    events_seen = self._event_count
-                    server.v3_keys = await observer.keys()
-                await trio.sleep(ETCD_POLL_S)
+        async def on_watching() -> None:
+            server.v3 = observer
+            server.v3_error = ""
+            server.wants_keys = True
+            has_tried.set()
 
         while True:
+            server.v3 = None
             try:
                 await observer.log_in()
-                await self._watch_v3(server, observer, keep_fetching_keys)
-            except* OBSERVATION_ERRORS:
-                server.v3_keys = None
+                await self._watch_v3(server, observer, on_watching)
+            except* OBSERVATION_ERRORS as problems:
+                server.v3 = None
+                server.v3_error = str(unwrap_exception_group(problems))
+            has_tried.set()
             await trio.sleep(V3_RETRY_S)
 
     async def _watch_v3(
@@ -254,7 +311,7 @@ class Attachment:
                 nursery.start_soon(poll)
                 async for line in stream:
                     for event in v3_observer.parse_watch_events(parse_json_object(line)):
-                        self._add_event(server, v3_observer.summarize(event))
+                        self._on_key_change(server, json.dumps(event).encode())
                 nursery.cancel_scope.cancel()
 
     async def _keep_polling_v3(
@@ -262,20 +319,22 @@ class Attachment:
     ) -> None:
         keys: Json = {}
         while True:
+            self._begin_poll(server)
+            events = take_events(server)  # first, so that the status includes their commits
             if server.wants_keys or status.get("isLearner"):
                 server.wants_keys = False
                 keys = await observer.keys()
             members = await observer.members()
             if members and status.get("isLearner"):  # a learner would not have served the list
                 raise NoResponseError("it has just been promoted")  # start again, now with a watch
-            server.responses = {
+            responses = {
                 v3_observer.STATUS: status,
                 v3_observer.MEMBERS: members or {},
                 v3_observer.RANGE: keys,
                 VARIABLES: await self._fetch_json(server, VARIABLES) or {},
             }
-            self._note_change(server)
-            await trio.sleep(ETCD_POLL_S)
+            self._report_status(server, responses, events)
+            await sleep_until_next(ETCD_POLL_S)
 
     # -- holding ------------------------------------------------------------------------------
 
@@ -296,10 +355,22 @@ class Attachment:
             raise UserError(f"{server.url} rejected the request: {reason}")
 
 
+def take_events(server: WatchedServer) -> EventBuffer:
+    """Remove and return the events that await a server's next report."""
+    events = server.events
+    server.events = EventBuffer()
+    return events
+
+
+async def sleep_until_next(interval_s: float) -> None:
+    """Sleep until a multiple of the interval, so that all servers are polled at the same time."""
+    await trio.sleep(interval_s - trio.current_time() % interval_s)
+
+
 def check_authorized(status: int, path: str) -> None:
     """Raise `NoResponseError` if a response's status says that the account has no access."""
     if status in AUTH_ERROR_STATUSES:
-        raise NoResponseError(
+        raise GatewayError(
             f"it responded with {status} at {path}, which requires an account with read permission"
         )
 

@@ -3,6 +3,7 @@
     learnetcd serve --trace-stream                 these paths exist only with this flag
     GET /debug/trace                               {"watcher": 1}, then a JSON line for each event
     GET /debug/member                              its status now: Raft, log, keys, gates
+    GET /debug/member?watcher=1                    the same as {"status": ...} among those events
 
     learnetcd serve --trace-stream --allow-hold    a watcher may even stop it
     PUT /debug/gates/synced  watcher=1&do=hold     actions at that gate wait
@@ -50,6 +51,7 @@ from learnetcd.util.fast_dataclass import fast_dataclass
 MAX_WATCHERS = 16
 MAX_UNSENT_EVENTS = 1000
 """The number of events that may wait for one watcher."""
+RESERVED_LINES = 4
 
 NDJSON_CONTENT_TYPE = ("Content-Type", "application/x-ndjson")
 
@@ -78,10 +80,18 @@ class Watcher:
         if self.sink.unsent >= MAX_UNSENT_EVENTS:
             self._missed += 1
             return
+        self._write(as_json(traced, self._sentence))
+
+    def send_status(self, status: dict[str, Any]) -> None:
+        """Send a status, for which some room is reserved, because it makes up for lost events."""
+        if self.sink.unsent < MAX_UNSENT_EVENTS + RESERVED_LINES:
+            self._write({"status": status})
+
+    def _write(self, line: dict[str, Any]) -> None:
         if self._missed:
             self.sink.write(encode_line({"missed": self._missed}))
             self._missed = 0
-        self.sink.write(encode_line(as_json(traced, self._sentence)))
+        self.sink.write(encode_line(line))
 
 
 class TraceStream:
@@ -114,7 +124,7 @@ class TraceStream:
             case "GET", ["debug", "trace"]:
                 respond: Callable[[], HttpResponse | Stream] = self._handle_stream
             case "GET", ["debug", "member"]:
-                respond = self._handle_member_status
+                respond = partial(self._handle_member_status, request)
             case "PUT", ["debug", "gates", name] if name in Gates.__slots__:
                 respond = partial(self._handle_gate, name, request)
             case _:
@@ -149,13 +159,17 @@ class TraceStream:
         for name in held:
             self._open_gate(name)
 
-    def _handle_member_status(self) -> HttpResponse:
+    def _handle_member_status(self, request: HttpRequest) -> HttpResponse:
         driver = self._driver
         gates = self._driver.gates
         status = self._formatters.status_of(driver.member, driver.now_ms)
         status["name"] = self._settings.name
         status["may_hold"] = self._settings.allow_hold
         status["gates"] = {name: state_of(getattr(gates, name)) for name in Gates.__slots__}
+        name, _, number = request.query.partition("=")
+        if name == "watcher" and (watcher := self._find_watcher(number)):
+            watcher.send_status(status)
+            return responses.json_response("{}")
         return responses.json_response(json.dumps(status))
 
     # -- holding ------------------------------------------------------------------------------

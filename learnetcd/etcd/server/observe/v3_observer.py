@@ -27,6 +27,12 @@ MAX_KEYS = 60
 ALL_KEYS = {"key": "AA==", "range_end": "AA=="}
 """A zero byte in base64, which is both the lowest key and "no upper limit"."""
 UNAUTHENTICATED = 401
+UNAVAILABLE = 503
+NO_CLIENT_AUTH = (
+    "its JSON gateway cannot reach its gRPC server, probably because etcd's --cert-file lacks the "
+    "clientAuth usage (of the files from `learnetcd certs`, peer.pem has it)"
+)
+"""The gateway is a gRPC client of its own member, and presents the server's certificate."""
 MAX_VALUE_BYTES = 1 << 20
 """If the first keys have larger values than this, fewer keys are fetched."""
 
@@ -43,6 +49,7 @@ class V3Observer:
         self._credentials = credentials
         self._headers: dict[str, str] = {}
         self._limit = MAX_KEYS
+        self._has_worked = False
 
     async def log_in(self) -> None:
         """Get a token, if a user was given and authentication is enabled."""
@@ -67,8 +74,13 @@ class V3Observer:
         if response.status == UNAUTHENTICATED and self._headers:  # the token has expired
             await self.log_in()
             response = await self._client.request(self._url, "POST", path, self._headers, body)
+        if response.status == UNAVAILABLE and b"etcdserver:" not in response.body:
+            if self._url.startswith("https:") and not self._has_worked:
+                raise GatewayError(NO_CLIENT_AUTH)
+            raise NoResponseError("its gRPC server is unavailable")
         if response.status != 200:
             raise GatewayError(explain_rejection(path, response.status, response.body))
+        self._has_worked = True
         return dict(json.loads(response.body))
 
     async def members(self) -> Json | None:
@@ -99,15 +111,23 @@ class V3Observer:
 
 
 class GatewayError(NoResponseError):
-    """The gateway responded with an error."""
+    """The server responded with an error."""
 
 
 def explain_rejection(path: str, status: int, body: bytes) -> str:
     """Say why a call failed, and what the user can do about it."""
+    if b"CommonName" in body:
+        return (
+            "with authentication enabled, its JSON gateway rejects a client certificate that has a "
+            "common name; use one without, and --username"
+        )
     try:
         message = str(json.loads(body)["message"])
     except (ValueError, LookupError, TypeError):
-        return f"it serves neither the v2 API nor the v3 JSON gateway ({status} at {path})"
+        return (
+            f"it does not serve the v3 JSON gateway ({status} at {path}); check that this is "
+            "etcd's client port, and that enable-grpc-gateway is true"
+        )
     if "user name is empty" in message or "permission denied" in message:
         return f"{message}; use --username with a user who may read all keys"
     return f"it rejected {path}: {message}"

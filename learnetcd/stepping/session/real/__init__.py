@@ -1,6 +1,7 @@
 """Sessions over real servers: stepped in this process (live), or running elsewhere (attached).
 
 Modules, in reading order: `live_views`, `real_scene`, `lockstep`, `live_stepper`, `live`,
-`filtered`, `kubernetes`, `member_status`, `etcd_status`, `remote_events`, `read_only`,
-`attached_replay`, `attached`.
+`filtered`, `kubernetes`, `member_status`, `etcd_status`, `member_state`, `status_changes`,
+`member_tracker`, `causal_order`, `remote_events`, `observed_cluster`, `read_only`,
+`attached_replay`, `attached_hints`, `attached`.
 """

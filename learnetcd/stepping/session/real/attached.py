@@ -4,7 +4,7 @@
     learnetcd tui --attach http://127.0.0.1:2379 http://127.0.0.1:2381 ...
 
 Each server reports its own status and events (`learnetcd.etcd.server.observe.trace_client`); a real
-etcd reports less (`etcd_status`). Each event received is one step of the session.
+etcd reports less (`etcd_status`). `observed_cluster` makes one history of their reports.
 
 An attached session only observes. It has no simulated world to step, rewind or explain, although
 `past` replays the most recent events. Messages in flight and network partitions aren't shown,
@@ -16,7 +16,6 @@ The gates open when the session ends, even if it crashes.
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NoReturn
@@ -25,31 +24,17 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.etcd.net.credentials import Credentials
 from learnetcd.etcd.server.observe.trace_client import MEMBER, Attachment, WatchedServer
 from learnetcd.etcd.server.stepped.cluster_thread import ClusterThread
-from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.free_run import RunOutcome
 from learnetcd.stepping.session.lock import locked
-from learnetcd.stepping.session.real import etcd_status
+from learnetcd.stepping.session.real import attached_hints
 from learnetcd.stepping.session.real.attached_replay import AttachedReplay
-from learnetcd.stepping.session.real.member_status import (
-    build_member_view,
-    committed_terms,
-    placeholder_view,
-    view_with_changes,
-)
-from learnetcd.stepping.session.real.read_only import ReadOnlySession, StatusReport, status_line
-from learnetcd.stepping.session.real.remote_events import RemoteEvents
+from learnetcd.stepping.session.real.observed_cluster import ObservedCluster
+from learnetcd.stepping.session.real.read_only import ReadOnlySession, status_line
 from learnetcd.stepping.session.session import StepSize
 from learnetcd.stepping.session.views import Choice, ClusterView, MemberView
 from learnetcd.stepping.simulator.decisions import Decision
 
 Json = dict[str, Any]
-
-MAX_STATUS_REPORTS = 200
-"""How many status reports are retained for `past`; each takes up to 80 kB per member."""
-
-MALFORMED_JSON_ERRORS = (LookupError, TypeError, ValueError, AttributeError)
-"""What reading a response can raise if it does not have the expected structure."""
-CANNOT_PARSE = "this version of learnetcd cannot parse its response"
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,33 +49,24 @@ class AttachedSession(ReadOnlySession):
     """Running servers, observed over HTTP."""
 
     is_live = True
-    read_only_reason = (
-        "These servers run on their own. You can observe them, or hold their inputs (Z hold "
-        "synced) if they allow it. v replays their recent events."
-    )
+    read_only_reason = "These servers run on their own. v replays their recent events."
 
     def __init__(self, urls: Sequence[str], credentials: Credentials | None = None) -> None:
         """Attach to these servers, sending the certificate and password in `credentials`."""
-        super().__init__(RemoteEvents())
-        unique_urls = dict.fromkeys(url.rstrip("/") for url in urls)
-        self._attachment = Attachment(tuple(unique_urls), credentials or Credentials())
-        self._last_event_number = 0
+        unique_urls = tuple(dict.fromkeys(url.rstrip("/") for url in urls))
+        self._cluster = ObservedCluster(unique_urls)
+        super().__init__(self._cluster.history())
+        self._attachment = Attachment(unique_urls, credentials or Credentials(), self._cluster.add)
         self._last_update = -1
-        self._last_views: dict[str, MemberView] = {}
-        """The last status of each member, by its URL."""
-        self._errors: dict[str, str] = {}
-        """The last reported problem of each server, by its URL."""
-        self._members: list[tuple[WatchedServer, MemberView]] = []
-        """Each server with its current status, sorted by name."""
-        self._status_reports: deque[StatusReport] = deque(maxlen=MAX_STATUS_REPORTS)
-        """The status of all members after some of the events."""
+        self._now_ms = 0
         self._thread = ClusterThread(self._attachment)
-        self._thread.call(self._attachment.wait_until_polled)
-        self._catch_up()
-        if all(server.error for server in self._attachment.servers):
+        try:
+            self._thread.call(self._attachment.wait_until_polled)
+            self._cluster.start()
+        except BaseException:
             self.close()
-            first = self._attachment.servers[0]
-            raise UserError(f"Cannot attach to {first.url}: {first.error}.")
+            raise
+        self._catch_up()
 
     # -- beginning and ending -------------------------------------------------------------------
 
@@ -102,13 +78,13 @@ class AttachedSession(ReadOnlySession):
     def welcome_message(self) -> str:
         """A message that lists the attached servers."""
         urls = ", ".join(server.url for server in self._attachment.servers)
-        return f"Attached to {urls}. The servers run on their own, and their events appear here."
+        return f"Attached to {urls}. {self.hint}"
 
     @locked
     def past(self) -> AttachedReplay:
         """Return the most recent events as a session that can be rewound."""
         self._catch_up()
-        return AttachedReplay(self._events.fork(), self._status_reports)
+        return AttachedReplay(self.events)
 
     # -- updates ----------------------------------------------------------------------------------
 
@@ -122,83 +98,41 @@ class AttachedSession(ReadOnlySession):
 
     def _catch_up(self) -> None:
         """Process newly received events. `view` doesn't do this, so that views remain stable."""
-        attachment = self._attachment
-        self._last_update = attachment.update_count
-        self._update_members()
-        for server, view in self._members:
-            self._report_server_state(server, view)
-        for number, server, line in list(attachment.events):  # copied: another thread appends
-            if number > self._last_event_number:
-                self._add_event(number, server, line)
-        if self._status_reports and self._status_reports[-1].step == self._events.length:
-            self._status_reports.pop()  # keep only the latest status report for each event
-        self._status_reports.append(self._current_status())
-
-    def _add_event(self, number: int, server: WatchedServer, line: Json) -> None:
-        """Add an event as a step, after a notice if the events before it were missed."""
-        missed = number - self._last_event_number - 1
-        if missed:
-            self._events.add_sentence(f"Missed {missed} events, which arrived too fast.", member=0)
-        self._last_event_number = number
-        view = self._last_views.get(server.url)
-        name = view.name if view else server.url
-        member = view.id if view else 0
-        try:
-            trace_line = etcd_status.event_to_trace_line(line, name) if server.is_etcd else line
-            self._events.add_event(trace_line, name, member)
-        except MALFORMED_JSON_ERRORS:
-            server.error = CANNOT_PARSE
-
-    def _current_status(self) -> StatusReport:
-        views = tuple(view for _, view in self._members)
-        return StatusReport(self._events.length, views, self._events.clients)
-
-    def _report_server_state(self, server: WatchedServer, view: MemberView) -> None:
-        if self._errors.get(server.url) == server.error:
-            return
-        self._errors[server.url] = server.error
-        if server.error:
-            text = f"Cannot observe {view.name} at {server.url}: {server.error}."
-        elif server.is_etcd:
-            text = (
-                f"Observing {view.name} at {server.url}. It is an etcd, so it reports few events."
-            )
-        else:
-            text = f"Observing {view.name} at {server.url}. It reports all its events."
-        self._events.add_sentence(text, view.id)
+        self._last_update = self._attachment.update_count
+        with self._cluster.lock:
+            self.events = self._cluster.history()
+            self._now_ms = self._cluster.now_ms
+            members = self.view().members
+            self.hint = attached_hints.hint(self._cluster, self._attachment.servers, members)
+        if held := [choice.text for choice in self.choices() if choice.decision]:
+            self.hint = f"{held[0]}. Press . to let one through."
 
     # -- inspecting -------------------------------------------------------------------------------
 
     @locked
     def view(self) -> ClusterView:
-        """The last status of all servers."""
-        return self._build_view(self._current_status(), self._events.now_ms)
+        """The last status of all servers. The clock shows how long we have been attached."""
+        return replace(self.view_at(self.events.length), now_ms=self._now_ms)
 
-    def _update_members(self) -> None:
-        """Rebuild each server's view. One without a status keeps its last view, marked as down."""
-        statuses = [(server, server_status(server)) for server in self._attachment.servers]
-        terms = committed_terms([status for _, status in statuses if status is not None])
-        members = []
-        for number, (server, status) in enumerate(statuses, 1):
-            previous = self._last_views.get(server.url)
-            if status is not None:
-                view = view_with_changes(status, terms, previous)
-                self._last_views[server.url] = view
-            else:
-                view = replace(previous or placeholder_view(number), alive=False, role="down")
-            members.append((server, view))
-        self._members = sorted(members, key=lambda pair: pair[1].name)
+    @property
+    def _members(self) -> list[tuple[WatchedServer, MemberView]]:
+        """Each server with its latest status, sorted by name."""
+        trackers = self._cluster.trackers
+        pairs = ((server, trackers[server.url].view) for server in self._attachment.servers)
+        return sorted(pairs, key=lambda pair: pair[1].name)
 
     @locked
     def state_lines(self) -> tuple[str, ...]:
-        """A line for each server."""
-        lines = []
-        for server, view in self._members:
-            if server.error:
-                lines.append(f"{view.name} {server.url}: {server.error}")
-            else:
-                lines.append(status_line(view))
-        return tuple(lines)
+        """A line for each member."""
+        return tuple(map(status_line, self.view().members))
+
+    def held_gates(self) -> dict[int, list[str]]:
+        """The gates that are held now, for each member that allows it."""
+        return {
+            view.id: [gate for gate, state in gates_of(server).items() if state.get("held")]
+            for server, view in self._members
+            if view.alive and server.responses.get(MEMBER, {}).get("may_hold")
+        }
 
     @locked
     def choices(self) -> tuple[Choice, ...]:
@@ -263,7 +197,7 @@ class AttachedSession(ReadOnlySession):
         for server, view in self._members:
             if view.id == member:
                 return server
-        raise UserError(f"There is no server {member_name(member)}.")
+        raise UserError("That member is not observed. Add its URL to --attach.")
 
     def _control_gate(self, server: WatchedServer, gate: str, operation: str) -> None:
         if server.is_etcd or not server.watcher:
@@ -274,22 +208,6 @@ class AttachedSession(ReadOnlySession):
 
 
 # --- one server -----------------------------------------------------------------------------------
-
-
-def server_status(server: WatchedServer) -> Json | None:
-    """Return a server's status, or None if it is unavailable. A bad one sets `server.error`."""
-    if server.error or not server.responses:
-        return None
-    try:
-        if server.is_etcd:
-            status = etcd_status.parse_status(server.responses)
-        else:
-            status = dict(server.responses[MEMBER])
-        build_member_view(status, {}).keyspace(0)  # check that it can be rendered
-    except MALFORMED_JSON_ERRORS:
-        server.error = CANNOT_PARSE
-        return None
-    return status
 
 
 def held_gate_choices(server: WatchedServer, name: str) -> Iterator[Choice]:

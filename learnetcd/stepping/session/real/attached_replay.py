@@ -1,32 +1,25 @@
-"""Replay of an attached session: steps back and forth through recent events and status reports.
+"""Replay of an attached session: steps back and forth through the servers' recent events.
 
-    event       41        42        43        44        45        46
-    status       .                   .                             .
-    at 45 the replay shows the events up to 45, and the members as of the status report after 43
-
-The replay holds only the servers' most recent events and status reports. Because nothing is
-simulated, a member's status may lag slightly behind the current event, and *why*, branches and
-faults are unavailable. For those, start the server with `learnetcd serve --record FILE`, which
-records its inputs in a file that opens as a full session.
+Because nothing is simulated, branches and faults are unavailable. For those, start the server with
+`learnetcd serve --record FILE`, which records its inputs in a file that opens as a full session.
 """
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from collections.abc import Sequence
 from typing import NoReturn
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.free_run import RunOutcome
 from learnetcd.stepping.session.lock import locked
-from learnetcd.stepping.session.real.read_only import ReadOnlySession, StatusReport, status_line
+from learnetcd.stepping.session.real.read_only import ReadOnlySession, status_line
 from learnetcd.stepping.session.real.remote_events import RemoteEvents
 from learnetcd.stepping.session.session import StepSize
 from learnetcd.stepping.session.views import Choice, ClusterView
 from learnetcd.stepping.simulator.decisions import Decision
 
 SENTENCE_MS = 100
-"""The playback time per event; the servers' own clocks aren't comparable."""
+"""The playback time per event."""
 
 NEXT_EVENT = "the next event"
 
@@ -34,21 +27,18 @@ NEXT_EVENT = "the next event"
 class AttachedReplay(ReadOnlySession):
     """Steps through the events of an attached session."""
 
-    welcome_message = (
-        "These are the servers' recent events. Step back (,) and forward (.); explanations are "
-        "not available. v returns to the present."
-    )
+    welcome_message = "These are the servers' recent events. ← steps back, and v returns."
     read_only_reason = (
         "This replay has only events and status reports, so you can only step through it. For "
         "explanations, start the server with `serve --record FILE` and open that file."
     )
 
-    def __init__(self, events: RemoteEvents, status_reports: Sequence[StatusReport]) -> None:
-        """Start at the last event. `status_reports` must be ordered and non-empty."""
+    def __init__(self, events: RemoteEvents) -> None:
+        """Start at the last event."""
         super().__init__(events)
-        self._status_reports = tuple(status_reports)
-        self._report_steps = [report.step for report in status_reports]
-        self._first = max(events.first, self._report_steps[0])
+        self._first = events.first
+        if events.first > 1:
+            self.hint = f"The first {events.first - 1:,} events are no longer kept."
         self._last = events.length
         self._step = self._last
         self._passed_ms = 0
@@ -61,13 +51,8 @@ class AttachedReplay(ReadOnlySession):
 
     @locked
     def view(self) -> ClusterView:
-        """The servers as of the last status report before this event."""
-        step = self._step
-        reports_so_far = bisect_right(self._report_steps, step)
-        report = self._status_reports[max(0, reports_so_far - 1)]
-        sentences = self._events.between(step, step)
-        now_ms = sentences[0].at_ms if sentences else self._events.now_ms
-        return self._build_view(StatusReport(step, report.members, report.clients), now_ms)
+        """The servers after this event."""
+        return self.view_at(self._step)
 
     @locked
     def state_lines(self) -> tuple[str, ...]:
@@ -99,7 +84,7 @@ class AttachedReplay(ReadOnlySession):
     def next_change(self) -> RunOutcome:
         """Advance to the next landmark and return its sentence."""
         self.forward(StepSize.CHANGE)
-        sentences = self._events.between(self._step, self._step)
+        sentences = self.events.between(self._step, self._step)
         text = sentences[0].text if sentences else ""
         return RunOutcome(True, text)
 

@@ -25,7 +25,7 @@ from typing import Any
 from learnetcd.etcd.api_v2.trace_json import truncate
 from learnetcd.etcd.raft.quorum import majority
 from learnetcd.etcd.server.observe.trace_client import KEYS
-from learnetcd.etcd.server.observe.v3_observer import MEMBERS, RANGE, STATUS
+from learnetcd.etcd.server.observe.v3_observer import MEMBERS, RANGE, STATUS, summarize
 from learnetcd.etcd.store_v3.rules import format_bytes
 from learnetcd.stepping.session.build_views.v3_keyspace import describe_version
 from learnetcd.stepping.session.real.member_status import NO_KEYS, UNKNOWN_STATUS
@@ -75,7 +75,16 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
         "keyspace": keyspace(pages.get(KEYS, {}), pages),
         "v3_store": store,
         "gates": {},
+        "members": list(listed_members(pages)),
     }
+
+
+def listed_members(pages: Mapping[str, Json]) -> Iterator[tuple[int, str, list[str]]]:
+    """The ID, the name and the client URLs of each member."""
+    page = pages[MEMBERS] if STATUS in pages else pages["/v2/members"]
+    for member in page.get("members", []):
+        member_id = int(member["ID"]) if STATUS in pages else int(member["id"], 16)
+        yield member_id, member.get("name", ""), member.get("clientURLs") or []
 
 
 def v2_identity(pages: Mapping[str, Json]) -> tuple[Json, list[int]]:
@@ -150,9 +159,10 @@ def v3_key_status(kv: Json) -> V3KeyView:
 
 def event_to_trace_line(event: Json, name: str) -> dict[str, Any]:
     """Convert a watch event to a line of the trace stream."""
-    if "change" in event:  # only v3 events have this field
-        change = str(event["change"])
-        position = f"revision {int(event['revision'])}"
+    if "kv" in event:  # only v3 events have this field
+        summary = summarize(dict(event))
+        change = str(summary["change"])
+        position = f"revision {int(summary['revision'])}"
         citation = "etcd v3: Watch"
     else:
         node = event["node"]
@@ -161,8 +171,9 @@ def event_to_trace_line(event: Json, name: str) -> dict[str, Any]:
         position = f"etcd index {int(node['modifiedIndex'])}"
         citation = "etcd v2: wait=true, recursive, stream"
     return {
-        "kind": "WatcherTold",
-        "sentence": f"{name} notified its watchers: {truncate(change)} at {position}.",
+        "kind": "KeyChanged",
+        "fields": {"change": truncate(change), "position": position},
+        "sentence": f"{name} has applied {truncate(change)} at {position}.",
         "citation": citation,
         "source": "",
         "landmark": True,

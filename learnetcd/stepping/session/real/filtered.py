@@ -86,6 +86,12 @@ class FilteredSession(LiveSession):
 
     # -- stopped writes ---------------------------------------------------------------------------
 
+    @property
+    def _example_key(self) -> str:
+        """A key whose write stops."""
+        prefix = self.stop_at[0] if self.stop_at else ""
+        return f"{prefix.removesuffix('/')}/msg" if prefix else "msg"
+
     def _is_stopped_write(self, request: Request) -> bool:
         return any(may_write_prefix(request, prefix) for prefix in self.stop_at)
 

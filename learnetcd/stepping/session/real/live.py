@@ -224,7 +224,11 @@ class LiveSession(Session):
     def example_commands(self) -> tuple[str, ...]:
         """Example commands that write a key from another terminal. A proxy serves only v2."""
         api = V2 if self.proxy_url else self.user_api
-        return self._details.example_commands(api)
+        return self._details.example_commands(api, self._example_key)
+
+    @property
+    def _example_key(self) -> str:
+        return "msg"
 
     def past(self) -> Session:
         """Return the run so far as a simulated session, which can be rewound."""
@@ -251,6 +255,15 @@ class LiveSession(Session):
         )
 
     seek = back = undo = redo = switch = switch_to_session = _cannot_rewind
+
+    @property
+    def scene_note(self) -> str:
+        """What real members do with their scene; empty if they have none."""
+        if self._scene is None:
+            return ""
+        return (
+            f"Only the setup of {self._scene.name} has run. Its script needs a run without --live."
+        )
 
     def set_profile(self, name: str) -> None:
         """Raise `UserError`: real members can't change their profile."""

@@ -79,9 +79,10 @@ class LiveDetails:
         self._urls = urls
         self._first_url = first_url
 
-    def example_commands(self, api: str) -> tuple[str, ...]:
+    def example_commands(self, api: str, key: str) -> tuple[str, ...]:
         """The etcdctl and curl commands that write a key, with the API's usual client first."""
-        key = "/msg" if api == V2 else "msg"
+        if api == V2:
+            key = "/" + key.removeprefix("/")
         request = put_request(api, key, "hello")
         record = ClientRecord(request_id=0, member=1, request=request, asked_at=0, asked_in=0)
         view = exchange_view(record, self._first_url, LONG_TIMEOUT_FLAGS)

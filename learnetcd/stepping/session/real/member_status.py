@@ -20,7 +20,7 @@ from math import ceil
 from typing import Any
 
 from learnetcd.etcd.api_v2.trace_json import REDACTED, is_safe_to_show, truncate
-from learnetcd.etcd.member import namespace
+from learnetcd.etcd.member import cluster, namespace
 from learnetcd.etcd.member.command import Command, decode_command
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.raft.entry import Entry
@@ -66,6 +66,9 @@ MAX_CHILDREN = 500
 MAX_PAYLOAD_BYTES = 4096
 """Longer entries are not decoded."""
 
+UNREACHABLE = "unreachable"
+NOT_OBSERVED = "not observed"
+
 NO_KEYS: dict[str, Any] = {
     "etcd_index": 0,
     "keys": [],
@@ -97,6 +100,7 @@ UNKNOWN_STATUS: dict[str, Any] = {
     "peers": [],
     "entries": [],
     "keyspace": NO_KEYS,
+    "reports_log": False,
 }
 """The placeholders for whatever a server does not report."""
 
@@ -134,6 +138,7 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
         "unsynced_records": len(member.unsaved),
         "entries": [[entry.index, entry.term, entry_text(entry)] for entry in entries],
         "labels": [label_to_json(_reported_label(entry, log)) for entry in entries],
+        "members": [[one.id, one.name, one.client_urls] for one in cluster.members(member.store)],
         "keyspace": keyspace_status(member),
         "v3_store": asdict(store_view(member, MAX_V3_KEYS)),
     }
@@ -259,7 +264,8 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
     )
     return MemberView(
         **plain_fields,
-        name=str(status.get("name") or member_name(status["id"])),
+        name=truncate(str(status.get("name") or member_name(status["id"]))),
+        reports_log=bool(status.get("reports_log", True)),
         alive=status["role"] != "down",
         paused=False,
         timer=timer,
@@ -376,4 +382,4 @@ def view_with_changes(
 
 def placeholder_view(number: int) -> MemberView:
     """Return a placeholder view for a server that has not responded yet."""
-    return build_member_view(UNKNOWN_STATUS | {"id": number}, {})
+    return replace(build_member_view(UNKNOWN_STATUS | {"id": number}, {}), absence=UNREACHABLE)

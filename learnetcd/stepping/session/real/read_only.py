@@ -11,18 +11,16 @@ and explanations require a `Session`, which `full()` returns; on a read-only ses
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import NoReturn, Protocol
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.free_run import RunOutcome
 from learnetcd.stepping.session.lock import RLock, locked
-from learnetcd.stepping.session.real.remote_events import RemoteEvents
+from learnetcd.stepping.session.real.remote_events import RemoteEvents, RemoteStep
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.session.views import (
     BranchView,
     Choice,
-    ClientView,
     ClusterView,
     InvariantView,
     LandmarkView,
@@ -32,6 +30,9 @@ from learnetcd.stepping.session.views import (
 )
 from learnetcd.stepping.simulator.decisions import Decision
 from learnetcd.stepping.simulator.statelines import NO_OP
+
+StatusReport = RemoteStep
+"""Its name in earlier releases."""
 
 
 class ReadableSession(Protocol):
@@ -128,16 +129,6 @@ class ReadableSession(Protocol):
         """Open a gate, admitting the inputs that are waiting there."""
 
 
-@dataclass(frozen=True, slots=True)
-class StatusReport:
-    """The status of all servers at one moment."""
-
-    step: int
-    """The trace step after which this status was taken."""
-    members: tuple[MemberView, ...]
-    clients: tuple[ClientView, ...]
-
-
 class ReadOnlySession:
     """The base class for sessions over running servers; it holds their trace events."""
 
@@ -145,6 +136,8 @@ class ReadOnlySession:
     """Why this session can't be stepped like a `Session`, and what the user can do instead."""
 
     is_live = False
+    hint = ""
+    """What the user should know, or could do next."""
     missing = ""
     example_commands: tuple[str, ...] = ()
     unsaved = False
@@ -153,7 +146,7 @@ class ReadOnlySession:
     def __init__(self, events: RemoteEvents) -> None:
         """Start with the events that the servers have sent so far."""
         self.lock = RLock()
-        self._events = events
+        self.events = events
 
     def full(self) -> NoReturn:
         """Raise `UserError`, because this session has no simulated cluster."""
@@ -170,19 +163,20 @@ class ReadOnlySession:
         """Whether there have been external updates since the last call."""
         return self.has_updates()
 
-    def _build_view(self, report: StatusReport, now_ms: int) -> ClusterView:
-        """Build the cluster view from the status that the servers reported in `report`."""
+    def view_at(self, number: int) -> ClusterView:
+        """The cluster after a step."""
+        step = self.events.at(number)
         return ClusterView(
             scene="attached",
             profile="their own",
             seed=0,
-            now_ms=now_ms,
-            step=report.step,
-            length=self._events.length,
+            now_ms=step.narration.at_ms,
+            step=step.number,
+            length=self.events.length,
             branch="now",
-            members=report.members,
+            members=step.members,
             packets=(),
-            clients=report.clients,
+            clients=step.clients,
             cuts=(),
             walls="",
             broken_rules=(),
@@ -195,12 +189,16 @@ class ReadOnlySession:
     @locked
     def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
         """Return the servers' trace sentences for a range of steps."""
-        return self._events.between(first_step, last_step)
+        return self.events.between(first_step, last_step)
 
     @locked
     def landmarks(self) -> tuple[LandmarkView, ...]:
         """Return the landmarks on the timeline."""
-        return self._events.landmarks()
+        return self.events.landmarks()
+
+    def held_gates(self) -> dict[int, list[str]]:
+        """Return nothing: by default, no member can be held."""
+        return {}
 
     def invariants(self) -> tuple[InvariantView, ...]:
         """Return nothing: invariants span the cluster, but a server reports only its own state."""
@@ -212,7 +210,7 @@ class ReadOnlySession:
 
     def branches(self) -> tuple[BranchView, ...]:
         """Return the only branch."""
-        return (BranchView("now", parent="", parts_at=0, length=self._events.length, current=True),)
+        return (BranchView("now", parent="", parts_at=0, length=self.events.length, current=True),)
 
     def script(self) -> tuple[str, ...]:
         """Return nothing: running servers have no scene."""
@@ -221,6 +219,8 @@ class ReadOnlySession:
 
 def status_line(member: MemberView) -> str:
     """Summarize a member and its last five entries: `S1 leader t2 c1 a1 [x=1@2]`."""
+    if not member.alive:
+        return f"{member.name} {member.absence}"
     log = member.entries(member.last_index - 4, member.last_index)
     labels = []
     for entry in log:

@@ -193,3 +193,7 @@ class MemberView:
     """Its tasks, if it is a real member."""
     v3_store: Callable[[int], V3StoreView] = field(default=lambda _: V3StoreView(), compare=False)
     """v3_store(n): the store of the v3 interface there, up to n keys, leases and watchers."""
+    absence: str = ""
+    """Why an attached member's present state is unknown: "unreachable" or "not observed"."""
+    reports_log: bool = True
+    """False if its entries, its disk and its timers are unknown, as those of an attached etcd."""

@@ -23,9 +23,9 @@ class Lifeline(NamedTuple):
         if change.party != self.member:
             return self
         match change.kind:
-            case "crashed" | "stopped":
+            case "crashed" | "stopped" | "unreachable":
                 return self._replace(process="down", leads=False)
-            case "started" | "resumed":
+            case "started" | "resumed" | "reachable":
                 return self._replace(process="running")
             case "paused":
                 return self._replace(process="paused")

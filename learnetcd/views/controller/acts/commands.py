@@ -213,12 +213,13 @@ def _parse_link(controller: Controller, text: str) -> tuple[int, int]:
 
 
 def _parse_member(controller: Controller, text: str) -> int:
-    """The ID of an existing member, given as `S2` or `2`."""
-    ids = {member_name(member.id): member.id for member in controller.session.view().members}
-    name = "S" + text.lstrip("Ss")
-    if name not in ids:
-        raise UserError(f"Expected one of the members {', '.join(ids)}, found {text!r}.")
-    return ids[name]
+    """The ID of an existing member, given as `S2` or `2`, or by a real member's name."""
+    members = controller.session.view().members
+    for member in members:
+        if text == member.name or "S" + text.lstrip("Ss") == member_name(member.id):
+            return member.id
+    names = ", ".join(member.name for member in members)
+    raise UserError(f"Expected one of the members {names}, found {text!r}.")
 
 
 ACTIONS = {action.__name__: action for action in (more, pre_vote, time_out_together)}

@@ -29,6 +29,8 @@ def play(controller: Controller, text: str) -> None:
     if text and session.full().history.is_incident:  # the user writes its script
         controller.switch_run(session.full())
         return
+    if note := session.full().scene_note:
+        raise UserError(note)
     script = session.script()
     if not script:
         raise UserError("This run is not a scene, so it has no script. Press S to open a scene.")

@@ -6,7 +6,8 @@
 
 An item stands for a command or a key, so the menu can do nothing that a user could not type.
 
-Modules, in reading order: `item`, `members`, `network`, `cluster`, `shortcuts`, `search`.
+Modules, in reading order: `item`, `members`, `network`, `cluster`, `shortcuts`, `attached`,
+`search`.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from typing import TYPE_CHECKING
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.world_queries import remaining_ids
-from learnetcd.views.controller.menu import cluster, members, network, shortcuts
+from learnetcd.views.controller.menu import attached, cluster, members, network, shortcuts
 from learnetcd.views.controller.menu.item import Group, MenuItem
 
 if TYPE_CHECKING:
@@ -38,7 +39,7 @@ def menu_items(controller: Controller) -> list[MenuItem]:
         with session.lock:
             items = [*_command_items(session, controller.last_key), *items]
     else:
-        items += members.gate_items(controller.member)
+        items = attached.possible_items(session, items)
     if session.is_live:
         items = [item for item in items if not item.needs_simulation]
     groups = list(Group)

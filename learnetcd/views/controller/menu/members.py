@@ -104,14 +104,14 @@ def _has_election_timer(world: World, member: int) -> bool:
     return world_queries.raft_of(world, member).configuration.is_voter(member)
 
 
-def gate_items(member: int, held: Collection[str] | None = None) -> Iterator[MenuItem]:
-    """Close each open gate, and open each held one. Attached servers do not say which is which."""
-    name = member_name(member)
+def gate_items(member: int, held: Collection[str], name: str = "") -> Iterator[MenuItem]:
+    """Close each open gate, and open each held one."""
+    name = name or member_name(member)
     item = partial(MenuItem, Group.TIMING, member=member)
     for gate, effect in GATES.items():
-        if held is None or gate not in held:
+        if gate not in held:
             yield item(f"hold {gate} {name}", f"hold up {name}: {effect}", "gate")
-        if held is None or gate in held:
+        else:
             yield item(
                 f"open {gate} {name}", f"stop holding up {name}'s '{gate}' inputs", "release"
             )

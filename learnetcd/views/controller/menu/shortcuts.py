@@ -56,8 +56,7 @@ KEYWORDS = {
 MESSAGE_ACTIONS = {"enter": "deliver", "X": "drop", "L": "delay", "D": "duplicate"}
 
 NEED_SIMULATION = ("$", ",", "z", "y", "home", "end", "[", "]", "O", "F", "B", "Y")
-NEED_CONTROL = ("l", "R", "C", "V", "W", "u", "E", "Q", "w")
-"""The keys that do not work on real members, and those that do not work on attached servers."""
+"""The keys that do not work on real members."""
 
 
 def key_items(controller: Controller) -> Iterator[MenuItem]:
@@ -87,7 +86,7 @@ def _is_possible(label: str, controller: Controller) -> bool:
         case "v" | "i":
             return session.is_live or controller.live_session is not None
         case _:
-            return isinstance(session, Session) or label not in NEED_CONTROL
+            return True
 
 
 def _selected_message_items(controller: Controller) -> Iterator[MenuItem]:

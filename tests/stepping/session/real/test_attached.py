@@ -229,7 +229,7 @@ def test_a_server_that_dies_is_shown_as_down_and_found_again(server: Process, tm
             session,
             lambda: [member.role for member in session.view().members] == ["leader", "down"],
         )
-        assert "Cannot observe" in narration_text(session)
+        assert "is unreachable" in narration_text(session)
         ports = (dying.port, dying.peer_port)
         again = Process(OURS, folder / "data", *FLAGS, ports=ports).wait_until_ready()
         wait(

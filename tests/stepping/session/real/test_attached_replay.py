@@ -8,21 +8,20 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.real import remote_events
 from learnetcd.stepping.session.real.attached_replay import AttachedReplay
 from learnetcd.stepping.session.real.member_status import placeholder_view
-from learnetcd.stepping.session.real.read_only import StatusReport
 from learnetcd.stepping.session.real.remote_events import RemoteEvents
 from learnetcd.stepping.session.session import StepSize
 from learnetcd.views.controller.controller import ACTIONS, Controller
 
 
-def replay(sentences: int = 6, snapshot_steps: tuple[int, ...] = (1, 3, 5)) -> AttachedReplay:
-    """Sentences of which each third is a landmark; each look shows its own step as the term."""
+def replay(sentences: int = 6) -> AttachedReplay:
+    """Sentences of which each third is a landmark; each state has its own step as the term."""
     events = RemoteEvents()
     for number in range(1, sentences + 1):
         event = {"kind": "LogWritten", "sentence": f"{number}", "landmark": number % 3 == 0}
-        events.add_event({**event, "at_ms": 10 * number, "fields": {}}, "S1", 1)
-    return AttachedReplay(
-        events, [StatusReport(step, (member_view_at(step),), ()) for step in snapshot_steps]
-    )
+        events.add_event(
+            {**event, "at_ms": 10 * number, "fields": {}}, "S1", 1, (member_view_at(number),)
+        )
+    return AttachedReplay(events)
 
 
 def member_view_at(step: int):
@@ -35,15 +34,15 @@ def position(session: AttachedReplay) -> tuple[int, int, int]:
     return view.step, view.now_ms, view.members[0].term
 
 
-def test_each_event_shows_the_latest_earlier_status():
+def test_each_event_shows_the_state_after_it():
     session = replay()
-    assert position(session) == (6, 60, 5)
-    for expected in ((5, 50, 5), (4, 40, 3), (3, 30, 3), (2, 20, 1), (1, 10, 1), (1, 10, 1)):
+    assert position(session) == (6, 60, 6)
+    for expected in ((5, 50, 5), (4, 40, 4), (3, 30, 3), (2, 20, 2), (1, 10, 1), (1, 10, 1)):
         session.back()
         assert position(session) == expected
     session.forward()
-    assert position(session) == (2, 20, 1)
-    assert session.state_lines() == ("S1 leader t1 c0 a0",)
+    assert position(session) == (2, 20, 2)
+    assert session.state_lines() == ("S1 leader t2 c0 a0",)
 
 
 def test_replay_can_seek_to_landmarks_and_to_both_ends():
@@ -63,15 +62,12 @@ def test_replay_can_seek_to_landmarks_and_to_both_ends():
         session.seek(7)
 
 
-def test_replay_starts_at_the_first_retained_event_with_a_status(monkeypatch):
-    later = replay(snapshot_steps=(4, 5))
-    assert position(later) == (6, 60, 5)
-    later.seek(0)
-    assert position(later)[0] == 4
+def test_replay_starts_at_the_first_retained_event(monkeypatch):
     monkeypatch.setattr(remote_events, "MAX_STEPS", 2)
     later = replay()
     later.seek(0)
     assert position(later) == (5, 50, 5)
+    assert "first 4 events" in later.hint
 
 
 def test_replay_plays_ten_events_per_second():

@@ -22,19 +22,13 @@ def texts(events: RemoteEvents, first: int = 1, last: int = 99) -> list[str]:
     return [event.text for event in events.between(first, last)]
 
 
-def test_each_event_except_heartbeats_is_a_step():
+def test_each_event_is_a_step():
     events = RemoteEvents()
-    for kind in ("LogWritten", "HeartbeatHeard", "HeartbeatsSent", "EntryCommitted"):
+    for kind in ("LogWritten", "EntryCommitted"):
         events.add_event(line(kind, f"It did {kind}."), "S1", 1)
     assert texts(events) == ["It did LogWritten.", "It did EntryCommitted."]
     assert [item.step for item in events.landmarks()] == [2]
     assert (events.length, events.now_ms) == (2, 7)
-
-
-def test_a_gap_in_the_event_stream_is_a_step():
-    events = RemoteEvents()
-    events.add_event({"missed": 12}, "S1", 1)
-    assert texts(events) == ["S1's event stream fell behind: 12 events are missing."]
 
 
 def test_old_steps_are_dropped_without_renumbering(monkeypatch: pytest.MonkeyPatch):
@@ -121,5 +115,5 @@ def test_the_status_of_a_real_etcd_is_built_from_its_endpoints():
 def test_a_watch_event_of_a_real_etcd_becomes_a_sentence():
     event = {"action": "set", "node": {"key": "/x", "value": "1", "modifiedIndex": 6}}
     assert event_to_trace_line(event, "S8e9e")["sentence"] == (
-        "S8e9e notified its watchers: set /x=1 at etcd index 6."
+        "S8e9e has applied set /x=1 at etcd index 6."
     )

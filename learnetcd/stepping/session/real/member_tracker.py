@@ -1,0 +1,155 @@
+"""The member tracker: turns one server's reports into events, each with the state that follows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any, NamedTuple
+from urllib.parse import urlsplit
+
+from learnetcd.etcd.server.observe.reports import Arrival, Report
+from learnetcd.etcd.server.observe.trace_client import MEMBER
+from learnetcd.stepping.session.real import etcd_status
+from learnetcd.stepping.session.real.member_state import after_event, with_contents
+from learnetcd.stepping.session.real.member_status import (
+    NOT_OBSERVED,
+    UNREACHABLE,
+    placeholder_view,
+    view_with_changes,
+)
+from learnetcd.stepping.session.real.status_changes import observation, status_changes
+from learnetcd.stepping.session.views import MemberView, TimerView
+from learnetcd.util.text import count, join_with_and, printable
+
+Json = dict[str, Any]
+
+MALFORMED_JSON_ERRORS = (LookupError, TypeError, ValueError, AttributeError)
+"""What reading a response can raise if it does not have the expected structure."""
+
+
+class ListedMember(NamedTuple):
+    """A member, as a server lists it."""
+
+    id: int
+    name: str
+    client_urls: tuple[str, ...]
+
+
+class MemberEvent(NamedTuple):
+    """An event of one server, and its state afterward."""
+
+    url: str
+    at_ms: int
+    line: Json
+    """Empty for a status, which updates the state without being a step."""
+    view: MemberView
+
+
+class MemberTracker:
+    """What one server has reported so far."""
+
+    def __init__(self, url: str, number: int) -> None:
+        """`number` stands in for the member's ID until it responds."""
+        self.url = url
+        self._number = number
+        self.has_duplicate_id = False
+        """Another server has its ID, as all standalone servers with default settings do."""
+        self.view = replace(placeholder_view(number), name=urlsplit(url).netloc)
+        self.status: Json = {}
+        self.listed: tuple[ListedMember, ...] = ()
+        self.error = "it has not responded yet"
+        self.complete_until_ms = 0
+        """Everything that the member did before this time has been reported."""
+        self._reported = self.view
+        """The view of `status`."""
+
+    def read(
+        self, report: Report, committed_terms: dict[int, int], taken_ids: set[int]
+    ) -> list[MemberEvent]:
+        """Process a report; raise one of `MALFORMED_JSON_ERRORS` if it makes no sense."""
+        earlier = self._reported
+        listed = self.listed
+        if not report.error:
+            status = report.responses.get(MEMBER) or etcd_status.parse_status(report.responses)
+            self.has_duplicate_id = status["id"] in taken_ids
+            if self.has_duplicate_id:
+                status = status | {"id": self._number}
+            self._parse(status, committed_terms)
+        self.error = printable(report.error)
+        self.complete_until_ms = report.asked_at_ms
+        if not self.view.alive:
+            return list(self._while_absent(report))
+        traced = [event for event in report.events if "kind" in event.line]
+        events = list(self._follow_trace(traced, earlier))
+        events += (self._apply(line, report.at_ms) for line in self._observations(report, listed))
+        if report.error:
+            return [*events, self._lose_contact(report)]
+        self.view = self._reported
+        return [*events, MemberEvent(self.url, report.at_ms, {}, self.view)]
+
+    def _parse(self, status: Json, committed_terms: dict[int, int]) -> None:
+        timer = status["timer"]
+        if status == self.status | {"timer": timer}:  # share the log and the keys between steps
+            self._reported = replace(self._reported, timer=TimerView(**timer) if timer else None)
+            return
+        view = view_with_changes(status, committed_terms, self._reported)
+        view.keyspace(1)  # check that both stores can be rendered
+        view.v3_store(1)
+        self.listed = tuple(
+            ListedMember(int(id_), printable(name) or f"{id_:x}", tuple(map(printable, urls)))
+            for id_, name, urls in status.get("members", ())
+        )
+        self.status = status
+        self._reported = view
+
+    def _while_absent(self, report: Report) -> Iterator[MemberEvent]:
+        if not report.error:
+            view = self.view = self._reported
+            text = f"{view.name} responds now: it reports being a {view.role} in term {view.term}."
+            yield MemberEvent(self.url, report.at_ms, observation("Reachable", text), view)
+        elif report.is_rejection and self.view.absence == UNREACHABLE:
+            yield self._lose_contact(report)
+
+    def _follow_trace(self, trace: Sequence[Arrival], earlier: MemberView) -> Iterator[MemberEvent]:
+        """Until the member discards entries, its log is that of the earlier status."""
+        removals = sum(line["kind"] == "EntriesRemoved" for _, line in trace)
+        for at_ms, line in trace:
+            if line["kind"] == "EntriesRemoved":
+                removals -= 1
+            yield self._apply(line, at_ms, earlier if removals else None)
+
+    def _observations(self, report: Report, listed: Sequence[ListedMember]) -> Iterator[Json]:
+        """What the trace has not told, if there is one."""
+        name = self.view.name
+        if not report.error:
+            yield from status_changes(self.view, self._reported)
+        if listed and {one.id for one in listed} != {one.id for one in self.listed}:
+            names = join_with_and(sorted(one.name for one in self.listed))
+            yield observation("MembersChanged", f"{name} now lists the members {names}.")
+        if report.skipped:
+            what = count(report.skipped, "event" if self.view.reports_log else "key change")
+            text = f"Skipped {what} of {name}, which came too fast to show."
+            yield observation("Skipped", text, count=report.skipped)
+        for _, line in report.events:
+            if "kind" not in line:
+                yield etcd_status.event_to_trace_line(line, name)
+
+    def _apply(self, line: Json, at_ms: int, contents: MemberView | None = None) -> MemberEvent:
+        view = after_event(self.view, line["kind"], line.get("fields", {}))
+        if line["kind"] in ("KeyChanged", "Skipped") and not self.error:
+            self.view = self._reported  # these follow all changes of the status
+        elif view is not self.view:
+            self.view = with_contents(view, contents or self._reported)
+        return MemberEvent(self.url, at_ms, line, self.view)
+
+    def _lose_contact(self, report: Report) -> MemberEvent:
+        """Whether it has crashed, is frozen or is only cut off from us, nobody can tell."""
+        view = self.view
+        absence = NOT_OBSERVED if report.is_rejection else UNREACHABLE
+        who = f"The leader, {view.name}," if view.role == "leader" else view.name
+        text = f"{who} is {absence}: {self.error}."
+        self.view = replace(
+            view, alive=False, role="down", absence=absence, timer=None, votes=(), peers=()
+        )
+        line = observation("Unreachable", text, absence=absence)
+        return MemberEvent(self.url, report.at_ms, line, self.view)

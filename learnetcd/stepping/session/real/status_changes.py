@@ -1,0 +1,78 @@
+"""The differences between two status reports of a member, as lines of a trace.
+
+    follower of m2, term 2, commit 9  ->  leader, term 3, voted for itself, commit 10
+
+    m3 has started an election for term 3.
+    m3 is now the leader, in term 3.
+    m3 has committed entry 10.
+
+This is all that an etcd tells about Raft, and it also bridges a gap in a trace. The lines name no
+message and no reason, because a status has neither.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from learnetcd.etcd.tracing import member_name
+from learnetcd.etcd.tracing.replication import describe_entries
+from learnetcd.stepping.session.views import MemberView
+
+Json = dict[str, Any]
+
+LANDMARKS = ("CampaignSeen", "BecameLeader", "LeaderSteppedDown", "EntryCommitted", "Unreachable")
+STATUS = "status"
+"""The `cause` of a line that the member has not traced."""
+
+
+def observation(kind: str, sentence: str, **fields: object) -> Json:
+    """A line about something that we have noticed ourselves."""
+    return {
+        "kind": kind,
+        "cause": STATUS,
+        "sentence": sentence,
+        "fields": fields,
+        "landmark": kind in LANDMARKS,
+    }
+
+
+def status_changes(old: MemberView, new: MemberView) -> Iterator[Json]:
+    """What has changed, in the order in which Raft changes it."""
+    yield from _election_changes(old, new)
+    if new.commit_index <= old.commit_index:
+        return
+    first = old.commit_index + 1
+    entries = describe_entries(first, new.commit_index)
+    if new.role == "leader":
+        kind = "EntryCommitted"
+        text = f"{new.name} has committed {entries}."
+    else:
+        kind = "CommitLearned"
+        text = f"{new.name}'s commit index is now {new.commit_index}."
+    yield observation(kind, text, first=first, last=new.commit_index)
+
+
+def _election_changes(old: MemberView, new: MemberView) -> Iterator[Json]:
+    name = new.name
+    term = new.term
+    is_new_term = term > old.term
+    if is_new_term and new.vote != new.id:
+        yield observation("TermRaised", f"{name} is now in term {term}.", new=term)
+    if old.role == "leader" and (is_new_term or new.role != "leader"):
+        yield observation("LeaderSteppedDown", f"{name} is no longer the leader.")
+    elif old.leader and not (new.leader or is_new_term):
+        yield observation("LeaderForgot", f"{name} no longer has a leader.")
+    if is_new_term and new.vote == new.id:
+        text = f"{name} has started an election for term {term}."
+        yield observation("CampaignSeen", text, term=term)
+    elif new.vote and (is_new_term or new.vote != old.vote):
+        text = f"{name} has voted for {member_name(new.vote)} in term {term}."
+        yield observation("VoteSeen", text, candidate=new.vote)
+    if not new.leader or (new.leader == old.leader and not is_new_term):
+        return
+    if new.role == "leader":
+        yield observation("BecameLeader", f"{name} is now the leader, in term {term}.", term=term)
+    else:
+        text = f"{name} now follows {member_name(new.leader)}, in term {term}."
+        yield observation("LeaderLearned", text, leader=new.leader)

@@ -1,0 +1,142 @@
+"""Attached servers as a run of beats. Nothing is animated, because the servers do not wait."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from dataclasses import replace
+from functools import lru_cache
+
+from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
+from learnetcd.stepping.session.real.remote_events import RemoteEvents, RemoteStep
+from learnetcd.stepping.session.real.status_changes import STATUS
+from learnetcd.stepping.session.session import StepSize
+from learnetcd.stepping.stage.attached.grouping import Group, group_steps, timeline_label
+from learnetcd.stepping.stage.attached.occurrences import occurrences_of
+from learnetcd.stepping.stage.beats import build_still_beat
+from learnetcd.stepping.stage.captions import BeatText, shorten
+from learnetcd.stepping.stage.frames import frame_from_view
+from learnetcd.stepping.stage.model import Beat, Frame, PictureSwitch, StageView, Stop, map_frames
+from learnetcd.stepping.stage.pictures.catalog import LABELS, LOGS, RAFT
+from learnetcd.stepping.stage.pictures.logs import with_log_grid
+
+CACHED_BEATS = 256
+
+POLLED = "This comes from comparing two status reports, which give no reason and no exact time."
+REMARKS = {
+    "Attached": "What happened before that is not known.",
+    "Unreachable": (
+        "It may have stopped, be frozen, or only be cut off from this terminal. "
+        "Its card and its log show what it last reported."
+    ),
+    "Reachable": "What it did in the meantime was not reported.",
+    "Skipped": "The cards still follow each member's status, and elections are still shown.",
+    "KeyChanged": "A watch on this member reported the change. The request itself is not visible.",
+}
+
+
+class AttachedRun:
+    """The beats of an attached session, or of its replay."""
+
+    def __init__(self, session: ReadableSession) -> None:
+        assert isinstance(session, ReadOnlySession), "other sessions have an outline"
+        self._session: ReadableSession = session
+        self._source: ReadOnlySession = session
+        self._grouped: RemoteEvents | None = None
+        self._groups: list[Group] = []
+        self._stops: tuple[Stop, ...] = ()
+        self._beat = lru_cache(CACHED_BEATS)(self._build_beat)
+        self._frame = lru_cache(CACHED_BEATS)(self._build_frame)
+
+    def view(self, picture: str) -> StageView:
+        """The beat that led to the current step. Within a beat, the caption is the step's own."""
+        cluster = self._session.view()
+        number = self._number()
+        group = self._groups[number]
+        step = self._source.events.at(cluster.step)
+        beat = self._beat(group.headline if step.number == group.last else step, group.first, step)
+        beat = replace(beat, after=replace(beat.after, now_ms=cluster.now_ms))
+        switch = None
+        if not all(member.reports_log for member in cluster.members):
+            picture = RAFT
+        elif picture == LOGS:
+            beat = map_frames(beat, with_log_grid)
+            switch = PictureSwitch(RAFT, LABELS[RAFT])
+        else:
+            picture = RAFT
+            switch = PictureSwitch(LOGS, LABELS[LOGS])
+        return StageView(
+            title="Running servers",
+            layers=("votes", "logs", "client"),
+            beat=beat,
+            number=number,
+            stops=self._stops,
+            can_go_back=number > 0 and not self._session.is_live,
+            at_end=cluster.step >= cluster.length,
+            picture=picture,
+            switch=switch,
+            lanes=tuple(member.id for member in cluster.members),
+        )
+
+    def beats(self, first: int, last: int | None) -> tuple[Beat, ...]:
+        """The beats with the numbers `first` to `last`."""
+        self._update()
+        stop = None if last is None else max(0, last + 1)
+        return tuple(
+            self._beat(group.headline, group.first, self._source.events.at(group.last))
+            for group in self._groups[max(0, first) : stop]
+        )
+
+    def beat_at(self, number: int) -> Beat:
+        """A beat of one step alone."""
+        step = self._source.events.at(number)
+        return self._beat(step, step.number, step)
+
+    def next(self) -> None:
+        """Go to the end of the next beat, or let a held server continue."""
+        if self._session.is_live:
+            self._session.forward(StepSize.MESSAGE)
+            return
+        self._update()
+        here = self._session.view().step
+        self._session.seek(next((stop.step for stop in self._stops if stop.step > here), here))
+
+    def _number(self) -> int:
+        self._update()
+        return bisect_left(self._stops, self._session.view().step, key=lambda stop: stop.step)
+
+    def _update(self) -> None:
+        events = self._source.events
+        if events is not self._grouped:
+            self._grouped = events
+            self._groups = group_steps(events.steps)
+            self._stops = tuple(
+                Stop(group.last, timeline_label(group.headline), "event") for group in self._groups
+            )
+
+    def _build_beat(self, headline: RemoteStep, first: int, last: RemoteStep) -> Beat:
+        events = self._source.events
+        steps = map(events.at, range(first, last.number + 1))
+        before = self._frame(events.at(first - 1))
+        return replace(
+            build_still_beat(self._frame(last), _text(headline)),
+            first=first,
+            before=before,
+            ready=before,
+            occurrences=tuple(item for step in steps for item in occurrences_of(step)),
+        )
+
+    def _build_frame(self, step: RemoteStep) -> Frame:
+        return frame_from_view(self._source.view_at(step.number))
+
+
+def _text(step: RemoteStep) -> BeatText:
+    event = step.narration
+    remark = REMARKS.get(step.kind, POLLED if step.line.get("cause") == STATUS else "")
+    return BeatText(
+        "event",
+        caption=shorten(event.text),
+        label=timeline_label(step),
+        why=f"{event.text} {remark}".strip(),
+        citation=event.citation,
+        focus=(event.member,) if event.member else (),
+    )

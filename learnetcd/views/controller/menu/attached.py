@@ -1,0 +1,28 @@
+"""The menu for attached servers, which can be observed and sometimes held, but not controlled."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
+from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.menu.members import gate_items
+
+VIEWING_KEYS = {"?", "v", "g", "t", "F1", "q"}
+REPLAY_KEYS = {".", ",", "space", "+", "-", "home", "end", "[", "]"}
+
+
+def possible_items(session: ReadableSession, key_items: Iterable[MenuItem]) -> list[MenuItem]:
+    """Those of the keys that work here, and the gates of each member that may be held."""
+    assert isinstance(session, ReadOnlySession), "any other session can be controlled"
+    held = session.held_gates()
+    labels = set(VIEWING_KEYS)
+    if not session.is_live:
+        labels |= REPLAY_KEYS
+    if any(held.values()):
+        labels.add(".")
+    items = [item for item in key_items if item.command in labels]
+    for member in session.view().members:
+        if member.id in held:
+            items += gate_items(member.id, held[member.id], member.name)
+    return items
