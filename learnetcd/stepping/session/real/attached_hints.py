@@ -13,7 +13,7 @@ from learnetcd.util.text import join_with_and, printable
 
 NO_MESSAGES = "etcd reports its state and its keys, but not its messages or its log."
 NO_TRACE = "To see messages and logs, start learnetcd with --trace-stream."
-USUAL = "Send requests from another terminal. Press v to step back through them."
+USUAL = "Send requests from another terminal. Press ← to step back through them."
 
 
 def hint(

@@ -12,9 +12,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from learnetcd.stepping.labels.label import Label, pack_label
 from learnetcd.stepping.session.build_views.marks import entry_records
 from learnetcd.stepping.session.real.member_status import entry_mark
-from learnetcd.stepping.session.views import EntryView, MemberView
+from learnetcd.stepping.session.views import EntryView, Mark, MemberView
 
 Fields = Mapping[str, Any]
 
@@ -79,11 +80,15 @@ def with_contents(view: MemberView, report: MemberView) -> MemberView:
         "commit_index": view.commit_index,
         "durable_index": view.durable_index,
     }
+    term = view.term
     last_index = view.last_index
     durable_index = view.durable_index
 
     def entries(first: int, last: int) -> tuple[EntryView, ...]:
         known = report.entries(first, min(last, last_index))
+        # A member that stops responding has not reported its last entries.
+        unreported = range(max(first, report.last_index + 1), min(last, last_index) + 1)
+        known += tuple(_unknown_entry(index, term) for index in unreported)
         return tuple(replace(entry, mark=entry_mark(indexes, entry.index)) for entry in known)
 
     store = report if view.applied_index >= report.applied_index else view
@@ -94,4 +99,12 @@ def with_contents(view: MemberView, report: MemberView) -> MemberView:
         after_crash=lambda: f"its log up to at least entry {durable_index}",
         keyspace=store.keyspace,
         v3_store=store.v3_store,
+    )
+
+
+def _unknown_entry(index: int, term: int) -> EntryView:
+    text = f"entry {index}"
+    label = pack_label(Label(text))
+    return EntryView(
+        index, term, text, Mark.STORED, conflicts=False, changed=False, packed_label=label
     )

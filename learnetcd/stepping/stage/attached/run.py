@@ -16,8 +16,9 @@ from learnetcd.stepping.stage.beats import build_still_beat
 from learnetcd.stepping.stage.captions import BeatText, shorten
 from learnetcd.stepping.stage.frames import frame_from_view
 from learnetcd.stepping.stage.model import Beat, Frame, PictureSwitch, StageView, Stop, map_frames
-from learnetcd.stepping.stage.pictures.catalog import LABELS, LOGS, RAFT
+from learnetcd.stepping.stage.pictures.catalog import LABELS, LOGS, RAFT, PictureCycle
 from learnetcd.stepping.stage.pictures.logs import with_log_grid
+from learnetcd.stepping.stage.scripts import LIVE_TITLE
 
 CACHED_BEATS = 256
 
@@ -55,17 +56,15 @@ class AttachedRun:
         step = self._source.events.at(cluster.step)
         beat = self._beat(group.headline if step.number == group.last else step, group.first, step)
         beat = replace(beat, after=replace(beat.after, now_ms=cluster.now_ms))
-        switch = None
-        if not all(member.reports_log for member in cluster.members):
+        cycle = self.pictures()
+        if picture not in cycle.names:
             picture = RAFT
-        elif picture == LOGS:
+        if picture == LOGS:
             beat = map_frames(beat, with_log_grid)
-            switch = PictureSwitch(RAFT, LABELS[RAFT])
-        else:
-            picture = RAFT
-            switch = PictureSwitch(LOGS, LABELS[LOGS])
+        other = cycle.neighbor(picture, +1)
+        switch = None if other == picture else PictureSwitch(other, LABELS[other])
         return StageView(
-            title="Running servers",
+            title=LIVE_TITLE,
             layers=("votes", "logs", "client"),
             beat=beat,
             number=number,
@@ -76,6 +75,11 @@ class AttachedRun:
             switch=switch,
             lanes=tuple(member.id for member in cluster.members),
         )
+
+    def pictures(self) -> PictureCycle:
+        """The logs are a picture only if all of them are known."""
+        has_logs = all(member.reports_log for member in self._session.view().members)
+        return PictureCycle((RAFT, LOGS) if has_logs else (RAFT,))
 
     def beats(self, first: int, last: int | None) -> tuple[Beat, ...]:
         """The beats with the numbers `first` to `last`."""
@@ -126,7 +130,15 @@ class AttachedRun:
         )
 
     def _build_frame(self, step: RemoteStep) -> Frame:
-        return frame_from_view(self._source.view_at(step.number))
+        """Without tallies, because a member does not report each count that it has made."""
+        frame = frame_from_view(self._source.view_at(step.number))
+        members = tuple(
+            replace(member, membership=view.absence, reports_log=view.reports_log)
+            for member, view in zip(frame.members, step.members, strict=True)
+        )
+        if not any(member.reports_log for member in members):
+            frame = replace(frame, first_index=0, last_index=0)
+        return replace(frame, members=members, meters=(), empty_meter=None)
 
 
 def _text(step: RemoteStep) -> BeatText:
