@@ -13,6 +13,7 @@ from learnetcd.etcd.raft.messages import AppendEntries, ForwardProposal, Heartbe
 from learnetcd.etcd.raft.ready import Save
 from learnetcd.etcd.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.etcd.tracing import replication as log
+from learnetcd.stepping.session.student_errors import summarize_student_error
 from learnetcd.stepping.simulator import decisions, load, world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Decision
@@ -158,6 +159,14 @@ class Step:
                 indexes.append(batch.snapshot.index)
             indexes += (entry.index for entry in batch.entries)
         return range(min(indexes), indexes[-1] + 1) if indexes else range(0)
+
+    @property
+    def student_error(self) -> str:
+        """The error with which a student's function has stopped the member, or ""."""
+        for _, event in self.events:
+            if isinstance(event, storage.MemberPanicked) and summarize_student_error(event.found):
+                return event.found
+        return ""
 
     def has(self, kind: type[TraceEvent]) -> bool:
         """Whether an event of this class happened."""

@@ -16,7 +16,9 @@ from learnetcd.stepping.stage.captions.phrases import (
     say,
 )
 from learnetcd.stepping.stage.frames import frame_from_world
+from learnetcd.stepping.stage.frames.split_vote import describe_split, split_votes
 from learnetcd.stepping.stage.meters import voters_in
+from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd.stepping.stage.nouns import CaptionSubject
 from learnetcd.stepping.stage.reasons import elections as reasons
 from learnetcd.stepping.stage.reasons.faults import (
@@ -31,7 +33,7 @@ from learnetcd.stepping.stage.reasons.membership import (
 )
 from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stepping.stage.reasons.safety import bypassed_rule
-from learnetcd.stepping.stage.sentence import Noun, compose
+from learnetcd.stepping.stage.sentence import Noun, Sentence, compose
 from learnetcd.stepping.stage.spans import Span
 
 
@@ -96,6 +98,8 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
         template = "{who} is forced to time out and requests votes for term {term}."
     elif _retries_without_quorum(member, span.before):
         template = "{who} tries again in term {term}, but cannot reach a majority."
+    elif split_votes(frame_from_world(span.before)):
+        template = "After the split vote, {who} times out and requests votes for term {term}."
     if _awaits_own_vote(member, span.after):
         reason = reason._replace(rule=f"{reason.rule} Its own vote counts once it is on disk.")
     return say(template, reason, who=who, term=event.term, label=f"term {event.term}")
@@ -158,11 +162,27 @@ def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
                 log_ends.append(f"entry-{other.candidate}-{facts.candidate_last_index}")
     who = CaptionSubject(*voters)
     whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
+    rejection = compose("{who} {who:reject} {whom}, and", who=who, whom=whom)
+    if not (event.pre_vote or _is_behind(event)) and (split := _split_vote(rejection, span)):
+        return split
     they = "they" if who.is_plural else "it"
     term = event.verdict.facts.current_term
     log = Noun("log", "entry", tuple(dict.fromkeys(log_ends)))
     reason = reasons.vote_denied(voters[0], event.verdict.facts, is_behind=_is_behind(event))
     return say(template, reason, who=who, whom=whom, they=they, log=log, term=term)
+
+
+def _split_vote(start: Sentence, span: Span) -> Caption | None:
+    """Complete a sentence, if its beat leaves the vote split."""
+    frame = frame_from_world(span.after)
+    split = describe_split(frame)
+    if not split:
+        return None
+    sentence = Sentence(start, f" the vote is split {split}.")
+    if sentence.word_count > MAX_CAPTION_WORDS:
+        sentence = Sentence(f"The running members have all voted, and the vote is split {split}.")
+    tallies = tuple(meter.id for meter in frame.meters if meter.is_split)
+    return Caption(sentence, reasons.SPLIT_VOTE, evidence=tallies)
 
 
 def _is_behind(event: elections.VoteRefused) -> bool:
@@ -203,6 +223,8 @@ def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, span: Span)
     template = arrival + ", but a majority takes {needed}."
     if world_queries.role_name(world, who.members[0]) == "pre-candidate":
         return say(template, reasons.PRE_VOTE, who=who, kind="pre-vote", needed=event.needed)
+    if split := _split_vote(compose(f"{arrival}, but", who=who, kind="vote"), span):
+        return split
     return say(template, reasons.MAJORITY, who=who, kind="vote", needed=event.needed)
 
 

@@ -29,6 +29,7 @@ WORDS = {
     "step-down": r"steps? down",
     "log-behind": _REJECTS,
     "vote-denied": _REJECTS,
+    "split-vote": rf"{_REJECTS}|split",
     "defeat": rf"{_REJECTS}|gives up",
     "vote-ignored": r"ignor",
     "learner": r"learner",

@@ -30,6 +30,7 @@ from learnetcd.stepping.stage.frames.members import (
     with_outdated_leaders,
 )
 from learnetcd.stepping.stage.frames.messages import message_from_packet
+from learnetcd.stepping.stage.frames.split_vote import with_split_vote
 from learnetcd.stepping.stage.frames.violations import violation_text
 from learnetcd.stepping.stage.meters import (
     Voters,
@@ -65,7 +66,7 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
         frame = replace(frame, violation=violation_text(violations[-1], frame))
     configs = map(world.config, world.member_ids)
     drawn = [with_lost_entries(member, frame.members, builder.truth) for member in frame.members]
-    return replace(
+    frame = replace(
         frame,
         members=with_membership(drawn, members, world),
         marks=marks_of(world),
@@ -75,6 +76,7 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
         clients=clients_from_world(world),
         messages=tuple(message_from_packet(one, builder.now, world) for one in world.packets()),
     )
+    return with_split_vote(frame)
 
 
 def frame_from_view(view: ClusterView) -> Frame:

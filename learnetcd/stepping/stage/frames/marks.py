@@ -1,16 +1,19 @@
 """Marks: lasting conditions that change what the cluster does, but that no picture shows.
 
-rule off: own-term      S1's disk lies      PreVote on
+rule off: own-term      S1's disk lies      S2's clock ×0.9      PreVote on
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
+from itertools import permutations
 
 from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.build_views.history_view import describe_faulty_disks
 from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.machine import NORMAL_RATE
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.model import Frame
@@ -21,6 +24,15 @@ PROFILE_NAMES = {"paper": "Raft paper", "etcd-3.3": "etcd 3.3", "etcd-3.5": "etc
 
 EXTENSIONS = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
 """The settings that change who may lead, so that a profile's name alone would mislead."""
+
+HELD_INPUTS = {
+    "due": "timers",
+    "received": "requests",
+    "synced": "fsyncs",
+    "delivered": "incoming messages",
+    "committed": "committed entries",
+}
+"""What waits at each gate."""
 
 
 def rules_of(setup: Setup) -> str:
@@ -41,7 +53,13 @@ def rules_of(setup: Setup) -> str:
 
 def marks_of(world: World) -> tuple[str, ...]:
     """A few words for each condition."""
-    return *_disabled_rules(world), *describe_faulty_disks(world), *_switched_pre_vote(world)
+    return (
+        *_disabled_rules(world),
+        *describe_faulty_disks(world),
+        *_timing_faults(world),
+        *_network_faults(world),
+        *_switched_pre_vote(world),
+    )
 
 
 def without_rule_marks(frame: Frame) -> Frame:
@@ -60,6 +78,44 @@ def _disabled_rules(world: World) -> list[str]:
     for rule, names in sorted(names_by_rule.items()):
         marks.append(RULE_OFF + rule + _where(names, len(members)))
     return marks
+
+
+def _timing_faults(world: World) -> Iterator[str]:
+    for member in world_queries.remaining_ids(world):
+        machine = world.machine(member)
+        name = member_name(member)
+        if machine.rate != NORMAL_RATE:
+            yield f"{name}'s clock ×{machine.rate / NORMAL_RATE:g}"
+        if min(machine.apply_ms) > max(world.setup.apply_ms):
+            yield f"{name}'s apply takes {max(machine.apply_ms):,} ms"
+        for gate in sorted(machine.held):
+            yield f"{name}'s {HELD_INPUTS[gate]} are held"
+
+
+def _network_faults(world: World) -> Iterator[str]:
+    network = world.network
+    match list(slow_links(world)):
+        case [(sender, receiver) as link]:
+            delay_ms = max(network.delay(link))
+            yield f"{member_name(sender)}→{member_name(receiver)} takes up to {delay_ms:,} ms"
+        case links if links:
+            yield f"{len(links)} slow links"
+    if any(network.fault_rates):
+        yield "unreliable network"
+    for rule in network.loss_rules:
+        link = f" {member_name(rule.sender)}→{member_name(rule.receiver)}" if rule.sender else ""
+        yield f"to be lost: {rule.kind.replace('-', ' ')}{link} ×{rule.count}"
+
+
+def slow_links(world: World) -> dict[tuple[int, int], tuple[int, int]]:
+    """The links that have been slowed down during the run, each with its original latency."""
+    original = {(a, b): (low, high) for a, b, low, high in world.setup.link_ms}
+    links = {}
+    for link in permutations(world_queries.remaining_ids(world), 2):
+        latency = original.get(link, world.setup.network_ms)
+        if max(world.network.delay(link)) > max(latency):
+            links[link] = latency
+    return links
 
 
 def _switched_pre_vote(world: World) -> list[str]:

@@ -16,6 +16,9 @@ from learnetcd.stepping.session.views import EntryView, Mark, MemberView
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.model import NOT_STARTED, Copies, EntryState, Member, Progress, Tile
 
+OWN_CODE = "your code"
+"""The note of a member that runs a student's functions."""
+
 LOOKBACK = 100
 """How many applied entries are searched for a member's removal."""
 
@@ -51,6 +54,7 @@ def build_member(
         commit_index=view.commit_index,
         snapshot_index=view.snapshot_index,
         copies=copies,
+        notes=(OWN_CODE,) if view.own_parts else (),
         progress=tuple(
             Progress(peer.member, peer.match_index, peer.next_index) for peer in view.peers
         ),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.session.student_errors import summarize_student_error
 from learnetcd.stepping.simulator.invariants.invariant import Violation
 from learnetcd.stepping.stage.model import Frame
 
@@ -30,6 +31,8 @@ def violation_text(violation: Violation, frame: Frame) -> str:
 
 def describe_consequence(violation: Violation) -> str:
     """The consequence of this violation, whatever else has gone wrong in the run."""
+    if error := summarize_student_error(violation.sentence):
+        return error[0].upper() + error[1:]
     if violation.name in VIOLATIONS:
         return VIOLATIONS[violation.name].format(member=member_name(violation.member))
     return violation.consequence or str(violation)

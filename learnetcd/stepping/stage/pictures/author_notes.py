@@ -15,7 +15,10 @@ class AuthorNote(Text):
 
 def label_members(frame: Frame, labels: Labels) -> Frame:
     """Give the members the notes that the scene's author wrote."""
-    members = (replace(member, notes=_texts(labels, member.name)) for member in frame.members)
+    members = (
+        replace(member, notes=_texts(labels, member.name) or member.notes)
+        for member in frame.members
+    )
     return replace(frame, members=tuple(members))
 
 

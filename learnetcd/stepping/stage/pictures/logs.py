@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from learnetcd.stepping.labels import Label, join_labels, width_in_cells
 from learnetcd.stepping.labels.requests import brief_label
+from learnetcd.stepping.stage.frames.members import OWN_CODE
 from learnetcd.stepping.stage.log_grid import (
     UNDERLINE,
     LogCell,
@@ -97,7 +98,7 @@ def _build_cell(member: Member, index: int, progress: Progress | None) -> LogCel
 
 def _note(member: Member, frame: Frame) -> str:
     """The one thing that matters most about a member, apart from its log and its status."""
-    if member.notes:
+    if member.notes and OWN_CODE not in member.notes:
         return " ".join(member.notes)
     is_cut_off = (member.id,) in frame.groups
     if member.outdated:

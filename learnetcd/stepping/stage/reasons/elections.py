@@ -83,6 +83,12 @@ ONE_VOTE = Reason(
     "A member has one vote per term, so that two candidates cannot both win.",
     "Raft §5.2",
 )
+SPLIT_VOTE = Reason(
+    "split-vote",
+    "Each member has one vote per term, so a rival that splits the vote can leave everyone short "
+    "of a majority. Random timeouts make it likely that one member starts the next term alone.",
+    "Raft §5.2",
+)
 LOG_BEHIND = Reason(
     "log-behind",
     "A voter rejects a log that is behind its own, because it may lack a committed entry. The "

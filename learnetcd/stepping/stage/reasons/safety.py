@@ -46,6 +46,12 @@ GUARDED = {
 }
 """By topic."""
 
+STUDENT_ERROR = Reason(
+    "violation",
+    "A member stops when your function fails. To the others, that is an ordinary crash. "
+    "Fix the function, and start the run again.",
+)
+
 
 def bypassed_rule(topic: str, steps: Iterable[Step], world: World) -> Reason | None:
     """The reason for a decision in these steps that a disabled rule would have stopped."""

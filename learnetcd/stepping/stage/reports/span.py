@@ -31,8 +31,9 @@ def occurrences_in(span: Span, client_names: Mapping[int, str]) -> Iterator[Occu
         report_departures(report)
         report_process(report)
         report_responses(report, client_names)
-        if step.cause and step.cause.kind == "violation" and step.cause.member:
-            report.add_change("violated", step.cause.member)
+        cause = step.cause
+        if cause and cause.kind == "violation" and cause.member and not step.student_error:
+            report.add_change("violated", cause.member)
         yield from report.occurrences
 
 

@@ -131,6 +131,13 @@ def grants_vote(now, voter, candidate, term):
     return now.has("VoteGranted", voter, candidate=candidate, term=term)
 
 
+@premise("the vote is split")
+def is_split(now):
+    term = max(raft.term for raft in now.rafts())
+    candidates = {raft.vote for raft in now.rafts() if raft.term == term and raft.vote}
+    return len(candidates) > 1 and all(leader.term < term for leader in now.leaders())
+
+
 @premise("<members> rejected <member>")
 def have_rejected(now, voters, candidate):
     return all(now.had("VoteCounted", candidate, voter=one, granted=False) for one in voters)

@@ -55,6 +55,7 @@ CONCERNS = [
     Concern(
         "votes at most once|would grant this vote|stopped S.'s vote", "votes? for", "VoteGranted"
     ),
+    Concern("splits the vote", "is split", "VoteRefused VoteCounted"),
     Concern("one vote per term", "already voted", "VoteRefused"),
     Concern("election is over", "a leader", "VoteRefused"),
     Concern(
@@ -85,7 +86,9 @@ CONCERNS = [
     Concern("even if it lacks a committed", "is lost|lacks it"),
     Concern("Where two logs conflict", "discards|overwrites|replaces"),
     Concern("stopped S.'s truncation", "truncates", "EntriesRemoved"),
-    Concern("names the entry that precedes", "match|retries", "AppendRefused NextIndexMovedBack"),
+    Concern(
+        "names the entry that precedes", "match|lack|retries", "AppendRefused NextIndexMovedBack"
+    ),
     Concern("that its leader lacks", "falls back", "SnapshotSent"),
     Concern("A snapshot contains", "snapshot"),
     Concern("applies an entry only once", "applies|store now has"),

@@ -119,7 +119,7 @@ def check_rejections(beat, expect):
             expect("label of an old term", later_terms[sent.sender] > 1, sent)
         elif isinstance(sent.receiver, int):
             is_current = later_terms[sent.receiver] >= terms[sent.sender]
-            expect("label of a mismatch", sent.label.startswith("✗ mismatch") and is_current, sent)
+            expect("label of a mismatch", sent.label.startswith("✗ rejected") and is_current, sent)
 
 
 def check_countdown(beat, expect):

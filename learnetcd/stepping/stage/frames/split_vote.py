@@ -1,0 +1,68 @@
+"""A split vote: everyone has voted, and no candidate has a majority (Raft §5.2).
+
+No member knows this. A candidate still hopes for the vote of a member that is down.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+
+from learnetcd.etcd.raft.quorum import majority
+from learnetcd.stepping.stage.meters import shortfall
+from learnetcd.stepping.stage.model import Frame, Meter
+
+VERDICT = "split vote"
+
+
+def split_votes(frame: Frame) -> dict[int, int]:
+    """The number of votes for each candidate, if the latest term's vote is split; otherwise {}."""
+    term = max((member.term for member in frame.members), default=0)
+    voters = [one for one in frame.members if one.role != "learner" and not one.membership]
+    votes = Counter(one.voted_for for one in voters if one.term == term and one.voted_for)
+    needed = majority(len(voters))
+    if len(votes) < 2 or max(votes.values()) >= needed or _is_undecided(frame, term):
+        return {}
+    if any(one.role == "leader" and one.term == term for one in voters):
+        return {}
+    for side in frame.groups or [[one.id for one in voters]]:
+        running = [one for one in voters if one.id in side and one.up and not one.paused]
+        have_voted = all(one.term == term and one.voted_for for one in running)
+        if len(running) >= needed and have_voted:
+            return dict(votes.most_common())
+    return {}
+
+
+def _is_undecided(frame: Frame, term: int) -> bool:
+    """Whether a request or a vote has yet to arrive, or counting votes does not settle it."""
+    if frame.is_at_risk or any(meter.group for meter in frame.meters):
+        return True
+    running = {member.id for member in frame.members if member.up}
+    return any(
+        message.receiver in running and not frame.is_blocked(message)
+        for message in frame.messages
+        if message.kind in ("vote-request", "ballot") and message.term == term
+    )
+
+
+def describe_split(frame: Frame) -> str:
+    """`2 to 2`, or `3 ways`; "" unless the vote is split."""
+    counts = split_votes(frame).values()
+    return f"{len(counts)} ways" if len(counts) > 2 else " to ".join(map(str, counts))
+
+
+def with_split_vote(frame: Frame) -> Frame:
+    """Have the tallies of a split vote say so, rather than ask for more votes."""
+    candidates = split_votes(frame)
+    if not candidates:
+        return frame
+
+    def reword(meter: Meter) -> Meter:
+        if meter.kind != "votes" or not meter.term or meter.owner not in candidates:
+            return meter
+        old = shortfall(len(meter.yes), meter.needed)
+        wordings = tuple(wording.replace(old, VERDICT) for wording in meter.wordings)
+        text = meter.text.replace(old, VERDICT)
+        return replace(meter, text=text, wordings=wordings, is_split=True)
+
+    return replace(frame, meters=tuple(map(reword, frame.meters)))
