@@ -1,5 +1,6 @@
 """Assignments: the teacher's file, personal questions, handouts, and the review of programs."""
 
+import csv
 import hashlib
 import json
 import re
@@ -22,6 +23,8 @@ from learnetcd_lessons.checks.exercise import Code
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapters, exercise_by_id, label_of
 from learnetcd_lessons.grading import answer_sheet, folder, grader_process
+from learnetcd_lessons.grading.grader import grade
+from learnetcd_lessons.terminal.pages import correct_letter
 from tests.paths import ROOT
 
 HOMEWORK = """\
@@ -121,6 +124,38 @@ def test_the_syllabus_assigns_exercises_that_exist(tmp_path: Path):
 def test_deleting_questions_does_not_raise_a_sheets_points():
     shortened = ExerciseResult(True, "", score="1 of 1")
     assert earned_share("3.1", shortened) == 1 / len(exercise_by_id("3.1")[1].rounds)
+
+
+def test_an_assigned_optional_question_earns_nothing_if_blank_wrong_or_deleted(tmp_path, capsys):
+    path = tmp_path / "hw.toml"
+    path.write_text('students = ["right", "wrong", "blank", "deleted"]\n[points]\n21.quiz = 4')
+    blank = answer_sheet.with_answer(
+        folder.initial_text("21.quiz"), 1, correct_letter("21.quiz", 1)
+    )
+    right = correct_letter("21.quiz", 2)
+    sheets = {
+        "right": answer_sheet.with_answer(blank, 2, right),
+        "wrong": answer_sheet.with_answer(blank, 2, "B" if right == "A" else "A"),
+        "blank": blank,
+        "deleted": blank.partition("question 2:")[0],
+    }
+    handouts = list(write_handouts(read_assignment(path), tmp_path))
+    for handout in handouts:
+        folder.write(folder.path_of(handout, "21.quiz"), sheets[handout.name])
+    main(["lesson", "results", f"--assignment={path}", "--allow-no-sandbox", *map(str, handouts)])
+    rows = csv.DictReader(capsys.readouterr().out.splitlines())
+    points = {row["student"]: row["points"] for row in rows}
+    assert points == {"right": "4", "wrong": "2", "blank": "2", "deleted": "2"}
+    assert grade(tmp_path / "blank", "21.quiz").passed  # as it does outside an assignment
+
+
+@pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
+def test_an_assigned_quiz_counts_the_questions_that_it_hands_out(chapter, tmp_path):
+    id_ = f"{chapter.number}.quiz"
+    sheet = folder.initial_text(id_)
+    folder.write(folder.path_of(tmp_path, id_), sheet)
+    count = len(answer_sheet.answer_lines(sheet))
+    assert grade(tmp_path, id_, is_assigned=True).score == f"0 of {count}"
 
 
 # --- what varies by student -----------------------------------------------------------------------

@@ -7,11 +7,26 @@ import pytest
 
 from learnetcd_lessons.checks.exercise import Predict, Right
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters, read_chapter
-from learnetcd_lessons.grading import answer_sheet
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter.lab import handle_outdated
 
 LINES = Path(__file__).with_name("released_sheets.txt").read_text().splitlines()
 RELEASED = [line.split() for line in LINES if line and not line.startswith("#")]
+QUIZ_OF_0_9 = """\
+# Chapter 18: The tiny edition
+# Write one letter after each `answer`, then run:
+# learnetcd lesson check 18
+
+question 1: A client's PUT fails after five seconds with `request timed out`. What has happened
+to the write?
+
+  A   The client can't tell: it may still take effect.
+  B   It is in the leader's log, so it will be applied.
+  C   It was canceled, so the key is unchanged.
+answer 1:
+"""
 
 
 def released_lines(id_: str) -> list[list[str]]:
@@ -63,3 +78,30 @@ def test_a_chapter_whose_quizzes_are_all_optional_is_complete_without_them(monke
     chapter = replace(chapter, quizzes=quizzes)
     monkeypatch.setattr("learnetcd_lessons.content.chapter.catalog.chapters", lambda: (chapter,))
     assert "21.quiz" not in Progress(Path()).required_ids(chapter)
+
+
+@pytest.mark.parametrize("edit", ["", "A\n", "# ask about this one\n"])
+def test_an_update_renews_a_sheet_only_if_it_is_untouched(edit: str, tmp_path: Path):
+    path = folder.path_of(tmp_path, "18.quiz")
+    folder.write(path, QUIZ_OF_0_9 + edit)
+    handle_outdated(tmp_path, update=True)
+    assert path.read_text() == (QUIZ_OF_0_9 + edit if edit else folder.initial_text("18.quiz"))
+    assert folder.renew_sheets(tmp_path) == 0
+
+
+@pytest.mark.parametrize(
+    ("id_", "wrong", "phrase"),
+    [
+        ("18.quiz", "B", "A leader of the tiny edition"),
+        ("18.quiz", "B", "It is skipped"),
+        ("14.3", "A", "There are five members"),
+    ],
+)
+def test_feedback_begins_with_todays_question_if_the_sheet_differs(id_, wrong, phrase, tmp_path):
+    def before_the_answer(sheet):
+        folder.write(folder.path_of(tmp_path, id_), answer_sheet.with_answer(sheet, 1, wrong))
+        return grade(tmp_path, id_).sentence.partition("The answer is")[0]
+
+    sheet = folder.initial_text(id_)
+    assert before_the_answer(sheet) == "Question 1: incorrect. "
+    assert phrase in before_the_answer(sheet.replace(phrase, "Something else"))

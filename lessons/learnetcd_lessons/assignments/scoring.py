@@ -36,6 +36,7 @@ from learnetcd_lessons.content.chapter import (
     chapters,
     exercise_by_id,
 )
+from learnetcd_lessons.grading import grader
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, path_of, validate, write
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
 
@@ -145,11 +146,16 @@ def grade_lessons_folder(
 def grade_assignment(
     files: Files, copy: Path, sandbox: Sandbox, assignment: Assignment, name: str, sender: Sender
 ) -> Report:
-    """Find and grade the work. Personal sheets are graded here, so the seed enters no sandbox."""
+    """Find and grade the work.
+
+    Personal sheets are graded here, so the seed enters no sandbox. Quizzes need none.
+    """
     work_by_id = submission.stage_work(files, list(assignment.points), copy)
     _require_some_work(files, work_by_id)
     problems = _grading_problems(work_by_id, sender)
-    sandboxed_ids = [id_ for id_ in work_by_id if id_ not in TOPICS and id_ not in problems]
+    sandboxed_ids = [
+        id_ for id_ in work_by_id if not (id_ in TOPICS or id_.endswith(QUIZ) or id_ in problems)
+    ]
     fault_seed = assignment.fault_seed(sender.handout)
     checked = check_exercises(
         sandbox, copy, sandboxed_ids, fault_seed, partial_credit=assignment.partial_credit
@@ -163,6 +169,8 @@ def grade_assignment(
             questions = handout.personal_questions(assignment, sender.handout, id_)
             result = predictions.grade_sheet(predictions.sheet_path(copy, id_), questions)
             checked[id_] = CheckedExercise.from_result(result)
+        elif id_.endswith(QUIZ):
+            checked[id_] = CheckedExercise.from_result(grader.grade(copy, id_, is_assigned=True))
         grade = award(id_, checked[id_], weight, progress)
         flags = (*grade.flags, *work_by_id[id_].flags, *_version_flags(grade, files))
         grades.append(replace(grade, flags=flags))

@@ -138,6 +138,5 @@ def _unanswered_questions(sheet: str, option_counts: dict[int, int]) -> list[int
 
 def count_options(sheet: str) -> dict[int, int]:
     """Return how many options each question on a sheet has, by its number."""
-    _, *parts = answer_sheet.QUESTION.split(sheet)  # numbers alternate with texts
-    questions = zip(parts[::2], parts[1::2], strict=True)
-    return {int(number): len(OPTION.findall(text)) for number, text in questions}
+    questions = answer_sheet.printed_questions(sheet)
+    return {number: len(OPTION.findall(text)) for number, text in questions.items()}

@@ -1,6 +1,6 @@
-"""Before a release, add the exercises' initial files to `content/released_stubs.txt`."""
+"""Before a release, add the initial exercises and quizzes to `content/released_stubs.txt`."""
 
-from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.content.chapter import chapters, ids_of
 from learnetcd_lessons.content.released_stubs import (
     FINGERPRINTS_FILE,
     fingerprint,
@@ -13,7 +13,7 @@ def main() -> None:
     """Keep the lines of earlier releases, and add today's."""
     lines = set(known_fingerprints())
     for chapter in chapters():
-        for id_ in map(chapter.id_of, chapter.exercises):
+        for id_ in ids_of(chapter):
             lines.add(fingerprint(id_, initial_text(id_).encode()))
     FINGERPRINTS_FILE.write_text("\n".join(sorted(lines)) + "\n", encoding="utf-8")
 

@@ -107,6 +107,24 @@ def missing_questions(text: str, count: int) -> list[int]:
     return [number for number in range(last + 1, count + 1) if number not in present]
 
 
+def printed_questions(text: str) -> dict[int, str]:
+    """Return the text of each question on a sheet, with its options, by its number."""
+    _, *parts = QUESTION.split(text)  # numbers alternate with texts
+    return dict(zip(map(int, parts[::2]), parts[1::2], strict=True))
+
+
+def has_other_wording(text: str, number: int, phrases: Sequence[str]) -> bool:
+    """Whether a sheet has a question that lacks one of these phrases, however its lines break."""
+    printed = printed_questions(text).get(number)
+    if printed is None:
+        return False
+    return any(_without_spaces(phrase) not in _without_spaces(printed) for phrase in phrases)
+
+
+def _without_spaces(text: str) -> str:
+    return "".join(text.split())
+
+
 def read_letter(typed: str, letters: str, subject: str) -> str:
     """The letter in `b`, `(B)` or `B  # a comment`; empty if nothing was typed."""
     cleaned = unicodedata.normalize("NFKC", typed).partition("#")[0].strip()

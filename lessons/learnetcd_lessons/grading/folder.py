@@ -47,6 +47,7 @@ from learnetcd_lessons.content.chapter import (
     chapters,
     exercise_by_id,
     exercise_or_none,
+    ids_of,
     tiny_edition_files,
 )
 from learnetcd_lessons.content.released_stubs import was_released
@@ -197,6 +198,22 @@ def renew_scenes(folder: Path) -> int:
             current = chapter.scene_text(name).encode()
             if stored != current and was_shipped(stored):
                 write(path, current)
+                renewed += 1
+    return renewed
+
+
+def renew_sheets(folder: Path) -> int:
+    """Replace the untouched answer sheets of earlier versions, and return how many there were."""
+    renewed = 0
+    for chapter in chapters():
+        for id_ in ids_of(chapter):
+            path = path_of(folder, id_)
+            is_sheet = id_.endswith(QUIZ) or isinstance(exercise_or_none(id_), Predict)
+            if not (is_sheet and path.is_file()):
+                continue
+            stored = path.read_bytes()
+            if was_released(id_, stored) and stored != initial_text(id_).encode():
+                write(path, initial_text(id_))
                 renewed += 1
     return renewed
 

@@ -51,7 +51,11 @@ CodeGrader = Callable[[Chapter, Code, Path], ExerciseResult]
 
 
 def grade(
-    folder: Path, id_: str, grade_code: CodeGrader = grader_process.grade_code
+    folder: Path,
+    id_: str,
+    grade_code: CodeGrader = grader_process.grade_code,
+    *,
+    is_assigned: bool = False,
 ) -> ExerciseResult:
     """Judge an exercise or a quiz in a learner's folder; an unreadable file gets a result, too."""
     path = path_of(folder, id_)
@@ -59,7 +63,7 @@ def grade(
         return ExerciseResult(False, describe_missing_file(folder, id_))
     try:
         if id_.endswith(QUIZ):
-            return grade_quizzes(chapter_by_id(id_), path)
+            return grade_quizzes(chapter_by_id(id_), path, is_assigned=is_assigned)
         chapter, exercise = exercise_by_id(id_)
         # A method's stub is a first attempt, whose failure is worth watching.
         is_program = isinstance(exercise, Code | Commands) and not isinstance(exercise, Method)

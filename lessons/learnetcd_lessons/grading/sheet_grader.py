@@ -1,13 +1,15 @@
 """Grade an answer sheet: the predictions of an exercise, or the quizzes of a chapter.
 
 A learner's sheet may be older than the course. The questions that it lacks are *new*, and those
-that it can pass without are *omitted*.
+that it can pass without are *omitted*. Others may have been reworded, with the same correct letter.
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
+from string import ascii_uppercase
 
 from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import Predict, Right
@@ -35,7 +37,12 @@ def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> Exerci
         if answer is None:
             continue
         if feedback := check_prediction(exercise, number, answer, path):
-            corrections.append(feedback)
+            round_ = exercise.rounds[number - 1]
+            options = [option.text for option in round_.options]
+            if answer_sheet.has_other_wording(text, number, [round_.question, *options]):
+                lines = [exercise.question_of(number), *answer_sheet.describe_situation(round_)]
+                feedback = after_question("\n    ".join(lines), options, feedback)
+            corrections.append(f"Question {number}: incorrect. {feedback}")
         else:
             right_count += 1
     result = sheet_result(right_count, unanswered_questions(answers, omitted), corrections)
@@ -59,11 +66,14 @@ def check_prediction(exercise: Predict, number: int, answer: int, sheet: Path) -
     run.save(recording, f"{exercise.title} ({number})")
     explanation = explanations.explain_prediction(round_, answer, correct)
     command = f"{open_in_tui_command(recording)} --step {asked_at}"
-    return f"Question {number}: incorrect. {explanation}\n{narration}\n{command}"
+    return f"{explanation}\n{narration}\n{command}"
 
 
-def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
-    """Grade a chapter's quizzes. A wrong answer gets its misconception and a refuting run."""
+def grade_quizzes(chapter: Chapter, path: Path, *, is_assigned: bool = False) -> ExerciseResult:
+    """Grade a chapter's quizzes. A wrong answer gets its misconception and a refuting run.
+
+    On an assigned sheet, no question is optional, or a blank would earn more than a wrong answer.
+    """
     text = read_text(path, "answer")
     quizzes = chapter.quizzes
     released = len(chapter.released.quizzes)
@@ -72,6 +82,9 @@ def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
         omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
     option_counts = [len(quiz.options) for quiz in quizzes]
     answers = answer_sheet.parse_answers(text, option_counts, {*omitted, *new})
+    if is_assigned:
+        retired = {number for number, quiz in enumerate(quizzes, 1) if chapter.is_retired(quiz)}
+        omitted = retired.difference(answer_sheet.printed_questions(text))
     right_count = 0
     corrections = []
     for number, (answer, quiz) in enumerate(zip(answers, quizzes, strict=True), 1):
@@ -83,7 +96,11 @@ def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
         else:
             explanation = explanations.explain_quiz(quiz, option)
             command = open_scene_command(chapter, option.refuted_by, path.parent.parent)
-            corrections.append(f"Question {number}: incorrect. {explanation}\nWatch it: {command}")
+            feedback = f"{explanation}\nWatch it: {command}"
+            options = answer_sheet.option_texts(quiz)
+            if answer_sheet.has_other_wording(text, number, [quiz.question, *options]):
+                feedback = after_question(quiz.question, options, feedback)
+            corrections.append(f"Question {number}: incorrect. {feedback}")
     result = sheet_result(right_count, unanswered_questions(answers, omitted), corrections)
     blocks = {
         number: answer_sheet.quiz_text(number, quiz)
@@ -91,6 +108,14 @@ def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
         if number in new and not quiz.optional
     }
     return append_new_questions(result, blocks)
+
+
+def after_question(question: str, options: Sequence[str], feedback: str) -> str:
+    """Put today's question before its feedback, which would not fit the one on an older sheet."""
+    lettered = zip(ascii_uppercase, options, strict=False)  # letters are left over
+    choices = "\n".join(f"  {letter}   {option}" for letter, option in lettered)
+    notice = "Your sheet has an older version of it. It now reads:"
+    return "\n\n".join([notice, question, choices, feedback])
 
 
 def unanswered_questions(answers: tuple[int | None, ...], omitted: set[int]) -> list[str]:
