@@ -8,7 +8,7 @@ from learnetcd.errors import UserError
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.page_commands import PageCommand, parse_page_command
 from learnetcd_lectures.parts import QuestionPart
-from tests.lectures.helpers import start_presentation
+from tests.lectures.helpers import published_script, start_presentation
 
 QUESTION = 4
 LEADING = 7
@@ -145,6 +145,32 @@ def test_a_key_ends_play(action):
     assert not lecture.room.screen["is_playing"]
     assert lecture.digest() == present(LEADING, "play", played, action).digest()
     assert lecture.is_on_script == (action == "return")
+
+
+def test_all_pages_freeze_resume_and_finish_a_race_together():
+    presenter = Presenter(present(LEADING, "play", CRASH))
+    lecture = presenter.presentation
+    for _ in range(5):
+        played(presenter)
+        if published_script(lecture)["race_speed"]:
+            break
+    digest = lecture.digest()
+    presenter.execute(PageCommand("raced", words="1"))  # a late report of another race
+    speeds = []
+    for action in ("pause", "play", "hold", "release", "faster", "next"):
+        presenter.act(action)
+        speeds.append(published_script(lecture)["race_speed"])
+    assert speeds == [0, 1, 0, 1, 2, None]
+    assert lecture.digest() == digest
+
+
+def test_idle_play_pauses_with_a_notice_and_back_skips_it(monkeypatch):
+    monkeypatch.setattr("learnetcd.views.controller.idle_time.MAX_IDLE_S", 15)
+    lecture = present(LEADING, "play", *[played] * 20)
+    assert not lecture.room.screen["is_playing"]
+    assert "idle" in lecture.room.screen["notice"]
+    lecture.go_back()
+    assert lecture.controller.stage.view().beat.kind != "heartbeat"
 
 
 def test_play_ends_when_no_member_is_running():
