@@ -112,6 +112,13 @@ def test_a_run_is_lost_only_beyond_its_budget():
     assert learner.goal.is_reached
 
 
+@pytest.mark.parametrize("lines", ["get x --consistency=s", "v2 put S1 x=1, settle, v2 get S1 x"])
+def test_a_read_that_may_be_stale_is_named_as_such(lines):
+    learner = Learner("21.repeat_741")
+    learner.type(lines)
+    assert "Only a linearizable read counts" in learner.goal.note
+
+
 def test_an_authors_guard_is_checked_only_once_the_goal_is_met():
     assert with_guards(lambda run: "Not yet.", lambda run: "Objection.")(None) == "Not yet."
 

@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
-from learnetcd.etcd.member.request import KeyRequest, Method, Outcome, V3MemberResponse
+from learnetcd.etcd.member.request import KeyRequest, Method, Outcome, ReadKind, V3MemberResponse
 from learnetcd.etcd.store_v2.event import Event
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.tracing.elections import BecameLeader, ElectionStarted, VoteGranted
@@ -96,7 +96,7 @@ def describe_last_read(run: Run) -> str:
         return ""
     read = found[-1]
     match read.record.request:
-        case V3Request(message=RangeRequest(serializable=True)) | KeyRequest(quorum=False):
+        case V3Request(message=RangeRequest(serializable=True)) | KeyRequest(read=ReadKind.LOCAL):
             return Setback("Only a linearizable read counts, because any other may be stale.")
     name = member_name(read.record.member)
     return Setback(f"{name} returned {read.key}={read.value}, which was correct.")
@@ -212,7 +212,7 @@ def with_guards(goal: Goal, *guards: Goal) -> Goal:
 
     A `Prohibition` objects at once. Other guards are checked only once the goal itself is met.
     """
-    prohibitions = [guard for guard in guards if isinstance(guard, Prohibition)]
+    prohibitions: list[Goal] = [guard for guard in guards if isinstance(guard, Prohibition)]
     others = [guard for guard in guards if guard not in prohibitions]
 
     def guarded_goal(run: Run) -> str:

@@ -113,6 +113,7 @@ def grade_final_state(exercise: MakeIt | BreakIt, run: Run, start_run: Run) -> E
     """Grade a run as it is at its end. `start_run` is the part that the exercise provided."""
     run.start_step = start_run.world.step  # tells the goal which steps are the learner's
     command_count = run.command_count - start_run.command_count
+    missing: str
     if any(map(is_from_log_table, run.decisions[len(start_run.decisions) :])):
         missing = DeadEnd(
             "Finding the history is the exercise, so solve it without a table of logs."

@@ -9,7 +9,7 @@ from learnetcd.stepping.stage.model import Frame
 
 VIOLATIONS = {
     "leader completeness": "{member} was elected without a committed entry, so that write is lost",
-    "committed is durable": "An entry was committed before a majority had it on disk",
+    "committed is durable": "A commit did not wait for a majority of disks",
     "own-term commit": "An entry from an earlier term was committed by counting copies",
     "verified commit": "{member} committed an entry that it had not verified",
     "fresh reads": "A linearizable read returned stale data",
