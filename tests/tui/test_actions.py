@@ -158,7 +158,7 @@ def test_a_message_can_be_dropped_held_released_and_duplicated(
 
 
 def test_message_keys_report_when_no_message_is_in_flight():
-    assert KeyDriver("X").notice == "No message is in flight."
+    assert KeyDriver("X").notice.startswith("No message is in flight. Step forward")
 
 
 def test_extra_actions_are_typed_by_name():

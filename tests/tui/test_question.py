@@ -22,3 +22,12 @@ def test_the_mouse_cancels_and_confirms(size):
         assert "b=2" in session.view().clients[0].text
 
     use(new_app(), scenario, size)
+
+
+def test_a_click_on_a_key_in_a_dialogs_border_presses_it():
+    async def scenario(user):
+        await user.type("/", "crash S3")
+        await user.click("do it")
+        assert not user.app.controller.session.view().members[2].alive
+
+    use(new_app(), scenario)

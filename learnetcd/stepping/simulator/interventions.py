@@ -237,7 +237,7 @@ def _restart(world: World, member: int) -> None:
     name = member_name(member)
     machine = world.machine(member)
     if machine.member is not None:
-        raise ImpossibleDecisionError(f"{name} is already running.")
+        raise ImpossibleDecisionError(f"{name} is already running. Crash it first.")
     if not machine.has_data:
         raise ImpossibleDecisionError(f"{name} cannot restart: it has no data directory.")
     if machine.disk_fault in STARTUP_FAULTS:
@@ -290,7 +290,7 @@ def _pause(world: World, member: int) -> None:
 
 def _resume(world: World, member: int) -> None:
     if not world.paused(member):
-        raise ImpossibleDecisionError(f"{member_name(member)} is not paused.")
+        raise ImpossibleDecisionError(f"{member_name(member)} is not paused. Pause it first.")
     machine = world.writable_machine(member)
     world.begin_step(world.now)
     machine.paused = False

@@ -46,6 +46,8 @@ SHORT_FORMS = {
     "isolate": _MEMBER,
     "disconnect": _LINK,
     "connect": _LINK,
+    "reboot": _MEMBER,
+    "power": "on|off",
     "prevote": "on|off",
     "quota": r"\d+",
     "timeouts": r"\d+ \d+",
@@ -58,10 +60,14 @@ MESSAGE_LOSS_EXAMPLES = (
     ("3 votes", "an election fails, and another follows in the next term"),
     ("2 appends", "entries reach a follower late"),
     ("2 append replies", "the entry is on the followers' disks, but the leader commits it late"),
-    ("5 heartbeats S1>S3", "only S3 stops hearing from the leader"),
-    ("1 S2>S1", "whatever S2 sends to S1 next"),
 )
-"""Example arguments for `l`: a count, an optional message kind and an optional link."""
+"""Example arguments for `l`: a count, and a kind of message."""
+
+LINK_LOSS_EXAMPLES = (
+    ("5 heartbeats {leader}>{follower}", "only {follower} stops hearing from the leader"),
+    ("1 {follower}>{leader}", "whatever {follower} sends to the leader next"),
+)
+"""Those that name a link."""
 
 V3_VERBS = tuple(form.example.split()[1] for form in FORMS if form.example.startswith("v3 "))
 """The words that may follow `v3` in a scene command."""

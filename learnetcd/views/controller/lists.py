@@ -12,6 +12,7 @@ from collections.abc import Callable
 from functools import partial
 
 from learnetcd.etcd.raft.quorum import majority
+from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language import library
 from learnetcd.util.fast_dataclass import fast_dataclass
@@ -161,10 +162,16 @@ def menu_rows(filter_name: str, controller: Controller) -> list[ListRow]:
 
 
 def message_loss_rows(controller: Controller) -> list[ListRow]:
-    """Examples of messages to drop."""
-    return [
-        ListRow(example, NO_STATUS, meaning) for example, meaning in arguments.MESSAGE_LOSS_EXAMPLES
-    ]
+    """Examples of messages to drop. Those on one link need a leader and a follower."""
+    rows = [ListRow(example, NO_STATUS, text) for example, text in arguments.MESSAGE_LOSS_EXAMPLES]
+    members = controller.stage.view().beat.after.members
+    leaders = [one.id for one in members if one.role == "leader" and not one.outdated]
+    followers = [one.id for one in members if one.up and one.role != "leader"]
+    if leaders and followers:
+        names = {"leader": member_name(leaders[0]), "follower": member_name(followers[-1])}
+        for example, text in arguments.LINK_LOSS_EXAMPLES:
+            rows.append(ListRow(example.format_map(names), NO_STATUS, text.format_map(names)))
+    return rows
 
 
 def current_marker(is_current: bool) -> str:

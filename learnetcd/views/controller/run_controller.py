@@ -50,9 +50,9 @@ VIEW_ACTIONS = (
 """These concern only the view, which handles them itself. The first is that of the arrows."""
 
 OBSTACLES: dict[Verb, str] = {
-    "drop": "No message is in flight.",
-    "restart": "No member is down.",
-    "heal": "No link is cut.",
+    "drop": "No message is in flight. Step forward, or write a key, first.",
+    "restart": "No member is down. Crash one first.",
+    "heal": "No link is cut. Partition the network first.",
 }
 
 

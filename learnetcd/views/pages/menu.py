@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import cached_property
 
 from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd.stepping.simulator.language.scene_index import TERMS
 from learnetcd.views.controller.acts.commands import is_command
@@ -16,6 +18,7 @@ from learnetcd.views.controller.glossary import QUESTION
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.menu import FILTERS, menu_items
 from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.menu.obstacles import typed_obstacle
 from learnetcd.views.controller.menu.search import (
     explain_no_match,
     find_items,
@@ -26,6 +29,10 @@ from learnetcd.views.controller.menu.search import (
 from learnetcd.views.pages.places import Place, library_places, term_places, view_places
 
 MAX_LIBRARY_RESULTS = 8
+
+WRITE = re.compile(r"(?:put|write|set) (\S+?)=(\S*)")
+ETCDCTL_PUT = re.compile(r"put (?!(?:[Ss]\d|a|at|key) )(\w+) (?![Ss]\d$)(\w+)")
+"""`put x 1`, but not the searches `put a key` and `put on S2`."""
 
 SCREEN_ITEMS = [
     MenuItem(Group.VIEWS, key.label, key.help, keywords, key=key)
@@ -59,15 +66,28 @@ class Menu:
 
     def find(self, typed: str) -> list[MenuItem]:
         """The items to show. A whole command comes first, so that Enter runs it as it was typed."""
+        found = self._search(typed)
+        if not typed:
+            return [item for item in found if not item.obstacle]
+        session = self.controller.session
+        is_simulated = isinstance(session, Session) and not session.is_live
+        if is_simulated and (obstacle := typed_obstacle(typed, session.full())):
+            command = typed if is_command(typed) else ""
+            others = (item for item in found if item.command != typed)
+            found = [MenuItem(Group.MEMBER, command, "", obstacle=obstacle), *others]
+        return [_with_obstacle(item) for item in found]
+
+    def _search(self, typed: str) -> list[MenuItem]:
         groups = FILTERS.get(self.filter_name, tuple(Group))
         filtered = [item for item in self.items if item.group in groups]
         if not typed:
             member = self.controller.member
             return [item for item in filtered if item.is_listed and item.concerns(member)]
-        if write := re.fullmatch(r"(?:put|write|set) (\S+=\S*)", typed):
+        if write := WRITE.fullmatch(typed) or ETCDCTL_PUT.fullmatch(typed):
+            pair = "=".join(write.groups())
             name = member_name(self.controller.member)
-            command = f"{self.controller.session.view().api} put {name} {write[1]}"
-            return [MenuItem(Group.REQUESTS, command, f"write {write[1]} at {name}")]
+            command = f"{self.controller.session.view().api} put {name} {pair}"
+            return [MenuItem(Group.REQUESTS, command, f"write {pair} at {name}")]
         question = QUESTION.fullmatch(typed)
         if question and (definitions := term_places(question["term"])):
             return [*definitions, *self._related(question["term"])]
@@ -86,7 +106,7 @@ class Menu:
         # Enter must not perform an action that is merely similar. It gets the parser's advice if
         # the text may be a mistyped command, and otherwise does nothing.
         command = typed if self.filter_name or is_scene_command(typed) else ""
-        no_match = MenuItem(Group.MEMBER, command, explain_no_match(typed, self.items))
+        no_match = MenuItem(Group.MEMBER, command, "", obstacle=explain_no_match(typed, self.items))
         return [no_match, *(related or similar_items(typed, self.items))]
 
     def _related(self, typed: str) -> list[MenuItem]:
@@ -100,3 +120,7 @@ class Menu:
         if has_matches and may_be_search and not self.filter_name:
             return False
         return is_command(typed)
+
+
+def _with_obstacle(item: MenuItem) -> MenuItem:
+    return replace(item, text=item.obstacle) if item.obstacle else item

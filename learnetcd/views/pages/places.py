@@ -54,7 +54,7 @@ TINY_EDITION = Place(
     Group.EDITIONS,
     "",
     "open the tiny edition, and step through its trio code",
-    "tiny trio async await task handler loop inbox wait wake http server wal fsync code source",
+    "tiny trio async await task handler loop inbox http server wal fsync code source",
     detail="A small etcd whose HTTP handlers, loop and WAL all run. q returns to this run.",
     kind="edition",
     name="tiny",

@@ -1,6 +1,6 @@
 """The sections about messages between members, and about clients' requests.
 
-    c7 put msg=hello → S1  ✓ done
+    You put msg=hello → S1  ✓ done
     curl -X PUT http://127.0.0.1:2379/v2/keys/msg -d value=hello
     > PUT /v2/keys/msg HTTP/1.1           put msg=hello
     < HTTP/1.1 201 Created                success: a new key was created
@@ -18,6 +18,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import groupby
 
+from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import ClientView, PacketView, PieceView
 from learnetcd.util.text import count, printable
 from learnetcd.views.controller.target import Target
@@ -33,6 +34,7 @@ OUTCOME_STYLES: dict[str, Style] = {
     "told": "good",
 }
 MAX_LINE_BYTES = 500
+GRPC_SUMMARY = (b":path:", b":status:", b"grpc-status:")
 
 
 def build_messages(subject: Subject, page: Page) -> None:
@@ -85,13 +87,14 @@ def build_clients(subject: Subject, page: Page) -> None:
         row = TableRow(
             client.text,
             target=target,
-            label=f"c{client.id}",
+            label=_client_name(subject, client),
             note=client_response_text(client),
             note_style=OUTCOME_STYLES.get(client.outcome, "warn"),
             anchor="top" if client is expanded else "",
         )
         page.add(row)
-        if client.truth:
+        is_obvious = client.outcome == "done" and client.truth.startswith("committed")
+        if client.truth and not is_obvious:
             page.add(TableRow(f"actually: {client.truth}", "dim", target))
         if client is expanded:
             _add_http(client, page)
@@ -99,18 +102,41 @@ def build_clients(subject: Subject, page: Page) -> None:
         _invite(subject, page)
 
 
+def _client_name(subject: Subject, client: ClientView) -> str:
+    """The name on the client's card, or else the one that its request carries."""
+    for card in subject.beat.after.clients:
+        if card.id == client.id:
+            return card.name
+    session = subject.session
+    if isinstance(session, Session):
+        record = session.history.timeline.world.clients.get(client.id)
+        if record and record.client:
+            return record.client
+    return "client"
+
+
 def _add_http(client: ClientView, page: Page) -> None:
-    """The shell commands, the request and the response."""
+    """The request and the response in a line each, the shell commands, and then both in full."""
     exchange = client.exchange()
     if not exchange.curl:
         page.say(exchange.silence or "etcd has no such request.", "dim")
         return
+    response = exchange.silence or "no response yet"
+    if exchange.told:
+        response = _first_line(exchange.told)
+    page.add(TableRow(_first_line(exchange.asked), label="request"))
+    page.add(TableRow(response, "" if exchange.told else "warn", label="response"))
     page.blocks += [Command(text) for text in (exchange.etcdctl, exchange.curl) if text]
     _add_message(">", exchange.asked, page)
-    _add_message("<", exchange.told, page)
-    if not exchange.told:
-        page.add(TableRow(exchange.silence or "no response yet", "warn", label="<"))
+    if exchange.told:
+        _add_message("<", exchange.told, page)
     page.add(Heading())
+
+
+def _first_line(pieces: Sequence[PieceView]) -> str:
+    """The first line of a message, or the headers that take its place in gRPC."""
+    lines = [piece for piece in pieces if piece.data.startswith(GRPC_SUMMARY) and not piece.name]
+    return ", ".join(_line(replace(one, data=one.data.strip())) for one in lines or pieces[:1])
 
 
 def _shown_client(subject: Subject) -> ClientView | None:

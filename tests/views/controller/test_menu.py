@@ -10,9 +10,12 @@ from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.simulator.world_queries import value_at
 from learnetcd.views.controller.acts.commands import is_command
 from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.lists import message_loss_rows
 from learnetcd.views.controller.menu import menu_items
 from learnetcd.views.controller.menu.cluster import NO_MAJORITY_ITEM, QUOTA_ITEM, TWO_CHANGES_ITEM
 from learnetcd.views.controller.menu.search import find_items
+from learnetcd.views.pages.menu import Menu
+from learnetcd.views.pages.places import TINY_EDITION
 
 PROFILES = ["paper", "etcd-3.3", "etcd-3.5"]
 
@@ -64,7 +67,7 @@ def test_the_first_result_is_the_action(query, command):
     assert find_items(query, menu_items(with_leader()))[0].command.startswith(command)
 
 
-@pytest.mark.parametrize("query", ["restart", "resume", "heal", "release", "add 4"])
+@pytest.mark.parametrize("query", ["revive", "resume", "heal", "release", "add 4"])
 def test_an_impossible_action_is_not_offered(query):
     assert find_items(query, menu_items(with_leader(4))) == []
 
@@ -194,3 +197,70 @@ def test_a_learner_is_called_one_before_it_has_received_the_log():
     assert controller.stage.view().beat.after.members[3].role == "learner"
     run(controller, "promote S4")
     assert "etcd would refuse" in controller.notice
+
+
+def first_row(controller, typed):
+    return Menu(controller, extra=[TINY_EDITION]).find(typed)[0]
+
+
+@pytest.mark.parametrize(
+    ("fault", "typed", "command"),
+    [
+        ("run 1 ms", "reboot S2", "reboot S2"),
+        ("run 1 ms", "restart the leader", "reboot S1"),
+        ("run 1 ms", "power outage", "power off"),
+        ("run 1 ms", "put color red", "v3 put S1 color=red"),
+        ("crash S2", "restart", "restart S2"),
+        ("power off", "restart all", "power on"),
+        ("pause S2", "wake", "resume S2"),
+        ("pause S2", "read S2", "G"),
+        ("skew S2 500", "fix the clock", "skew S2 1000"),
+        ("delay S1>S2 50 80", "repair the link", "delay S1>S2 10 10"),
+    ],
+)
+def test_everyday_words_find_an_action_that_one_undo_takes_back(fault, typed, command):
+    controller = with_leader()
+    run(controller, fault)
+    item = first_row(controller, typed)
+    assert (item.command, item.obstacle) == (command, "")
+    if not item.key:
+        digest = controller.session.digest()
+        run(controller, command)
+        controller.do("undo")
+        assert controller.session.digest() == digest
+
+
+@pytest.mark.parametrize(
+    ("typed", "next_step"),
+    [
+        ("crash S2", "Restart it"),
+        ("write S2", "Restart it"),
+        ("resume S3", "Pause it"),
+        ("promote S3", "Add one"),
+        ("split vote", "Crash it"),
+        ("redo", "undo"),
+    ],
+)
+def test_the_first_row_names_the_next_step_instead_of_offering_a_refusal(typed, next_step):
+    controller = with_leader()
+    run(controller, "crash S2")
+    item = first_row(controller, typed)
+    assert item.text == item.obstacle
+    assert next_step in item.text
+
+
+def test_the_example_of_lost_heartbeats_names_the_leader():
+    controller = with_leader()
+    run(controller, "elect S3", "settle")
+    assert "5 heartbeats S3>S2" in [row.name for row in message_loss_rows(controller)]
+
+
+def test_a_new_run_names_the_old_branch_and_a_new_size_keeps_the_profile():
+    controller = with_leader()
+    branch = controller.session.view().branch
+    controller.stage.show("logs")
+    controller.do("profile", "etcd-3.5")
+    assert f'"{branch}"' in controller.notice
+    assert controller.stage.view().picture == "raft"
+    controller.do("new_cluster", "5")
+    assert controller.session.view().profile == "etcd-3.5"

@@ -11,12 +11,17 @@ from textual.content import Content
 from textual.screen import ModalScreen
 
 from learnetcd.util.text import printable
+from learnetcd_tui.canvas import width_of
 from learnetcd_tui.terminal import FULL_HEIGHT
 
 Result = TypeVar("Result")
 
 FRAME_COLUMNS = 6
 """What the border, the padding and a scroll bar take of a dialog's width."""
+
+GAP = "   "
+HINT_COLUMN = 3
+KEY_NAMES = {"Esc": "escape", "Enter": "enter", "Tab": "tab", "↑↓": "down"}
 
 
 class Dialog(ModalScreen[Result | None]):
@@ -65,14 +70,26 @@ class Dialog(ModalScreen[Result | None]):
 
     def show_hint(self, hint: str) -> None:
         """Say which keys work."""
-        self.frame.border_subtitle = Content(printable(f"{hint}   Esc close".strip()))
+        self._hint = printable(f"{hint}{GAP}Esc close".strip())
+        self.frame.border_subtitle = Content(self._hint)
 
     def on_click(self, event: events.Click) -> None:
-        """Close on a click outside the frame, or on the keys in its lower border."""
+        """Close on a click outside the frame, or press the clicked key of its lower border."""
         frame = self.frame.region
-        is_outside = not frame.contains(event.screen_x, event.screen_y)
-        if self.is_active and (is_outside or event.screen_y == frame.bottom - 1):
+        if not self.is_active:
+            return
+        if not frame.contains(event.screen_x, event.screen_y):
             self.dismiss()
+        elif event.screen_y == frame.bottom - 1:
+            self._press_hint(event.screen_x - frame.x - HINT_COLUMN)
+
+    def _press_hint(self, column: int) -> None:
+        for hint in self._hint.split(GAP):
+            label, _, _ = hint.partition(" ")
+            if label in KEY_NAMES and 0 <= column < width_of(hint):
+                # A key from this dialog would stop here, before the application finds its binding.
+                self.app.post_message(events.Key(KEY_NAMES[label], None).set_sender(self.app))
+            column -= width_of(hint + GAP)
 
     def on_paste(self, event: events.Paste) -> None:
         """Keep pasted text from the screen behind the dialog."""

@@ -59,6 +59,8 @@ class MenuDialog(PickerDialog[MenuItem]):
 
     def _label(self, item: MenuItem) -> Content:
         """Draw what the item does and, if there is room, the key or command that does the same."""
+        if item.obstacle:
+            return Content.styled(f" {fit(printable(item.text), self.text_width - 1)}", "italic")
         command = printable(item.command) if self._fits(item) else ""
         text = fit(printable(item.text), self.text_width - width_of(command) - 1)
         is_key = item.key is not None or isinstance(item, Place)
@@ -74,7 +76,7 @@ class MenuDialog(PickerDialog[MenuItem]):
         if item := self.highlighted:
             lines.append(item.detail)
             if not self._fits(item):
-                lines.append(item.command or item.text)
+                lines.append(item.obstacle or item.command or item.text)
         text = "\n".join(map(printable, filter(None, lines)))
         self.detail.update(Content(text), layout=False)
 

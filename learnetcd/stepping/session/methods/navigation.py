@@ -131,6 +131,16 @@ class NavigationMethods(SessionState):
         """Redo the last undone move."""
         self._cursor.redo()
 
+    @property
+    def can_undo(self) -> bool:
+        """Whether there is a move to undo."""
+        return bool(self._cursor.undo_stack)
+
+    @property
+    def can_redo(self) -> bool:
+        """Whether there is an undone move."""
+        return bool(self._cursor.redo_stack)
+
     # -- branches ---------------------------------------------------------------------------------
 
     @locked

@@ -15,6 +15,8 @@ from learnetcd.stepping.simulator.language import limits
 from learnetcd.stepping.simulator.server import reconfiguration
 from learnetcd.stepping.simulator.setup import V2
 
+NO_LEADER = "There is no leader to change the membership. Run until one is elected."
+
 
 class RequestMethods(SessionState):
     """Each request returns its ID, and the session's later steps bring its response."""
@@ -114,7 +116,7 @@ class RequestMethods(SessionState):
     def _change_membership(self, kind: ChangeKind, member: int) -> int:
         leader = world_queries.leader_of_latest_term(self._world)
         if not leader:
-            raise UserError("There is no leader, and only a leader can change the membership.")
+            raise UserError(NO_LEADER)
         starts = [] if kind is ChangeKind.REMOVE else self._plan_start(member)
         change = ConfigChange((Change(kind, member),))
         reconfiguration.require_allowed(self._world, leader, change)

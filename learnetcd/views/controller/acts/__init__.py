@@ -3,6 +3,6 @@
 `text` is what the user typed after the key. `session.full()` returns the session with all of its
 methods, and raises `UserError` if it is read-only.
 
-Modules, in reading order: `stepping`, `faults`, `commands`, `membership`, `requests`, `prediction`,
-`session_setup`, `file_export`, `what_if`.
+Modules, in reading order: `stepping`, `faults`, `power`, `commands`, `membership`, `requests`,
+`prediction`, `session_setup`, `file_export`, `what_if`.
 """

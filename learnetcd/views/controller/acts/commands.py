@@ -20,6 +20,8 @@ from learnetcd.stepping.simulator.defaults import MAX_TIMEOUT_MS, default_setup,
 from learnetcd.stepping.simulator.language import scene_commands
 from learnetcd.stepping.simulator.language.free_text import without_comment
 from learnetcd.stepping.simulator.language.time_commands import settle_remark
+from learnetcd.stepping.simulator.world import World
+from learnetcd.views.controller.acts import power
 from learnetcd.views.controller.arguments import (
     SHORT_FORMS,
     is_scene_command,
@@ -59,6 +61,12 @@ def more(controller: Controller, text: str) -> None:
             _change_membership(controller, action, rest)
         case "isolate" | "disconnect" | "connect":
             _change_links(controller, action, rest)
+        case "reboot":
+            power.reboot(controller.session.full(), _parse_member(controller, rest))
+        case "power":
+            power.switch_power(controller.session.full(), rest)
+            if rest == "off":
+                controller.notice = "All members have crashed. To restart them, type /power on."
         case "prevote":
             pre_vote(controller, rest)
         case "quota":
@@ -159,13 +167,19 @@ def _change_membership(controller: Controller, action: str, rest: str) -> None:
     else:
         member = parse_number(rest, "The learner to promote")
         leader = world_queries.leader_of_latest_term(world)
-        if leader and not world_queries.raft_of(world, leader).configuration.is_learner(member):
-            raise UserError(f"S{member} is not a learner. Add one, and step until that commits.")
+        require_learner(world, member)
         notice = f"To promote S{member}, Raft adds it again, this time as a voter."
         if leader and check_promote(world.member(leader), member) == LEARNER_NOT_READY:
             notice = f"S{member} has not caught up. Raft promotes it anyway, but etcd would refuse."
         session.add_member(member)
         controller.notice = notice
+
+
+def require_learner(world: World, member: int) -> None:
+    """Raise `UserError` if there is a leader, and it does not know a member as a learner."""
+    leader = world_queries.leader_of_latest_term(world)
+    if leader and not world_queries.raft_of(world, leader).configuration.is_learner(member):
+        raise UserError(f"S{member} is not a learner. Add one, and step until that commits.")
 
 
 def _change_links(controller: Controller, action: str, rest: str) -> None:

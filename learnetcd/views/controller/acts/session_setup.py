@@ -59,7 +59,17 @@ def profile(controller: Controller, text: str) -> None:
         play(controller, DIFFERENCES[text].scene)
         return
     controller.pause()
+    old_branch = controller.session.view().branch
     controller.session.full().set_profile(text)
+    controller.deselect()
+    controller.stage.show_main()
+    report_kept_run(controller, old_branch)
+
+
+def report_kept_run(controller: Controller, name: str) -> None:
+    """Say where the run that has just left the screen is, unless nothing had happened in it."""
+    if any(one.name == name and one.length for one in controller.session.branches()):
+        controller.notice = f'This is a new run. Yours is kept as the branch "{name}"; z returns.'
 
 
 def branch(controller: Controller, text: str) -> None:

@@ -6,15 +6,19 @@ import re
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
+from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.stepping.session import opening, table_runs
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import Campaign
 from learnetcd.stepping.simulator.defaults import default_setup, with_timeouts
 from learnetcd.stepping.simulator.log_tables.outlook import outlook_of, plan_loss
+from learnetcd.views.controller.acts.session_setup import report_kept_run
 from learnetcd.views.controller.target import Target
 
 if TYPE_CHECKING:
     from learnetcd.views.controller.controller import Controller
+
+NO_LOSS = "No entry can be lost. Write a key, and ask again before it commits."
 
 
 def logs(controller: Controller, text: str) -> None:
@@ -23,17 +27,21 @@ def logs(controller: Controller, text: str) -> None:
 
 
 def new_cluster(controller: Controller, text: str) -> None:
-    """Start a cluster of this many members, keeping the current run as a branch.
+    """Start a cluster of this many members with the same profile, keeping the run as a branch.
 
     `4 members 150-300` also gives the range of its election timeouts, in ms.
     """
     size = text.partition("member")[0].strip()  # the list of sizes passes `3 members`
     if size not in tuple("1234567"):
         raise UserError(f"Expected 1 to 7 members, found {text!r}.")
+    old = controller.session.view()
     setup = default_setup(int(size))
+    if not controller.session.is_live and old.profile in PROFILES:
+        setup = default_setup(int(size), profile=old.profile)
     if timeouts := re.search(r" ([0-9]{1,6})-([0-9]{1,6})$", text):
         setup = with_timeouts(setup, [int(bound) for bound in timeouts.groups()])
     controller.switch_run(Session(opening.new_cluster(setup)))
+    report_kept_run(controller, old.branch)
 
 
 def outlook(controller: Controller, text: str) -> None:
@@ -81,7 +89,7 @@ def _entry_to_lose(session: Session, selected: Target | None) -> tuple[int, int]
     if selected and selected.kind == "entry":
         return selected.member, selected.index
     if all(entries.fate == "safe" for entries in ranges):
-        raise UserError("No entry can be lost.")
+        raise UserError(NO_LOSS)
     at_risk = [entries for entries in ranges if entries.fate == "can be lost"]
     if not at_risk:
         raise UserError("No run was found that loses one.")

@@ -6,7 +6,8 @@
 
 An item stands for a command or a key, so the menu can do nothing that a user could not type.
 
-Modules, in reading order: `item`, `members`, `network`, `cluster`, `shortcuts`, `attached`,
+Modules, in reading order: `item`, `members`, `network`, `cluster`, `obstacles`,
+`shortcuts`, `attached`,
 `search`.
 """
 
@@ -53,7 +54,9 @@ def _command_items(session: Session, key: str) -> Iterator[MenuItem]:
         yield from network.link_items(world, member)
         yield from network.partition_items(world, member)
         yield from cluster.request_items(world, member, session.user_api, key)
+    yield from members.power_items(world)
     yield from network.message_items(world)
+    yield from network.slow_link_items(world)
     yield network.unreliable_network_item(world)
     yield from cluster.leader_items(world)
     yield cluster.TWO_CHANGES_ITEM

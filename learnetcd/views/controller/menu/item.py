@@ -49,6 +49,8 @@ class MenuItem:
     """The member that it acts on, or 0 if it concerns the whole cluster."""
     is_listed: bool = True
     """If not, only a search finds it."""
+    obstacle: str = ""
+    """Why it would be refused now. Only a search then finds it, and shows this instead."""
     needs_simulation: bool = False
     only_shows: bool = False
     """If so, its keywords find it before any item that changes the run."""

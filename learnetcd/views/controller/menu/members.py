@@ -8,9 +8,10 @@ from functools import partial
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.disks import disk_faults
-from learnetcd.stepping.simulator.machine import GATES
+from learnetcd.stepping.simulator.machine import GATES, NORMAL_RATE
 from learnetcd.stepping.simulator.setup import FILES
 from learnetcd.stepping.simulator.world import World
+from learnetcd.views.controller.acts.power import can_restart, restartable_ids
 from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
 
 DISK_ACTIONS = {
@@ -44,11 +45,18 @@ def _running_items(world: World, member: int) -> Iterator[MenuItem]:
     name = member_name(member)
     who = member_phrase(world, member)
     item = partial(MenuItem, Group.MEMBER, member=member)
-    yield item(f"crash {name}", f"crash {who}", "kill stop fail failover shut shutdown down")
+    yield item(
+        f"crash {name}", f"crash {who}", "kill stop fail failover shut shutdown down turn off"
+    )
+    if can_restart(world, member):
+        text = f"reboot {who}"
+        yield item(
+            f"reboot {name}", text, "restart bounce cycle", is_listed=False, needs_simulation=True
+        )
     if world.paused(member):
-        yield MenuItem(Group.MEMBER, f"resume {name}", f"resume {who}", "unpause unfreeze wake")
+        yield MenuItem(Group.MEMBER, f"resume {name}", f"resume {who}", "unpause unfreeze wake up")
     else:
-        yield item(f"pause {name}", f"pause {who}", "freeze suspend hang stall process")
+        yield item(f"pause {name}", f"pause {who}", "freeze suspend sleep hang stall process")
     if _has_election_timer(world, member):
         keywords = "timeout elect election campaign candidate trigger new term"
         yield item(f"time out {name}", f"time out {who}, to start an election", keywords)
@@ -61,13 +69,23 @@ def _running_items(world: World, member: int) -> Iterator[MenuItem]:
 def _stopped_items(world: World, member: int) -> Iterator[MenuItem]:
     """These are listed whichever member is selected."""
     name = member_name(member)
-    machine = world.machine(member)
     item = partial(MenuItem, Group.MEMBER)
-    if machine.has_data and machine.disk_fault not in disk_faults.STARTUP_FAULTS:
+    if can_restart(world, member):
         keywords = "start recover revive reboot bring up crashed dead old leader follower"
         yield item(f"restart {name}", f"restart {name}: bring it back from its disk", keywords)
     text = f"start {name} with an empty disk"
     yield item(f"start {name}", text, "restart replace amnesia", needs_simulation=True)
+
+
+def power_items(world: World) -> Iterator[MenuItem]:
+    """Crash or restart several members at once."""
+    item = partial(MenuItem, Group.MEMBER, needs_simulation=True)
+    everyone = "power all every everyone everything whole"
+    if len(world.alive_ids) > 1:
+        keywords = f"{everyone} outage failure blackout kill"
+        yield item("power off", "cause a power outage, to crash all members", keywords)
+    if len(restartable_ids(world)) > 1:
+        yield item("power on", "restore the power, to restart all members", everyone)
 
 
 def _disk_items(world: World, member: int) -> Iterator[MenuItem]:
@@ -92,6 +110,9 @@ def _clock_items(world: World, member: int) -> Iterator[MenuItem]:
     name = member_name(member)
     who = member_phrase(world, member)
     item = partial(MenuItem, Group.TIMING, member=member)
+    if world.machine(member).rate != NORMAL_RATE:
+        text = f"restore the clock of {who}"
+        yield MenuItem(Group.TIMING, f"skew {name} {NORMAL_RATE}", text, "fix repair normal speed")
     yield item(f"skew {name} 500", f"run the clock of {who} at half speed", "skew drift slow down")
     yield item(f"skew {name} 1500", f"run the clock of {who} 50% faster", "skew drift speed up")
     if _has_election_timer(world, member):

@@ -15,6 +15,7 @@ from learnetcd.stepping.simulator.formatting import (
 )
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.frames.marks import slow_links
 from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
 
 PLAIN_KINDS = ("vote request", "vote", "pre-vote request", "pre-vote", "append reply", "snapshot")
@@ -106,6 +107,15 @@ def partition_items(world: World, member: int) -> Iterator[MenuItem]:
         text = f"separate {member_phrase(world, member)} and {member_name(peer)} from the others"
         command = f"partition {member}{peer}|{others}"
         yield MenuItem(Group.NETWORK, command, text, "partition two minority", member=member)
+
+
+def slow_link_items(world: World) -> Iterator[MenuItem]:
+    """Give each link that has been slowed down its latency back."""
+    for link, (low, high) in slow_links(world).items():
+        sender, receiver = map(member_name, link)
+        text = f"restore the speed of the link from {sender} to {receiver}"
+        command = f"delay {sender}>{receiver} {low} {high}"
+        yield MenuItem(Group.NETWORK, command, text, "fix repair normal latency network")
 
 
 def unreliable_network_item(world: World) -> MenuItem:

@@ -34,10 +34,10 @@ COMMAND_WORDS = 3
 """This many words of a command are searched. The rest are only examples of arguments."""
 
 OBSTACLES = {
-    "restart recover revive": "No member is down.",
-    "resume unpause": "No member is paused.",
-    "heal reconnect": "No link is cut.",
-    "release": "No message is delayed.",
+    "restart recover revive": "No member is down. Crash one first.",
+    "resume unpause wake": "No member is paused. Pause one first.",
+    "heal reconnect": "No link is cut. Partition the network first.",
+    "release": "No message is delayed. Delay one first.",
     "snapshot transfer remove": "That needs a leader that reaches a majority.",
     "promote learner": "That needs a leader that reaches a majority, and room for a learner.",
 }
@@ -101,7 +101,9 @@ def _scores(query: Sequence[str], item: MenuItem) -> list[int]:
             return KEYWORD_SCORE
         if word in others or (word.isdigit() and f"s{word}" in others):
             return 2
-        is_prefix = any(known.startswith(word) for known in (verb, *keywords, *others))
+        # `crash the leader` must not restart the one that has `crashed`.
+        candidates = {verb, *others, *(known for known in keywords if known != f"{word}ed")}
+        is_prefix = any(known.startswith(word) for known in candidates)
         return 1 if is_prefix and not word.isdigit() else 0
 
     return [score(word) for word in query]

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.keys import KEYS_BY_NAME, key_of_label
 from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
+from learnetcd.views.controller.menu.obstacles import key_obstacle
 
 if TYPE_CHECKING:
     from learnetcd.views.controller.controller import Controller
@@ -62,14 +63,17 @@ NEED_SIMULATION = ("$", ",", "z", "y", "home", "end", "[", "]", "O", "F", "B", "
 def key_items(controller: Controller) -> Iterator[MenuItem]:
     """The keys that would do something now."""
     yield from _selected_message_items(controller)
-    if isinstance(controller.session, Session):
-        yield from _request_items(controller.session)
+    session = controller.session
+    if isinstance(session, Session):
+        yield from _request_items(session)
     for group, labels in LABELS.items():
         for label in labels.split():
             key = key_of_label(label)
             assert key is not None, label
             if _is_possible(label, controller):
-                yield MenuItem(group, label, key.help, KEYWORDS.get(label, ""), key=key)
+                obstacle = key_obstacle(label, session) if isinstance(session, Session) else ""
+                keywords = KEYWORDS.get(label, "")
+                yield MenuItem(group, label, key.help, keywords, key=key, obstacle=obstacle)
 
 
 def _is_possible(label: str, controller: Controller) -> bool:
@@ -106,8 +110,6 @@ def _request_items(session: Session) -> Iterator[MenuItem]:
     """`P` and `G` for each running member. They go on to ask for the key."""
     world = session.history.timeline.world
     for member in world.alive_ids:
-        if world.paused(member):
-            continue
         who = member_phrase(world, member)
         for label, text, keywords in (
             ("P", f"write a key at {who}", "put x set update value send client request"),
