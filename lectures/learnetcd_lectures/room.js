@@ -35,6 +35,8 @@ const HANDLERS = {
   },
 };
 
+const isIdlePlay = (shown) => shown?.stage?.play_speed && shown.stage.beats.at(-1).is_idle;
+
 function learn(news) {
   const last = states.at(-1) ?? {};
   const wasNow = at === states.length - 1;
@@ -46,7 +48,8 @@ function learn(news) {
     const { scene, step } = last.shown ?? {};
     // Only time has passed, so this does not count as a step.
     const isSameStep = news.shown.scene === scene && news.shown.step === step;
-    if (last.hasMoved && isSameStep && !news.shown.is_voting) states.pop();
+    const isStillIdle = [last.shown, news.shown].every(isIdlePlay); // Back skips such a stretch
+    if (last.hasMoved && (isSameStep || isStillIdle) && !news.shown.is_voting) states.pop();
     const question = last.result ? undefined : last.question; // the lecture has moved on from its answer
     states.push({ question, shown: news.shown, hasMoved: true });
   } else if (news.question) {

@@ -15,7 +15,12 @@ from typing import Any
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Beat, Stage, to_json
 from learnetcd.views.widgets import scripts
-from learnetcd.views.widgets.stage_script import build_film_script, build_switchable_script, heading
+from learnetcd.views.widgets.stage_script import (
+    build_film_script,
+    build_switchable_script,
+    heading,
+    stops_to_json,
+)
 from learnetcd.views.widgets.styles import stage_style_sheet
 
 MAX_BEATS = 300
@@ -70,6 +75,7 @@ def render_shown_page(stage: Stage) -> str:
     first = max(0, view.number - MAX_BEATS)
     beats = list(stage.beats(first, view.number if view.at_end else first + MAX_BEATS))
     script = build_film_script(heading(view.title), beats)
+    script["stops"] = stops_to_json(view.stops[first : first + len(beats)])
     script["layers"] = sorted({*view.layers, "logs"})
     script["code"] = [to_json(stage.code(beat)) for beat in beats]
     return render_page(script, light=False)

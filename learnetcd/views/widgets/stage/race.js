@@ -48,7 +48,7 @@ export class Race {
     const [startMs, endMs] = this.#plan.times_ms.slice(this.#hop);
     const { begins, changes } = this.#schedule.hops[this.#hop].times;
     const time = begins + ((changes - begins) * (this.#nowMs - startMs)) / (endMs - startMs);
-    return { beat: { ...this.beat, subjects: [] }, schedule: this.#schedule, time };
+    return { beat: { ...this.beat, subjects: [] }, schedule: this.#schedule, time, isRace: true };
   }
 
   /** The time in the beat's animation at which the timer runs out. */
