@@ -3,6 +3,7 @@
 import os
 import subprocess
 from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -87,6 +88,23 @@ def test_an_etcd_with_tls_and_accounts_can_be_watched_with_credentials(folder: P
             wait(session, lambda: session.view().members[0].role == "leader")
         finally:
             session.close()
+    finally:
+        etcd.stop()
+
+
+def test_a_server_certificate_without_client_auth_is_named_as_the_cause(folder: Path):
+    url = url_of(free_ports(1)[0]).replace("http:", "https:")
+    flags = (f"--listen-client-urls={url}", f"--advertise-client-urls={url}")
+    etcd = Process(REAL, folder / "etcd", *certificates.server_flags(pki())[:4], *flags)
+    variables = {
+        "ETCDCTL_CA_FILE": str(pki() / "ca.pem"),
+        "ETCDCTL_CERT_FILE": str(pki() / "client.pem"),
+        "ETCDCTL_KEY_FILE": str(pki() / "client-key.pem"),
+    }
+    try:
+        etcd.wait_until_ready()
+        with closing(AttachedSession([url], credentials_from_environment(variables))) as session:
+            assert "lacks the clientAuth usage" in session.hint
     finally:
         etcd.stop()
 

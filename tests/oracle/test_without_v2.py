@@ -67,11 +67,12 @@ def test_v2_commands_report_that_the_v2_api_is_disabled(server):
 
 
 @pytest.mark.usefixtures("long_attach_timeout")
-def test_an_attached_session_shows_the_role_the_keys_and_each_change(server):
+def test_an_attached_session_shows_the_role_the_keys_and_each_change(server, request):
     etcdctl(server.url, "put", "a", "1")
     with closing(AttachedSession([server.url])) as session:
         (member,) = session.view().members
         assert (member.name, member.role, keys_in(session)) == ("n1", "leader", {"a": "1"})
+        assert ("--trace-stream" in session.hint) == (request.node.callspec.id == "learnetcd")
         etcdctl(server.url, "put", "b", "2")
         etcdctl(server.url, "del", "a")
         wait(session, lambda: "delete a at revision 4." in narration_text(session))

@@ -280,6 +280,30 @@ def test_incompatible_options_are_rejected(capsys, monkeypatch, tmp_path, args, 
     assert expected in capsys.readouterr().err
 
 
+def test_a_restart_invents_no_client_and_the_history_survives_a_visit_to_the_past(folder):
+    with ready_session(folder) as session:
+        controller = Controller(session)
+        stage = controller.stage
+        follower = next(one for one in stage.show("raft").beat.after.members if one.timer)
+        session.crash(follower.id)
+        session.restart(follower.id)
+
+        def has_published():
+            beat = stage.next().beat
+            assert not beat.after.clients
+            return "applies the entry that publishes" in beat.caption
+
+        wait_until(has_published)
+        for picture in ("member", "store", "history", "raft"):
+            stage.show(picture)
+            captions = [beat.caption for beat in stage.beats()]
+            assert not [text for text in captions if "/0/" in text or "client sends" in text]
+        for _ in range(2):
+            controller.do("past")
+            controller.stage.view()
+        assert [beat.caption for beat in controller.stage.beats()] == captions
+
+
 def test_the_title_distinguishes_live_from_past_and_the_past_warns_once(folder):
     with ready_session(folder) as session:
         app = live_app(session)

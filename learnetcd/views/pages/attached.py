@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from learnetcd.stepping.session.real.member_status import MAX_KEYS, MAX_V3_KEYS
 from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
 from learnetcd.views.pages.subject import Subject
 
@@ -21,6 +22,15 @@ def is_offered(name: str, session: ReadableSession) -> bool:
     if name == "next":
         return bool(session.held_gates())
     return any(traces) if name in TRACED else name not in NEVER_REPORTED
+
+
+def store_limits(subject: Subject) -> str:
+    """What an attached member's store may have beyond what is listed."""
+    if not isinstance(subject.session, ReadOnlySession):
+        return ""
+    if subject.member_view.reports_log:
+        return f"A status report has at most {MAX_V3_KEYS} v3 keys and {MAX_KEYS} v2 keys."
+    return f"At most {MAX_KEYS} keys are read, and no leases, v3 watchers or earlier versions."
 
 
 def why_unknown(name: str, subject: Subject) -> str:

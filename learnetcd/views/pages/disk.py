@@ -134,6 +134,8 @@ def _news(subject: Subject) -> dict[tuple[int, int], str]:
         logs = (member.log for member in frame.members if member.id == subject.member)
         return {(tile.index, tile.term): tile.state for tile in next(logs, ())}
 
+    if not isinstance(subject.session, Session):
+        return {}  # the earlier frames of attached servers have no logs
     before = states(subject.beat.before)
     notes = {}
     for entry, state in states(subject.beat.after).items():

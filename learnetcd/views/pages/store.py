@@ -20,6 +20,7 @@ from learnetcd.stepping.simulator.setup import V2, V3
 from learnetcd.util.text import count, format_lease_id
 from learnetcd.views.controller.target import Target
 from learnetcd.views.figures.symbols import no_keys_text
+from learnetcd.views.pages.attached import store_limits
 from learnetcd.views.pages.page import Clause, Heading, Page, Style, TableRow
 from learnetcd.views.pages.subject import Subject
 
@@ -38,6 +39,7 @@ def build(subject: Subject, page: Page) -> None:
         page.say(f"{member.name} is down, so it serves no reads.", "dim")
         return
     _add_stores(subject, page)
+    page.say(store_limits(subject), "dim")
     if member.applied_index < member.last_index:
         page.add(Heading())
         page.say(_describe_unapplied(subject))

@@ -41,6 +41,8 @@ class MenuDialog(PickerDialog[MenuItem]):
 
     def __init__(self, title: str, menu: Menu | RunMenu) -> None:
         placeholder = "type to search" if menu.filter_name else PLACEHOLDER
+        if isinstance(menu, Menu) and menu.controller.session.view().is_part:
+            placeholder = "type to search"  # the examples need a whole cluster to act on
         hints = "↑↓ move   Enter do it"
         if isinstance(menu, RunMenu):  # it takes no commands
             placeholder = "type to search"

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 Json = dict[str, Any]
 
-MAX_TRACE_EVENTS = 300
+MAX_TRACE_EVENTS = 150
 """The events that one report takes from a trace. A write causes about 15 at the leader."""
 MAX_KEY_EVENTS = 20
 """The same for a watch, which has one event for each write."""

@@ -36,6 +36,8 @@ from learnetcd.stepping.simulator.decisions import Decision
 
 Json = dict[str, Any]
 
+MIN_REDRAW_MS = 350
+
 
 @dataclass(frozen=True, slots=True)
 class GateInput:
@@ -95,6 +97,11 @@ class AttachedSession(ReadOnlySession):
         if is_new:
             self._catch_up()
         return is_new
+
+    @locked
+    def poll_updates(self) -> bool:
+        """Like `has_updates`, but seldom enough that redrawing leaves time for the user's keys."""
+        return self._cluster.now_ms - self._now_ms >= MIN_REDRAW_MS and self.has_updates()
 
     def _catch_up(self) -> None:
         """Process newly received events. `view` doesn't do this, so that views remain stable."""

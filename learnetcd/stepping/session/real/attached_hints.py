@@ -39,6 +39,8 @@ def hint(
             return f"{tracker.view.name}'s v3 keys are not shown: {printable(server.v3_error)}."
         if server.has_many_keys:
             return f"{tracker.view.name} has too many v2 keys to list. Their changes are shown."
+    if cluster.skipped:
+        return f"So far, {cluster.skipped:,} events came too fast to show. The cards are current."
     untraced = [server for server in servers if server.is_etcd]
     if any(map(_is_learnetcd, untraced)):
         return NO_TRACE

@@ -120,7 +120,7 @@ def keyspace(tree: Json, pages: Mapping[str, Json]) -> dict[str, Any]:
     watchers = int(pages.get("/v2/stats/store", {}).get("watchers", 0))
     watcher_lines = []
     if watchers:
-        watcher_lines.append(f"{watchers} watchers; etcd does not report their keys")
+        watcher_lines.append(f"{watchers}, including this TUI; their keys are not reported")
     return NO_KEYS | {
         "etcd_index": max((key["modified_index"] for key in keys), default=0),
         "keys": keys[:MAX_KEYS],
@@ -162,18 +162,20 @@ def event_to_trace_line(event: Json, name: str) -> dict[str, Any]:
     if "kv" in event:  # only v3 events have this field
         summary = summarize(dict(event))
         change = str(summary["change"])
-        position = f"revision {int(summary['revision'])}"
+        counter = "revision"
+        position = int(summary["revision"])
         citation = "etcd v3: Watch"
     else:
         node = event["node"]
         value = "" if "value" not in node else f"={node['value']}"
         change = f"{event['action']} {node['key']}{value}"
-        position = f"etcd index {int(node['modifiedIndex'])}"
+        counter = "etcd index"
+        position = int(node["modifiedIndex"])
         citation = "etcd v2: wait=true, recursive, stream"
     return {
         "kind": "KeyChanged",
-        "fields": {"change": truncate(change), "position": position},
-        "sentence": f"{name} has applied {truncate(change)} at {position}.",
+        "fields": {"change": truncate(change), "counter": counter, "position": position},
+        "sentence": f"{name} has applied {truncate(change)} at {counter} {position}.",
         "citation": citation,
         "source": "",
         "landmark": True,

@@ -35,6 +35,7 @@ from typing import NoReturn
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.member.inputs import RequestSubmitted
+from learnetcd.etcd.member.request import ClusterRequest
 from learnetcd.etcd.raft.entry import StoredState
 from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.etcd.server.options.raft_config import build_raft_config
@@ -307,6 +308,7 @@ class LiveSession(Session):
         waiting = tuple(
             self._details.waiting_client_view(member, submitted)
             for member, submitted in self._stepper.waiting_requests
+            if not isinstance(submitted.request, ClusterRequest)  # a member's own has no client
         )
         return replace(view, clients=view.clients + waiting, proxy=self._seen_proxy)
 

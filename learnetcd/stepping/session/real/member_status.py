@@ -13,8 +13,11 @@ The format is internal to learnetcd and may change in any version.
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, replace
+from functools import lru_cache
 from itertools import islice
 from math import ceil
 from typing import Any
@@ -23,6 +26,7 @@ from learnetcd.etcd.api_v2.trace_json import REDACTED, is_safe_to_show, truncate
 from learnetcd.etcd.member import cluster, namespace
 from learnetcd.etcd.member.command import Command, decode_command
 from learnetcd.etcd.member.member import Member
+from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.raft.log import RaftLog
 from learnetcd.etcd.raft.roles import Candidate, Leader
@@ -31,7 +35,7 @@ from learnetcd.etcd.store_v2.tree import Directory, Item, find, node_of
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.labels.entries import entry_label
-from learnetcd.stepping.labels.label import pack_label
+from learnetcd.stepping.labels.label import PackedLabel, pack_label
 from learnetcd.stepping.labels.reported import label_from_json, label_to_json, parse_entry
 from learnetcd.stepping.session.build_views import marks
 from learnetcd.stepping.session.build_views.cluster_view import peer_views, vote_tally, votes_needed
@@ -114,6 +118,8 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
     role = raft.role
     first = max(log.first_index, log.last_index - MAX_ENTRIES + 1)
     entries = log.entries(first, log.last_index) if first <= log.last_index else ()
+    listed = cluster.members(member.store)
+    names = {one.id: one.name for one in listed if one.name}
     votes = vote_tally(raft, role) if isinstance(role, Candidate) else []
     peers = peer_views(raft, role) if isinstance(role, Leader) else ()
     return {
@@ -137,8 +143,8 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
         "learner": raft.configuration.is_learner(member.id),
         "unsynced_records": len(member.unsaved),
         "entries": [[entry.index, entry.term, entry_text(entry)] for entry in entries],
-        "labels": [label_to_json(_reported_label(entry, log)) for entry in entries],
-        "members": [[one.id, one.name, one.client_urls] for one in cluster.members(member.store)],
+        "labels": [label_to_json(_reported_label(entry, log, names)) for entry in entries],
+        "members": [[one.id, one.name, one.client_urls] for one in listed],
         "keyspace": keyspace_status(member),
         "v3_store": asdict(store_view(member, MAX_V3_KEYS)),
     }
@@ -163,8 +169,16 @@ def entry_text(entry: Entry) -> str:
     return _placeholder(entry) or truncate(payload_text(entry.payload))
 
 
-def _reported_label(entry: Entry, log: RaftLog) -> Label:
+def _reported_label(entry: Entry, log: RaftLog, names: Mapping[int, str]) -> Label:
+    if isinstance(entry.payload, ConfigChange) and names:
+        return Label(with_names(entry_label(entry, log), names))
     return Label(_placeholder(entry)) or entry_label(entry, log)
+
+
+def with_names(text: str, names: Mapping[int, str]) -> str:
+    """Replace abbreviated member IDs, such as `S8e9e`, by the members' names."""
+    by_abbreviation = {member_name(member): name for member, name in names.items()}
+    return re.sub(r"\bS[0-9a-f]+\b", lambda match: by_abbreviation.get(match[0], match[0]), text)
 
 
 def _placeholder(entry: Entry) -> str:
@@ -247,9 +261,9 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
     timer = TimerView(**status["timer"]) if status["timer"] else None
     conflicting = _conflicting_indexes(status, committed_terms)
     if "labels" in status:
-        labels = [label_from_json(label) for label in status["labels"]]
+        labels = [_packed_label(json.dumps(label)) for label in status["labels"]]
     else:
-        labels = [parse_entry(text) for _, _, text in status["entries"]]
+        labels = [pack_label(parse_entry(text)) for _, _, text in status["entries"]]
     entries = tuple(
         EntryView(
             index,
@@ -258,7 +272,7 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
             entry_mark(status, index),
             index in conflicting,
             changed=False,
-            packed_label=pack_label(label),
+            packed_label=label,
         )
         for (index, term, text), label in zip(status["entries"], labels, strict=True)
     )
@@ -282,6 +296,11 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
         keyspace=lambda count: keyspace_view(status["keyspace"], count),
         v3_store=lambda count: v3_store_view(status.get("v3_store", {}), count),
     )
+
+
+@lru_cache(maxsize=2 * MAX_ENTRIES)  # all members report the same entries, again and again
+def _packed_label(text: str) -> PackedLabel:
+    return pack_label(label_from_json(json.loads(text)))
 
 
 def _conflicting_indexes(status: Mapping[str, Any], committed_terms: Mapping[int, int]) -> set[int]:

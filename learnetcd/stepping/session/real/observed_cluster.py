@@ -41,6 +41,8 @@ class ObservedCluster:
         self.lock = RLock()
         self.trackers = {url: MemberTracker(url, number) for number, url in enumerate(urls, 1)}
         self.now_ms = 0
+        self.skipped = 0
+        """How many events have been left out under load."""
         self._events = RemoteEvents()
         self._order = CausalOrder()
         self._views: dict[str, MemberView] = {}
@@ -62,6 +64,7 @@ class ObservedCluster:
     def add(self, report: Report) -> None:
         """Process a report, and extend the history as far as all streams are complete."""
         self.now_ms = max(self.now_ms, report.at_ms)
+        self.skipped += report.skipped
         try:
             self._queue(report)
         except MALFORMED_JSON_ERRORS:

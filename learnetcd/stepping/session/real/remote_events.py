@@ -8,16 +8,15 @@ have nineteen digits; they are renumbered here, starting at c1.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.labels.label import pack_label
 from learnetcd.stepping.labels.reported import parse_request
+from learnetcd.stepping.session.real.member_status import with_names
 from learnetcd.stepping.session.views import ClientView, LandmarkView, MemberView, Narration
 from learnetcd.util.source_lookup import source_of
 from learnetcd.util.text import printable
@@ -132,9 +131,8 @@ class RemoteEvents:
         self.steps[-1] = replace(self.steps[-1], members=members)
 
     def _to_narration(self, line: Line, member: int, members: Sequence[MemberView]) -> Narration:
-        names = {member_name(view.id): view.name for view in members}
-        text = printable(str(line["sentence"]))
-        text = re.sub(r"\bS[0-9a-f]+\b", lambda match: names.get(match[0], match[0]), text)
+        names = {view.id: view.name for view in members}
+        text = with_names(printable(str(line["sentence"])), names)
         step = self.length + 1
         request_id = line.get("fields", {}).get("request_id")
         if request_id in self._clients:

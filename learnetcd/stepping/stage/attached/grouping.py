@@ -50,14 +50,15 @@ def group_steps(steps: Sequence[RemoteStep]) -> list[Group]:
     """Group some consecutive steps."""
     previous = steps[0]
     groups = [Group(previous, previous.number, previous.number)]
-    told: set[object] = set()
+    told: dict[str, int] = {}
     for step in steps[1:]:
         group = groups[-1]
         number = step.number
-        topic = _topic(step)
+        topic, level = _news(step)
         is_late = step.narration.at_ms - previous.narration.at_ms > MAX_PAUSE_MS
-        is_news = topic is not None and topic not in told
-        told.add(topic)
+        is_news = level > told.get(topic, 0)
+        if is_news:
+            told[topic] = level
         if is_news and not is_late and _replaces(step, group.headline):
             group.headline = step
             group.last = number
@@ -69,15 +70,16 @@ def group_steps(steps: Sequence[RemoteStep]) -> list[Group]:
     return groups
 
 
-def _topic(step: RemoteStep) -> object:
-    """None for a minor event. Of the events that share a topic, only the first is a headline."""
+def _news(step: RemoteStep) -> tuple[str, int]:
+    """A topic and a level. Only the first member to report a higher level makes a headline."""
     kind = step.kind
     if kind == "KeyChanged":
-        return tuple(step.fields.values())
+        return step.fields["counter"], step.fields["position"]
     if kind in ("BecameLeader", "LeaderLearned"):
         member = step.member(step.narration.member)
-        return "leader", member and member.term
-    return step.number if kind in HEADLINES or step.narration.landmark else None
+        return "term", member.term if member else 0
+    is_major = kind in HEADLINES or step.narration.landmark
+    return "step", step.number if is_major else 0
 
 
 def _replaces(step: RemoteStep, headline: RemoteStep) -> bool:

@@ -123,6 +123,8 @@ def describe_entry(entry: Entry, world: World) -> str:
     if not entry.payload:
         return "the no-op"
     label = entry_label(entry)
+    if not label.verb and label in ("member", "version"):
+        return f"the {label} entry"
     if label.verb == "delete":
         return DELETION
     if label.verb in OBJECT_NOUNS:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
 from learnetcd.views.controller.menu.item import MenuItem
@@ -10,6 +11,10 @@ from learnetcd.views.controller.menu.members import gate_items
 
 VIEWING_KEYS = {"?", "v", "g", "t", "F1", "q"}
 REPLAY_KEYS = {".", ",", "space", "+", "-", "home", "end", "[", "]"}
+TEXTS = {
+    "v": "replay the recent events, or return to the present",
+    ".": "take one step",
+}
 
 
 def possible_items(session: ReadableSession, key_items: Iterable[MenuItem]) -> list[MenuItem]:
@@ -21,7 +26,11 @@ def possible_items(session: ReadableSession, key_items: Iterable[MenuItem]) -> l
         labels |= REPLAY_KEYS
     if any(held.values()):
         labels.add(".")
-    items = [item for item in key_items if item.command in labels]
+    items = [
+        replace(item, text=TEXTS.get(item.command, item.text))
+        for item in key_items
+        if item.command in labels
+    ]
     for member in session.view().members:
         if member.id in held:
             items += gate_items(member.id, held[member.id], member.name)

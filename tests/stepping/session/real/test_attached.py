@@ -415,13 +415,13 @@ def test_the_stage_shows_an_attached_server(server: Process):
         assert "not visible from here" in pages["messages"]
         assert "not visible from here" in pages["tasks"]
         assert "cannot be checked here" in pages["safety"]
-        assert "not checked" in pages["more"]
+        assert "Invariants" not in pages["more"]
         assert "seed" not in pages["run"]
         assert "staged = 1" in pages["store"]
         assert "staged=1" in pages["disk"].partition("fsync")[0]
         assert "def " in pages["code"]
         application = Application(Controller(session), animates=False)
-        keys = ("right", "left", "K", "down", "P", "enter", "space", "escape")
+        keys = ("right", "left", "v", "K", "down", "P", "enter", "space", "escape")
         text = screen_after(application, *keys)
         assert "★ leader" in text
         assert "K crash" not in text

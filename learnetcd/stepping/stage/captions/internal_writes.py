@@ -1,0 +1,38 @@
+"""Captions for the writes that a real member makes by itself when it starts."""
+
+from __future__ import annotations
+
+from learnetcd.etcd.member import cluster
+from learnetcd.etcd.member.request import ClusterRequest
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.stage.captions.phrases import Caption, say
+from learnetcd.stepping.stage.nouns import CaptionSubject
+from learnetcd.stepping.stage.reasons import Reason
+
+PUBLISH = Reason(
+    "request",
+    "After each start, a member publishes its name and client URLs through the log. "
+    "It serves clients only once it has applied that entry.",
+)
+VERSION = Reason("request", "The leader records the lowest version that any member runs.")
+
+
+def internal_write_caption(record: ClientRecord) -> Caption | None:
+    """The caption of such a write, or of its outcome; None for any other request."""
+    request = record.request
+    if not isinstance(request, ClusterRequest):
+        return None
+    if request.path == cluster.VERSION:
+        what = "the cluster version"
+        reason = VERSION
+    elif request.path.endswith("/attributes"):
+        what = "its name and client URLs"
+        reason = PUBLISH
+    else:
+        return None
+    templates = {
+        "pending": "{member} proposes an entry that publishes {what}.",
+        "done": "{member} applies the entry that publishes {what}.",
+    }
+    template = templates.get(record.outcome, "{member} gets no confirmation of publishing {what}.")
+    return say(template, reason, member=CaptionSubject(record.member), what=what)
