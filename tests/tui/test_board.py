@@ -62,10 +62,10 @@ def test_tab_and_the_badge_show_raft_at_the_same_step(tmp_path: Path):
         await user.type("right", "right")
         store = user.screen
         step = user.app.state.view.beat.last
-        assert "tab show Raft" in store
+        assert "tab Cluster" in store
         assert "★ leader" not in store
         await user.type("tab")
-        assert "tab show the logs" in user.screen
+        assert "tab Logs" in user.screen
         assert "★ leader" in user.screen
         assert user.app.state.view.beat.last == step
         await user.type("tab", "tab", "tab")

@@ -125,8 +125,11 @@ def test_a_put_at_an_isolated_leader_is_seen_waiting_before_its_error():
 
     async def scenario(user):
         await user.type("$put x 1", "enter", "cut 2|13", "enter", "put x 2", "enter")
+        tick(1)  # the request reaches S2
+        app.redraw()
+        await user.wait()
         assert "deadline exceeded" not in user.screen
-        assert "waiting for S2" in user.screen
+        assert "waiting…" in user.screen
         for _ in range(4):
             tick(60)
             app.redraw()

@@ -6,7 +6,8 @@
 `Application` shows a session, and `RunApplication` a film or the tiny edition.
 
 Modules, in reading order: `screen`, `key_footer`, `question`, `stage_app`; `application`,
-`commands`, `footer`, `incident`; `run_application`, `folder_application`, `rerun_application`.
+`commands`, `footer`, `refusals`, `incident`; `run_application`, `folder_application`,
+`rerun_application`.
 """
 
 from learnetcd_tui.app.application import Application
