@@ -31,8 +31,8 @@ def violation_text(violation: Violation, frame: Frame) -> str:
 
 def describe_consequence(violation: Violation) -> str:
     """The consequence of this violation, whatever else has gone wrong in the run."""
-    if error := summarize_student_error(violation.sentence):
-        return error[0].upper() + error[1:]
+    if summarize_student_error(violation.sentence):
+        return violation.sentence  # it starts with the function and the line
     if violation.name in VIOLATIONS:
         return VIOLATIONS[violation.name].format(member=member_name(violation.member))
     return violation.consequence or str(violation)
