@@ -52,6 +52,7 @@ def is_served(session, curl, now_s):
 
 
 def test_background_requests_pass_while_a_stopped_write_waits(session):
+    assert session.example_commands[0].endswith("put /jobs/msg hello")
     job = put(session, 1, "jobs/1", "a")
     assert is_served(session, put(session, 2, "other", "b"), 100)
     assert [pending.request.path for pending in session.waiting_requests()] == ["/jobs/1"]
