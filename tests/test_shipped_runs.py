@@ -16,6 +16,7 @@ from learnetcd.views.widgets.stage_page import render_beats_page
 from learnetcd_tui.stage.board import draw_board
 from tests.board_checks import defects_of_run
 from tests.lessons.test_chapter_scenes import SHOWN, problems
+from tests.renderers import assert_still_and_terminal_agree
 from tests.sample_boards import texts_on
 from tests.sample_logs import shown_indexes
 from tests.shipped import COVERING, RUNS, drawn_names, drawn_scenes, elements
@@ -67,6 +68,7 @@ def test_a_run_has_consistent_pictures(name: str):
             assert list(problems(SHOWN[name], stage)) == []
         if name in drawn_names():
             assert_can_be_exported(stage)
+            assert_still_and_terminal_agree(beats)
         if name in drawn_scenes():
             stage.show("store")
             assert defects_of_run(stage) == []

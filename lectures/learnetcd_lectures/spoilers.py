@@ -10,6 +10,7 @@ always shows the facts, but it withholds these comments:
     the caption                                         at an answer that the run did not decide
     labels, and a board's note on a failed request      while the class votes
     the mark on an outdated leader                      while the class votes
+    a crashed member's vote, and delivered messages     while the class votes
     on a board, the violation of an earlier step        always
     the scene's title                                   always
 
@@ -92,6 +93,8 @@ class Spoilers:
             members = tuple(replace(member, notes=()) for member in members)
         if self.is_voting:
             members = tuple(replace(member, outdated=False) for member in members)
+            members = tuple(one if one.up else replace(one, voted_for=0) for one in members)
+            frame = replace(frame, arrived=())  # without a caption, they would seem to be in flight
         meters = _meters_without_conflicts(frame) if self.conflicts else frame.meters
         meters = tuple(meter for meter in meters if meter.kind not in self.meters)
         if "votes" in self.meters:

@@ -18,7 +18,7 @@ AT_RECEIVER = 1.0
 LOST_POSITION = 0.3
 """Where a delivered and a lost message are drawn on their link, on which the sender is at 0."""
 
-MAX_ARRIVALS = 6
+MAX_ARRIVALS = 4
 """More than these would only crowd the ring."""
 
 NAMES = {"heartbeat": "heartbeat", "heartbeat-reply": "reply"}

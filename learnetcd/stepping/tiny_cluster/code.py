@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.stepping.code_view import Call, CodeView, most_relevant, view_of
+from learnetcd.stepping.code_view.landmarks import Landmark
 from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.tiny_cluster.beats.step import Effect, Step
 from learnetcd.stepping.tiny_cluster.captions.words import kind_of
@@ -19,18 +20,21 @@ NO_SOURCE = replace(NO_CODE, summary="Python has not kept the source of the code
 SKIPPED = replace(NO_CODE, summary="This step skips routine work. Press . to step through it.")
 DEBUGGED = replace(NO_CODE, summary="A debugger traced this step, so its lines were not recorded.")
 
-STORE_WRITE = "self.nodes[key] ="
+STORE_WRITE = Landmark(method="put", assigns="nodes")
+COMMIT = Landmark(assigns="commit_index")
+NEW_ROLE = Landmark(assigns="role")
+COMMIT_CHECK = Landmark(method="advance_commit")
 
-ASSIGNMENTS: dict[Effect, tuple[str, ...]] = {
-    "elected": ('= "leader"', "= 'leader'"),
-    "timeout": ('= "candidate"', "= 'candidate'"),
-    "deposed": ('= "follower"', "= 'follower'"),
-    "stored": ("Entry(", "entry in "),
-    "commit": ("commit_index =",),
-    "snapshot": ("commit_index =",),
-    "vote": ("RequestVoteReply(",),
+EFFECTS: dict[Effect, tuple[Landmark, ...]] = {
+    "elected": (Landmark(method="count_vote", assigns="role"), NEW_ROLE),
+    "timeout": (NEW_ROLE,),
+    "deposed": (NEW_ROLE,),
+    "stored": (Landmark(calls="Entry"), Landmark(method="handle_append")),
+    "commit": (COMMIT,),
+    "snapshot": (COMMIT,),
+    "vote": (Landmark(method="handle_vote_request"),),
 }
-"""Text that the line with an effect probably contains, in any design."""
+"""How to recognize the call that has had an effect, best first."""
 
 
 class StepCode(NamedTuple):
@@ -56,7 +60,7 @@ def code_of(step: Step, machine: Machine | None) -> StepCode:
 
 def view_at(call: Call, member: str, folds: Sequence[Fold], line: int, note: str) -> CodeView:
     """Show any call. If a line is given, it is the decisive one, and has a note for its value."""
-    view = view_of(call, member, STORE_WRITE, line=line)
+    view = view_of(call, member, line=line or STORE_WRITE.line_in(call))
     return _with_file_names(apply_folds(_noted(view, note) if line else view, folds))
 
 
@@ -85,9 +89,12 @@ def _choose_call(step: Step, machine: Machine) -> StepCode:
         lines = [replace(line, is_decisive=line.number == failure.line) for line in view.lines]
         summary, _, _ = str(failure).partition("\n")
         return StepCode(replace(view, lines=tuple(lines), summary=summary))
-    for candidates, text in _landmarks(step, machine):
-        if found := [call for call in candidates if call.has_run(text)]:
-            return StepCode(view_of(found[-1], name, text), found[-1])
+    for landmark in _landmarks(step):
+        for candidates in (_worker_calls(step, machine), ran):
+            if found := list(filter(landmark.line_in, candidates)):
+                # Without a line, the view marks the condition that decided.
+                line = 0 if landmark == COMMIT_CHECK else landmark.line_in(found[-1])
+                return StepCode(view_of(found[-1], name, line=line), found[-1])
     if step.cause in ("crash", "drop"):
         return StepCode(NO_CODE)
     calls = [call for call in ran if _is_in_raft(call)]
@@ -96,54 +103,53 @@ def _choose_call(step: Step, machine: Machine) -> StepCode:
     # A subclass's own methods matter most to its author.
     modules = machine.world.sources.paths.values()
     calls = [call for call in calls if call.path not in modules] or calls
-    messages = [f"{type(packet.message.body).__name__}(" for packet in step.sent]
-    for text in (*ASSIGNMENTS.get(step.effect, ()), *messages):
-        if found := [call for call in calls if _assigns(call, text)]:
+    messages = [Landmark(calls=type(packet.message.body).__name__) for packet in step.sent]
+    for landmark in (*EFFECTS.get(step.effect, ()), *messages):
+        if found := list(filter(landmark.line_in, calls)):
             calls = found
             break
     call = most_relevant(calls or ran)
     return StepCode(view_of(call, name) if call else NO_SOURCE, call)
 
 
-def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]:
-    """The lines that a step is about, best first, each with where to look for it."""
-    calls = list(machine.activity.calls)
+def _landmarks(step: Step) -> list[Landmark]:
+    """The lines that a step is about, best first."""
     match step.cause:
         case "start":
-            return [(calls, "in self.inputs")]
+            return [Landmark(method="run")]
         case "restart":
-            return [(calls, "return [decode(")]
+            return [Landmark(method="recover")]
         case "request":
-            return [(calls, "member.submit("), (calls, "member.store.get(")]
+            return [Landmark(calls="submit"), Landmark(method="handle_key", calls="get")]
         case "response":
-            return [(calls, "render_error(error), "), (calls, "render_event(event), ")]
+            return [Landmark(calls="render_error"), Landmark(calls="render_event")]
         case "fsync" if step.gate:
-            line = "fsync(self.directory" if step.gate.is_directory else "fsync(file"
-            in_worker = _worker_calls(step, machine)
-            return [(in_worker, line), (in_worker, "sync("), (calls, "sync(")]
+            method = "replace" if step.gate.is_directory else "write_and_sync"
+            others = (Landmark(calls=name) for name in ("fsync", "fdatasync", "run_sync"))
+            return [Landmark(method, calls="fsync"), *others]
         case "tick" if step.effect == "snapshot":
-            return [(calls, "raft.compact(")]
+            return [Landmark(method="take_snapshot", calls="compact")]
         case "message" if step.is_queued:
-            return [(calls, "inbox.send(")]
+            return [Landmark(method="handle_peer", calls="send")]
     if step.sends_before_saving:
-        return [(calls, "self.send_messages()")]
+        return [Landmark(calls="send_messages")]
     if step.effect == "commit" and step.new.role != "leader":
-        return [(calls, STORE_WRITE), (calls, "self.commit_index = ")]
-    return [] if step.effect else [(calls, text) for text in _routine_lines(step)]
+        return [STORE_WRITE, COMMIT]
+    return [] if step.effect else _routine_lines(step)
 
 
-def _routine_lines(step: Step) -> list[str]:
+def _routine_lines(step: Step) -> list[Landmark]:
     """The line that explains a heartbeat or an acknowledgment that changes no role and no log."""
     received = [kind_of(packet) for packet in step.received]
     sent = [kind_of(packet) for packet in step.sent]
     if step.cause == "tick" and not received and "heartbeat" in sent:
-        return ["self.broadcast_append()"]
+        return [Landmark(calls="broadcast_append")]
     if received == ["heartbeat"] and sent == ["ack"] and not step.received[0].is_probe:
-        return ["self.reset_election_timer()"]
+        return [Landmark(calls="reset_election_timer")]
     if received == ["ack"] and not step.shown:
         if step.received[0].answers_heartbeat:
-            return ["self.match_index[peer] = "]
-        return ["if index > self.commit_index"]
+            return [Landmark(assigns="match_index")]
+        return [COMMIT_CHECK]
     return []
 
 
@@ -174,9 +180,3 @@ def _worker_calls(step: Step, machine: Machine) -> list[Call]:
 def _is_in_raft(call: Call) -> bool:
     """Whether `Member.step`, which passes each input to Raft, has led to a call."""
     return any(caller.endswith(": step") for caller in call.callers)
-
-
-def _assigns(call: Call, text: str) -> bool:
-    """Whether a line with this text ran, other than as a comparison or a pattern."""
-    lines = (call.source.lines[number - 1].strip() for number in call.lines)
-    return any(text in line and not line.startswith(("if ", "elif ", "case ")) for line in lines)

@@ -44,7 +44,7 @@ def draw_ring_details(beat: Beat, layout: RingLayout) -> Iterator[Markup]:
     if log := layout.first_log:
         x = log.x - (log.width + NAME_WIDTH) / 2
         yield text(x, log.y - (log.height + INDEX_HEIGHT) / 2, "log", DIM)
-    elif beat.caption and not meters:  # during a vote, the bars would suggest an answer
+    elif beat.caption and not (meters or beat.after.client):  # in a vote, they suggest an answer
         yield from _draw_timer_bars(beat.after, layout.meters)
 
 

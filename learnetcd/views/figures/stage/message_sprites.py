@@ -109,8 +109,8 @@ class _Ring:
         label, start = measure_message(message, self.frame, self.layout, height)
         goal = self.layout.positions[message.receiver]
         for box in self._candidates(message, start, asides if label else [0]):
-            head = _ahead_of(box, goal, ARROW / 2 + 1) if label else box
-            if self._is_free(box, clearance=7) and self._is_free(head, clearance=0):
+            head = _ahead_of(box, goal, ARROW / 2 + 1) if label else box.padded(8)
+            if self._is_free(box, clearance=7) and self._is_free(head, clearance=3):
                 self.places[message.id] = box
                 self.taken += [box.padded(3), head.padded(2)]
                 return

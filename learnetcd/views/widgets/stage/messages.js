@@ -4,7 +4,7 @@ import { between, distance, overlap, sum, touches, toward } from "./geometry.js"
 import { CLIENT } from "./layout.js";
 import { arrow, obstacles, requestHead, sentRequest, wirePoints } from "./members.js";
 import { noteBoxes } from "./notes.js";
-import { nameOf, progress } from "./schedule.js";
+import { find, nameOf, progress } from "./schedule.js";
 import { cross, fitted, group, place, rectangle, shape, text } from "./shapes.js";
 import { widthOf } from "./typesetting.js";
 
@@ -147,17 +147,20 @@ function headOf(message, box, layout) {
 }
 
 /** The places from which a message's arrowhead touches its receiver, the nearest to its link first.
- * @type {(message: Message, size: {width: number, height: number}, layout: Layout) => Box[]} */
-function againstReceiver(message, size, layout) {
+ * @type {(message: Message, size: {width: number, height: number}, layout: Layout, frame: Frame) => Box[]} */
+function againstReceiver(message, size, layout, frame) {
   const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
   const angle = Math.atan2(sender.y - receiver.y, sender.x - receiver.x);
-  return TURNS.map((turn) => {
+  // It stops short of a crown, because beside its link it could seem to be the client's.
+  const { role, was_leader } = find(frame, message.receiver) ?? {};
+  const gaps = role === "leader" || was_leader ? [11, 19, 27, 35] : [11];
+  return TURNS.flatMap((turn) => {
     const from = {
       x: receiver.x + layout.reach * Math.cos(angle + turn),
       y: receiver.y + layout.reach * Math.sin(angle + turn),
     };
     const { edge } = bearing(message, { ...size, ...from }, layout);
-    return { ...size, ...toward(receiver, from, layout.reach + 11 + edge) };
+    return gaps.map((gap) => ({ ...size, ...toward(receiver, from, layout.reach + gap + edge) }));
   });
 }
 
@@ -178,7 +181,7 @@ function restingPlaces(frame, layout, beat) {
   /** @type {Box[]} */
   const taken = [];
   const pictureSwitch = { x: layout.cluster.width - 60, y: 18, width: 120, height: 24 };
-  const fixed = [pictureSwitch, ...obstacles(frame, layout), ...noteBoxes(frame, layout).values()];
+  const fixed = [pictureSwitch, ...obstacles(frame, layout, false), ...noteBoxes(frame, layout).values()];
   const request = sentRequest(beat);
   if (request) fixed.push(requestHead(layout, request.member));
   const wire = request ? wirePoints(layout, request.member) : [];
@@ -202,12 +205,15 @@ function restingPlaces(frame, layout, beat) {
   // A message at its receiver touches it, or is left out: anywhere else, it would seem to be in flight.
   for (const message of visible(frame).filter(({ position }) => position === 1)) {
     const box = [isCrowded, true]
-      .flatMap((isBrief) => againstReceiver(message, sizeOf(withText(message, frame), isBrief), layout))
+      .flatMap((isBrief) =>
+        againstReceiver(message, sizeOf(withText(message, frame), isBrief), layout, frame),
+      )
       .find((one) => isFree(one, 0, message.receiver) && isClear(headOf(message, one, layout)));
     if (!box) continue;
     places.set(message.id, box);
     taken.push(box, headOf(message, box, layout));
   }
+  fixed.push(...obstacles(frame, layout));
   const others = visible(frame).filter(({ position }) => position !== 1);
   for (const message of others.sort((a, b) => rank(b) - rank(a))) {
     const queue = frame.messages.filter(

@@ -1,0 +1,101 @@
+"""A still has what its caption is about."""
+
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.figures.stage.colors import SIDES
+from learnetcd.views.figures.stage.stage_animation import AnimationBuilder
+from learnetcd.views.figures.stage.stage_layout import lay_out
+from learnetcd.views.figures.stage.stage_still import NARROW, WIDE, draw_beat
+from learnetcd_lectures.slides.deck import draw_slides
+from tests.lectures.helpers import rehearsed_lecture
+from tests.renderers import still_words
+from tests.shipped import RUNS
+
+
+def after(*lines, members=3):
+    session = Session.open(members=members, seed=7)
+    for line in ("elect S1", "settle", *lines):
+        session.act(line)
+    return Stage(session)
+
+
+def crash_during_a_write(members):
+    return after("put S1 x=1", "crash S1", members=members)
+
+
+def next_beat(stage, kind):
+    beats = (stage.next().beat for _ in range(20))
+    return next(beat for beat in beats if beat.kind == kind)
+
+
+@cache
+def slides(lecture):
+    return list(draw_slides(rehearsed_lecture(lecture), Path()))
+
+
+def slide(lecture, words):
+    return next(one.svg for one in slides(lecture) if words in one.words)
+
+
+def test_a_remembered_vote_is_visible_except_while_the_class_predicts_it():
+    tag = ">voted for S1<"
+    assert tag in slide("split-vote", "right after it has voted")
+    assert tag not in slide("split-vote", "How does it respond?")
+    assert tag in slide("split-vote", "reads its vote")
+    assert tag not in slide("split-vote", "has forgotten")
+
+
+def test_a_slide_labels_the_heartbeats_and_the_new_term_of_its_caption():
+    assert slide("election", "S2 sends heartbeats").count(">heartbeat<") == 2
+    assert ">term 2→3<" in slide("election", "Term 3 begins")
+
+
+def test_timers_keep_their_scale_as_members_draw_new_timeouts():
+    frames = [beat.after for beat in Stage(*RUNS["lecture election"]()).beats()]
+    assert len({max(member.timeout_ms for member in frame.members) for frame in frames}) > 1
+    assert len({frame.timer_scale_ms for frame in frames}) == 1
+
+
+def test_a_commit_shows_the_deciding_acknowledgment_and_then_its_announcement():
+    beats = {beat.kind: beat for beat in Stage(*RUNS["chapter 5: write-and-commit"]()).beats()}
+    assert [(one.sender, one.label) for one in beats["commit"].after.arrived] == [(2, "ack 1")]
+    assert still_words(beats["commit-learned"]).count("commit 1") == 2
+
+
+def test_a_partition_has_sides_and_the_client_a_line_to_its_member():
+    svg, layout = draw_beat(after("isolate S1", "put S2 x=1").view().beat, WIDE)
+    assert all(tint in svg for tint in SIDES[:2])
+    ends = [id_ for id_, at in layout.positions.items() if f' {at.x:.0f},{at.y:.0f}"' in svg]
+    assert ends == [2]
+
+
+def test_a_message_says_that_its_sender_has_crashed():
+    assert still_words(crash_during_a_write(3).view().beat).count("sent before S1 crashed") == 2
+
+
+@pytest.mark.parametrize("members", [5, 7])
+def test_a_crowded_ring_has_every_vote_request(members):
+    beat = next_beat(crash_during_a_write(members), "timeout")
+    requests = sum(message.kind == "vote-request" for message in beat.after.messages)
+    assert requests >= members - 1
+    for width in (NARROW, WIDE):
+        assert still_words(beat, width).count("vote?") == requests
+
+
+def test_an_old_response_stays_away_when_a_member_catches_up():
+    stage = after("crash S3", "put S1 x=1", "settle", "restart S3")
+    assert next_beat(stage, "stored").after.client is None
+
+
+def test_an_animation_leaves_no_delivered_message_behind():
+    opening, *beats = Stage(*RUNS["chapter 5: write-and-commit"]()).beats()
+    layout = lay_out([beat.after for beat in beats], WIDE)
+    film = AnimationBuilder(layout, opening.after.timer_scale_ms, opening)
+    for beat in beats:
+        film.play(beat)
+        assert film.messages.keys() <= {message.id for message in beat.after.drawn_messages}
