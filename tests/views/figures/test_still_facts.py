@@ -51,8 +51,8 @@ def test_a_remembered_vote_is_visible_except_while_the_class_predicts_it():
 
 
 def test_a_slide_labels_the_heartbeats_and_the_new_term_of_its_caption():
-    assert slide("election", "S2 sends heartbeats").count(">heartbeat<") == 2
-    assert ">term 2→3<" in slide("election", "Term 3 begins")
+    assert slide("split-vote", "and follows S1").count(">heartbeat<") == 2
+    assert ">term 1→2<" in slide("split-vote", "S3 is first")
 
 
 def test_timers_keep_their_scale_as_members_draw_new_timeouts():
@@ -68,7 +68,7 @@ def test_a_commit_shows_the_deciding_acknowledgment_and_then_its_announcement():
 
 
 def test_a_partition_has_sides_and_the_client_a_line_to_its_member():
-    svg, layout = draw_beat(after("isolate S1", "put S2 x=1").view().beat, WIDE)
+    svg, layout = draw_beat(after("cut 1|23", "put S2 x=1").view().beat, WIDE)
     assert all(tint in svg for tint in SIDES[:2])
     ends = [id_ for id_, at in layout.positions.items() if f' {at.x:.0f},{at.y:.0f}"' in svg]
     assert ends == [2]

@@ -34,8 +34,10 @@ DOT = 10
 """The heights of a message. A dot has no label."""
 MAX_CELLS = 16
 ARROW = 10
-ASIDES = (0, 15, -15, 30, -30, 45, 60)
+ASIDES = (0, 15, -15, 30, -30, 45, -45, 60, -60, 75, -75)
 """The distances from its link at which a message may rest, toward the outside of the ring."""
+ATTEMPTS = ((FULL_HEIGHT, ASIDES[:3], 7), (SMALL_HEIGHT, ASIDES[:6], 7), (SMALL_HEIGHT, ASIDES, 1))
+"""The height, the asides, and the clearance around a member. At last, a label may cover a timer."""
 
 COLORS = {
     **dict.fromkeys(("vote-request", "ballot", "crossed-ballot"), VOTE),
@@ -59,8 +61,8 @@ def message_sprites(
     known = layout.positions.keys()
     messages = [one for one in frame.drawn_messages if {one.sender, one.receiver} <= known]
     messages.sort(key=rank)
-    for height, asides in ((FULL_HEIGHT, ASIDES[:3]), (SMALL_HEIGHT, ASIDES)):
-        ring = _Ring(frame, layout)
+    for height, asides, clearance in ATTEMPTS:
+        ring = _Ring(frame, layout, clearance)
         for message in messages:
             ring.place(message, height, asides)
         if all(message.id in ring.places for message in messages if message.label):
@@ -98,7 +100,8 @@ def measure_message(
 class _Ring:
     """The room between the members, which fills up with messages."""
 
-    def __init__(self, frame: Frame, layout: RingLayout) -> None:
+    def __init__(self, frame: Frame, layout: RingLayout, clearance: float) -> None:
+        self.clearance = clearance
         self.frame = frame
         self.layout = layout
         self.taken = list(obstacles(frame, layout))
@@ -110,7 +113,7 @@ class _Ring:
         goal = self.layout.positions[message.receiver]
         for box in self._candidates(message, start, asides if label else [0]):
             head = _ahead_of(box, goal, ARROW / 2 + 1) if label else box.padded(8)
-            if self._is_free(box, clearance=7) and self._is_free(head, clearance=3):
+            if self._is_free(box, self.clearance) and self._is_free(head, self.clearance / 2):
                 self.places[message.id] = box
                 self.taken += [box.padded(3), head.padded(2)]
                 return
@@ -125,7 +128,7 @@ class _Ring:
             parts.append(cross(PixelBox(end.x - box.x, end.y - box.y), 7))
         if remark := badges.text_of(self.frame, message).remark:
             parts += self._draw_remark(remark, box)
-        return Sprite(Layer.MESSAGE, Markup("".join(parts)), box)
+        return Sprite(Layer.NOTE, Markup("".join(parts)), box)
 
     def _draw_remark(self, lines: Sequence[str], box: PixelBox) -> Iterator[Markup]:
         pitch = SMALL_FONT_SIZE + 1
@@ -136,7 +139,7 @@ class _Ring:
         offsets = product((0, across / 2, -across / 2, across, -across), (0, down, -down))
         for x, y in sorted(offsets, key=all):  # a corner is the last resort
             note = PixelBox(box.x + x, box.y + y, width, height)
-            if self._is_free(note, clearance=7):
+            if self._is_free(note, self.clearance):
                 self.taken.append(note)
                 yield draw_rectangle(note, 4, GROUND, at=PixelBox(x, y))
                 for row, line in enumerate(lines):
