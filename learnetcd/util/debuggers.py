@@ -42,6 +42,13 @@ class Console(NamedTuple):
     def skip(self, modules: Iterable[str]) -> None:
         """Step over the modules that match these patterns."""
         self.bdb.skip = {*(self.bdb.skip or ()), *modules}
+        self.bdb.stop_here = self._stop_here
+
+    def _stop_here(self, frame: FrameType) -> bool:
+        """Skip a module silently. IPython's debugger would report each line that it skips."""
+        if self.bdb.skip and self.bdb.is_skipped_module(frame.f_globals.get("__name__", "")):
+            return False
+        return bool(type(self.bdb).stop_here(self.bdb, frame))
 
     def enable(self) -> None:
         """Trace this thread."""

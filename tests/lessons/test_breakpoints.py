@@ -8,8 +8,9 @@ import pytest
 from learnetcd.cli import main
 from learnetcd_lessons.content.chapter import exercise_by_id, parse_id
 from learnetcd_lessons.grading import folder
-from learnetcd_lessons.grading.debugging import NOT_REACHED, debug
+from learnetcd_lessons.grading.debugging import INSTRUCTIONS, NOT_REACHED, debug
 from learnetcd_lessons.grading.grader_process import REMOVE_BREAKPOINT, grade_in_process
+from learnetcd_lessons.jupyter import checker
 from learnetcd_lessons.jupyter.cells import Lesson
 
 GENEROUS = """\
@@ -74,6 +75,22 @@ def test_each_kind_of_answer_stops_until_the_learner_quits(name, text, tmp_path,
     assert "\n42\n" in printed
     assert "Unknown debugging event" not in printed
     assert [*path.parent.iterdir()] == [path]
+
+
+@pytest.mark.parametrize("edit", ["", "LIMIT = 3\n"])
+def test_a_removed_breakpoint_does_not_stop_after_a_restart(
+    edit, tmp_path, keyboard, capsys, monkeypatch
+):
+    monkeypatch.setattr(checker, "grade_exercise", lambda _, *work: grade_in_process(*work))
+    folder.start(tmp_path, only=[])
+    chapter, exercise = exercise_by_id(parse_id("1.d"))
+    cell = folder.code_stub(chapter, exercise) + edit
+    keyboard += ["q"]
+    Lesson(1, tmp_path).check_code(exercise, f"{cell}breakpoint()\n")
+    assert INSTRUCTIONS in capsys.readouterr().out
+    result = Lesson(1, tmp_path).check_code(exercise, cell)
+    assert capsys.readouterr().out == ""
+    assert "breakpoint" not in result.sentence
 
 
 def test_a_breakpoint_that_is_never_reached_is_reported(tmp_path, capsys):

@@ -195,4 +195,7 @@ async def _run_job(world: World, handlers: LogHandlers, job: Job) -> None:
         job.future.set_result(result)
     except Exception as error:  # the caller's thread raises it again
         job.future.set_exception(error)
-    debugging.inbox.put(None)
+    finally:
+        if not job.future.done():  # a failed task has cancelled this one
+            job.future.set_exception(RuntimeError("the tiny cluster's tasks have ended"))
+        debugging.inbox.put(None)

@@ -20,6 +20,7 @@ from typing import NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.util.text import read_text, user_path
+from learnetcd_lessons.checks.breakpoints import has_breakpoint
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import answer_sheet, folder
@@ -123,12 +124,14 @@ def save_and_grade(
     text: str,
     grade: Callable[[Path], ExerciseResult],
     *,
+    regrade: Callable[[Path], ExerciseResult],
     is_resuming: bool,
 ) -> tuple[ExerciseResult, str]:
     """Grade and save `text`, the code made from `cell`, by the table in the module's docstring.
 
     Return the result, and a note if the file was kept or copied. `is_resuming` is true for an
-    exercise's first check since the notebook was opened.
+    exercise's first check since the notebook was opened. `regrade` judges the file that the cell
+    is about to replace, without stopping at its breakpoints.
     """
     path = folder.path_of(lessons_dir, id_)
     progress = Progress.read(lessons_dir)
@@ -141,11 +144,15 @@ def save_and_grade(
         result = _SaveResult()
     elif has_code(path, text):  # the file is up to date
         result = _SaveResult()
+    elif is_stub and _was_being_debugged(path, last_save):  # the learner has removed a breakpoint
+        result = _SaveResult(copy_and_replace(path, text))
     elif is_stub or folder.checksum(text) == last_save.checksum:  # only the file changed
         note = f"{path.name} is newer than this cell, so the file was checked instead."
         result = _SaveResult(note)
     else:
-        result = _save_changed_cell(path, text, grade, last_save, is_resuming=is_resuming)
+        result = _save_changed_cell(
+            path, text, grade, last_save, regrade=regrade, is_resuming=is_resuming
+        )
 
     is_saved = has_code(path, text)
     verdict = grade(path) if result.verdict is None else result.verdict
@@ -169,18 +176,26 @@ def _is_stub(id_: str, cell: str) -> bool:
     return cell.strip() == stub.strip()
 
 
+def _was_being_debugged(path: Path, last_save: _LastSave) -> bool:
+    """Whether a file is an unsolved attempt with a breakpoint, just as a notebook saved it."""
+    if last_save.passed or folder.checksum(path.read_bytes()) != last_save.checksum:
+        return False
+    return has_breakpoint(read_text(path, "answer"))
+
+
 def _save_changed_cell(
     path: Path,
     text: str,
     grade: Callable[[Path], ExerciseResult],
     last_save: _LastSave,
     *,
+    regrade: Callable[[Path], ExerciseResult],
     is_resuming: bool,
 ) -> _SaveResult:
     """Save new code, without losing a solution or any work that exists only in the file."""
     is_file_edited = folder.checksum(path.read_bytes()) != last_save.checksum
     needs_regrading = is_file_edited or (is_resuming and not last_save.passed)
-    file_passes = grade(path).passed if needs_regrading else last_save.passed
+    file_passes = regrade(path).passed if needs_regrading else last_save.passed
     if file_passes:
         verdict, note = replace_if_passing(path, text, grade)
         return _SaveResult(note, verdict)

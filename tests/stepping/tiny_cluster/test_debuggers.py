@@ -143,6 +143,30 @@ def test_quitting_ends_the_call_and_blames_no_member(steps, tmp_path, keyboard):
     assert not cluster._run.moment.failures
 
 
+def debug_program(tmp_path, typed):
+    """Run the program in a process of its own, because these debuggers keep global state."""
+    command = [sys.executable, "-c", PROGRAM, with_breakpoint(tmp_path)]
+    return subprocess.run(
+        command, input=typed, capture_output=True, text=True, timeout=TIMEOUT_S, check=False
+    )
+
+
+def test_quitting_pythons_own_pdb_ends_the_program(tmp_path):
+    """From Python 3.14, `breakpoint()` reuses one debugger, which asks before it exits."""
+    result = debug_program(tmp_path, "c\nq\ny\n")
+    assert (result.returncode, result.stdout.count("(Pdb)")) == (1, 2)
+    assert "RuntimeError" not in result.stderr
+
+
+def test_ipython_steps_over_an_await_without_listing_what_it_skips(tmp_path, monkeypatch):
+    monkeypatch.setenv("PYTHONBREAKPOINT", "IPython.core.debugger.set_trace")
+    monkeypatch.setenv("IPYTHONDIR", str(tmp_path))
+    printed = debug_program(tmp_path, "n\n" * 30 + "q\n").stdout
+    assert printed.count("ipdb>") == 31
+    assert "await" in printed
+    assert "skipped" not in printed
+
+
 @pytest.mark.parametrize(
     ("fault", "code", "announcement"),
     [

@@ -66,6 +66,10 @@ class Debugging:
     def switch(self, *, is_own_code: bool) -> bool:
         """Let the debugger trace the student's code, and nothing else. Return whether it does."""
         if isinstance(self._enabled, Console) and not self._enabled.is_enabled:
+            if self._enabled.is_attached:
+                # It has raised an exception, as `quit` does from Python 3.14. Waiting tasks still
+                # refer to it, so it would stop in them as soon as the guard traces again.
+                self._enabled.bdb.set_quit()
             self.debugger = None
         wanted = self.debugger if is_own_code and self.is_attached and not is_hidden() else None
         if wanted is not self._enabled:
