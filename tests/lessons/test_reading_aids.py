@@ -4,10 +4,10 @@ import json
 
 import pytest
 
+from learnetcd_lessons.authoring.reading_aids import with_reading_aids
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.jupyter import notebook
-from learnetcd_lessons.jupyter.reading_aids import with_reading_aids
 from tests.paths import ROOT
 
 ANSWER = "<summary>Answer</summary>"

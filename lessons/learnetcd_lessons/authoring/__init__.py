@@ -1,4 +1,5 @@
-"""Tools for the author of a chapter: a template and a linter.
+"""Tools for the author of a chapter: a template, a linter, and what a release generates.
 
-Modules, in reading order: `lint`, `house_rules`, `cheats`, `skeleton`, `record_stubs`.
+Modules, in reading order: `lint`, `house_rules`, `cheats`, `skeleton`, `record_stubs`,
+`reading_aids`.
 """
