@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
+from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.menu.item import MenuItem
 from learnetcd.views.controller.menu.members import gate_items
 
@@ -15,6 +16,15 @@ TEXTS = {
     "v": "replay the recent events, or return to the present",
     ".": "take one step",
 }
+NEED_CONTROL = frozenset("PGCulfMcREOFBw")
+"""The keys that would ask a question, only to reject every answer."""
+
+
+def why_impossible(session: ReadableSession, key: Key) -> str:
+    """Why a key's question is not worth asking; empty if it is."""
+    if isinstance(session, ReadOnlySession) and key.label in NEED_CONTROL:
+        return session.read_only_reason
+    return ""
 
 
 def possible_items(session: ReadableSession, key_items: Iterable[MenuItem]) -> list[MenuItem]:
