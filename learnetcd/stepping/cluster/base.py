@@ -6,10 +6,10 @@ import warnings
 from collections.abc import Callable, Iterable, Iterator
 from itertools import permutations, product
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar, overload
+from typing import TYPE_CHECKING, Any, ClassVar, TypeAlias, TypeVar, overload
 
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
-from learnetcd.events import Event, InvariantViolated
+from learnetcd.events import Event, HttpRequestReceived, InvariantViolated
 from learnetcd.stepping.cluster import arguments, commands, explanations, leaders, notebook
 from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.client import ClientMethods
@@ -45,6 +45,7 @@ class BaseCluster(ClientMethods):
     """The members, clock, network and hooks of a cluster."""
 
     __slots__ = ("__weakref__",)
+    _serves_http: ClassVar[bool] = False
 
     # -- members ----------------------------------------------------------------------------------
 
@@ -146,7 +147,7 @@ class BaseCluster(ClientMethods):
                 assert callable(predicate)
                 failure = "The predicate did not become true"
                 return self._runner.run_until(predicate, limit_ms, failure)
-        return self._run_until_event(parse_event_types(until), where, limit_ms)
+        return self._run_until_event(self._parse_event_types(until), where, limit_ms)
 
     def _run_until_event(
         self, types: EventTypes, where: Callable[[Any], object] | None, limit_ms: int
@@ -354,7 +355,7 @@ class BaseCluster(ClientMethods):
         if types and callable(types[-1]) and not isinstance(types[-1], type):
             function = types[-1]
             types = types[:-1]
-        event_types = parse_event_types(types)
+        event_types = self._parse_event_types(types)
         check_filter(where)
 
         def add(hook: Function) -> Function:
@@ -366,6 +367,17 @@ class BaseCluster(ClientMethods):
             return hook
 
         return add if function is None else add(function)
+
+    def _parse_event_types(self, given: Iterable[object]) -> EventTypes:
+        """Check the types that a program has named, and warn it of one that cannot happen."""
+        types = parse_event_types(given)
+        if HttpRequestReceived in types and types != ALL_EVENTS and not self._serves_http:
+            warnings.warn(
+                "A simulated Cluster has no HTTP server, so HttpRequestReceived never happens. "
+                "Use a LiveCluster, or events.RequestReceived.",
+                stacklevel=3,
+            )
+        return types
 
     def off(self, hook: Callable[[Any], object] | None = None) -> None:
         """Remove a function that `on` has added, unless it is already gone, or remove them all."""
@@ -400,7 +412,7 @@ class BaseCluster(ClientMethods):
         check_filter(where)
         first_step = self._first_step(since)
         events = self._runner.past_events(
-            parse_event_types(types), first_step, self._runner.world.step
+            self._parse_event_types(types), first_step, self._runner.world.step
         )
         return [event for event in events if where is None or where(event)]
 

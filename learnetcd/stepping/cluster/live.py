@@ -53,6 +53,7 @@ class LiveCluster(BaseCluster):
     """
 
     __slots__ = ("_cell",)
+    _serves_http = True
     _runner: LiveRunner
 
     def __init__(

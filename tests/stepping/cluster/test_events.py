@@ -170,3 +170,10 @@ def test_an_event_names_where_it_happened_and_not_the_peer():
             if isinstance(event, events.SnapshotSent):
                 assert event.sentence.startswith(event.member.name)
                 assert event.member != event.follower
+
+
+@pytest.mark.parametrize("method", ["on", "trace"])
+def test_asking_a_simulated_cluster_for_http_events_names_the_cluster_that_has_them(method):
+    with pytest.warns(UserWarning, match="Use a LiveCluster") as caught:
+        getattr(Cluster(), method)(events.HttpRequestReceived, events.WalWritten)
+    assert [warning.filename for warning in caught] == [__file__]
