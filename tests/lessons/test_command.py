@@ -45,6 +45,7 @@ def test_without_a_folder_the_list_suggests_lesson_start(
     assert main(["lesson"]) == 0
     out = capsys.readouterr().out
     assert f"3  {chapter_by_number(3).title}" in out
+    assert out.count(chapter_by_number(3).title) == 1
     assert "learnetcd lesson start DIR" in out
     assert main(["lesson", "check"]) == 2
     assert "Not in a lessons folder. Create one" in capsys.readouterr().err

@@ -19,8 +19,7 @@ def show_overview() -> int:
     lessons_dir = folder.find_current()
     progress = Progress.read(lessons_dir) if lessons_dir else None
     print(messages.format_overview(progress))
-    # A small terminal still shows this summary when the list has scrolled away.
-    print(f"\n{messages.format_compact_overview(progress)}\n")
+    print(f"\n{messages.format_totals_and_paths(progress)}\n")
     print(describe_assignment(lessons_dir) or messages.next_step_text(progress))
     return 0
 

@@ -102,8 +102,13 @@ def format_compact_overview(progress: Progress | None) -> str:
     half = ceil(len(cells) / 2)
     rows = zip_longest(cells[:half], cells[half:], fillvalue="")
     lines = [f"{left} {right}".rstrip() for left, right in rows]
+    return "\n".join([*lines, format_totals_and_paths(progress)])
+
+
+def format_totals_and_paths(progress: Progress | None) -> str:
+    """What follows a list of the chapters: the meaning of its symbols, and the paths."""
     symbols = "".join(progress_symbols(chapter, progress) for chapter in chapters())
-    lines += [f"x done ({symbols.count('x')} of {len(symbols)})   - skipped   . to do", ""]
+    lines = [f"x done ({symbols.count('x')} of {len(symbols)})   - skipped   . to do", ""]
     for path in PATHS.values():
         numbers = format_ranges([chapter.number for chapter in path.chapters()])
         lines.append(f"{path.name:<10} {numbers:<22} {path.time:<7} {path.audience}")
