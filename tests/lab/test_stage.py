@@ -12,7 +12,7 @@ from learnetcd.views.figures.stage.stage_animation import animation
 from learnetcd_book.chapter_page import work_area_block
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.transcripts import transcripts
-from learnetcd_lessons.terminal.pages import WorkSaver, open_exercise_session
+from learnetcd_lessons.terminal.pages import WorkSaver, correct_letter, open_exercise_session
 from tests.lab.conftest import PAGE_ERRORS, REQUESTED_URLS
 from tests.lab.pages import write_pages
 from tests.lab.stage_page import StagePage
@@ -355,6 +355,14 @@ def test_a_lessons_question_hides_the_run_until_a_member_is_picked(
     stage.press("d")
     stage.get_by_role("button", name="Skip to the result").click()
     expect(stage.locator(".feedback.right")).to_be_visible()
+    for number in (3, 4, 5, 1):
+        onward = "Retry question 1" if number == 1 else "Next question"
+        stage.get_by_role("button", name=onward).click()
+        stage.press(correct_letter("3.1", number))
+        stage.press("End")
+        expect(stage.locator(".feedback.right")).to_be_visible()
+    stage.get_by_role("button", name="Start over").click()
+    expect(stage.locator(".question")).to_contain_text("1 of")
     assert PAGE_ERRORS == []
 
 
