@@ -1,0 +1,228 @@
+"""The reports of attached servers become one diagram, in whatever order they arrive."""
+
+import json
+import random
+from functools import cache
+
+import pytest
+
+from learnetcd import Cluster, events
+from learnetcd.etcd.api_v2.trace_json import TracedEvent, as_json, encode_line
+from learnetcd.etcd.server.observe import reports
+from learnetcd.etcd.server.observe.reports import Arrival, EventBuffer, Report
+from learnetcd.etcd.server.observe.trace_client import MEMBER, WatchedServer
+from learnetcd.stepping.session.real.attached_hints import hint
+from learnetcd.stepping.session.real.attached_replay import AttachedReplay
+from learnetcd.stepping.session.real.member_status import status_of
+from learnetcd.stepping.session.real.observed_cluster import ObservedCluster
+from learnetcd.stepping.simulator.decisions import Deliver
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.stepping.stage.occurrences import Change, Transit
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.pages.menu import Menu
+from learnetcd_tui.app import Application
+from tests.tui.tabs_host import page_text, subject_of
+from tests.tui.terminal_user import screen_after
+
+URLS = {number: f"http://m{number}.test:2379" for number in (1, 2, 3)}
+
+
+def occurrences_in(cluster):
+    beats = Stage(AttachedReplay(cluster.history())).beats()
+    return [item for beat in beats for item in beat.occurrences]
+
+
+def sentences_in(cluster):
+    return [step.narration.text for step in cluster.history().steps]
+
+
+# --- learnetcd, whose traces come from a simulated run ---
+
+
+@cache
+def traced_run():
+    """Each member's first status, trace and last status: writes, a failover and a repair."""
+    cluster = Cluster(3, seed=7, profile="etcd-3.5")
+    cluster.put("a", "0")
+    cluster.run(500)
+    timeline = cluster._runner.session.history.timeline
+    start = timeline.step
+    leader = cluster.leader
+    cluster.followers[0].put("x", "1")
+    cluster.followers[1].get("x")
+    cluster.isolate(leader)
+    cluster.run_until(events.BecameLeader)
+    cluster.leader.put("y", "2")
+    cluster.heal()
+    cluster.run(1000)
+
+    traces = {member: [] for member in URLS}
+
+    def tracer(member, event):
+        name = "MessageReceived" if isinstance(decision, Deliver) else "RequestSubmitted"
+        line = as_json(TracedEvent(member, 0, 0, type(name, (), {"at": 0})(), event))
+        if member and line["kind"].encode() not in reports.HEARTBEAT_KINDS:
+            traces[member].append(line)
+
+    def statuses():
+        return {id_: json.loads(json.dumps(status_of(world.member(id_), 0))) for id_ in URLS}
+
+    world = timeline.world_at(start).fork(tracer=tracer)
+    before = statuses()
+    for step in range(start + 1, timeline.step + 1):
+        decision = timeline.decision(step)
+        world.decide(decision)
+    return before, traces, statuses()
+
+
+def observe_traces(seed):
+    """Each stream has its own delay, so that it may arrive wholly before or after another."""
+    rng = random.Random(seed)
+    before, traces, after = traced_run()
+    cluster = ObservedCluster(list(URLS.values()))
+    for member, url in URLS.items():
+        cluster.add(Report(url, 0, 0, responses={MEMBER: before[member]}))
+    cluster.start()
+    for member in rng.sample(list(URLS), 3):
+        delay = rng.randrange(1, 300)
+        times = sorted(delay + rng.randrange(100) for _ in traces[member])
+        arrivals = list(map(Arrival, times, traces[member]))
+        cluster.add(Report(URLS[member], 400, 400, arrivals, responses={MEMBER: after[member]}))
+    return cluster
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_no_effect_is_drawn_above_its_cause(seed):
+    drawn = set()
+    kinds = set()
+    for item in occurrences_in(observe_traces(seed)):
+        if item.kind == "committed":
+            assert len(drawn.intersection(item.causes)) >= 2, item
+        else:
+            own_vote = f"ballot-{item.party}-{item.party}" if item.kind == "elected" else ""
+            assert set(item.causes) - {own_vote} <= drawn, item
+        drawn |= {item.id, *item.names}
+        kinds.add(item.kind)
+    assert kinds >= {"request", "vote-request", "ballot", "entry", "ack", "committed", "response"}
+
+
+def test_the_cards_agree_with_the_event_at_every_step():
+    steps = observe_traces(0).history().steps[1:]
+    assert all(step.line["cause"] != "status" for step in steps), "the events explain each change"
+    committed = max(member.commit_index for member in steps[0].members)
+    for step in steps:
+        if step.kind == "EntryCommitted":
+            committed = step.fields["last"]
+            leader = step.member(step.narration.member)
+            assert (leader.role, leader.commit_index) == ("leader", committed)
+            assert sum(member.durable_index >= committed for member in step.members) >= 2
+        assert max(member.commit_index for member in step.members) == committed
+
+
+def test_a_flood_is_counted_and_its_elections_are_kept():
+    buffer = EventBuffer()
+    kinds = ["ElectionStarted", *["LogWritten", "HeartbeatHeard"] * 1000, "BecameLeader"]
+    for kind in kinds:
+        buffer.add_trace_line(0, encode_line({"kind": kind}))
+    assert [json.loads(line)["kind"] for _, line in buffer.lines] == [kinds[0], kinds[-1]]
+    assert buffer.skipped == 1000
+
+
+# --- etcd ---
+
+IDS = {0: "0", 1: "c" * 16, 2: "b" * 16, 3: "a" * 16}
+
+
+def etcd_report(member, at_ms, *, leader=2, term=2, commit=8, **options):
+    raft = {
+        "raftState": "StateLeader" if member == leader else "StateFollower",
+        "term": term,
+        "vote": IDS[leader],
+        "lead": IDS[leader],
+        "commit": commit,
+        "applied": commit,
+        "progress": {},
+    }
+    listed = [{"id": IDS[n], "name": f"m{n}", "clientURLs": [url]} for n, url in URLS.items()]
+    responses = {
+        "/v2/stats/self": listed[member - 1],
+        "/v2/members": {"members": listed},
+        "/debug/vars": {"raft.status": raft},
+    }
+    return Report(URLS[member], at_ms, at_ms, responses=responses, **options)
+
+
+def observe_etcd(*members):
+    cluster = ObservedCluster([URLS[member] for member in members])
+    for member in members:
+        cluster.add(etcd_report(member, 0))
+    cluster.start()
+    return cluster
+
+
+def etcd_after_failover():
+    cluster = observe_etcd(3, 1, 2)
+    put = Arrival(1, {"kv": {"key": "eA==", "value": "MQ==", "mod_revision": "2"}})
+    for member in URLS:
+        cluster.add(etcd_report(member, 500, commit=9, events=[put]))
+    cluster.add(Report(URLS[2], 700, 700, error="connection refused"))
+    for member in (1, 3):
+        cluster.add(etcd_report(member, 1000, leader=3, term=3, commit=10))
+    return cluster
+
+
+def test_an_etcd_tells_what_changed_in_causal_order_and_has_no_messages():
+    cluster = etcd_after_failover()
+    drawn = occurrences_in(cluster)
+    assert not any(isinstance(item, Transit) for item in drawn)
+    kinds = [item.kind for item in drawn if isinstance(item, Change)]
+    assert (kinds[0], kinds.count("applied")) == ("committed", 3)
+    assert kinds[6:10] == ["unreachable", "campaigned", "voted", "elected"]
+    view = Stage(AttachedReplay(cluster.history())).view()
+    assert [stop.label for stop in view.stops if stop.label] == [
+        "x=1",
+        "m2 unreachable",
+        "m3 leads",
+    ]
+
+
+def test_what_an_etcd_does_not_report_is_neither_offered_nor_drawn_as_empty():
+    controller = Controller(AttachedReplay(etcd_after_failover().history()))
+    view = controller.stage.view()
+    order = History(controller.stage, view).order
+    assert [view.beat.after.name(member) for member in order] == ["m1", "m2", "m3"]
+    assert "does not report" in page_text("disk", subject_of(controller))
+    assert "snapshot" not in page_text("state", subject_of(controller))
+    offered = " ".join(item.text for item in Menu(controller).items)
+    assert not [word for word in ("Disk", "logs", "hold", "crash", "scene") if word in offered]
+    screen = screen_after(Application(controller, animates=False), "tab", "left", "right")
+    assert "commit index 10" in screen
+    assert "unreachable" in screen
+    assert "crashed" not in screen
+
+
+def test_one_member_names_the_others_and_the_command_that_shows_them():
+    cluster = observe_etcd(1)
+    members = cluster.history().steps[-1].members
+    assert [member.absence for member in members] == ["", "not observed", "not observed"]
+    command = hint(cluster, [WatchedServer(URLS[1])], members).splitlines()[-1]
+    assert command == "learnetcd tui --attach m1.test:2379 m2.test:2379 m3.test:2379"
+
+
+def test_skipped_events_are_reported_and_the_status_makes_up_for_them():
+    cluster = observe_etcd(2)
+    cluster.add(etcd_report(2, 500, commit=908, skipped=900))
+    assert "Skipped 900 key changes of m2" in sentences_in(cluster)[-1]
+    assert cluster.history().steps[-1].members[1].commit_index == 908
+
+
+def test_a_member_that_first_responds_later_keeps_its_lane():
+    cluster = ObservedCluster([URLS[1], URLS[2]])
+    cluster.add(etcd_report(2, 0))
+    cluster.start()
+    for member in (1, 2):
+        cluster.add(etcd_report(member, 500))
+    before, after = (step.members[0] for step in cluster.history().steps)
+    assert (before.id, before.name, before.absence) == (after.id, "m1", "unreachable")
+    assert after.alive
