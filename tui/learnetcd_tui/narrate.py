@@ -20,6 +20,7 @@ from dataclasses import replace
 from string import ascii_uppercase
 
 from learnetcd.errors import UserError
+from learnetcd.stepping.session.real.read_only import ReadOnlySession
 from learnetcd.stepping.session.views import ClusterView
 from learnetcd.util.text import printable
 from learnetcd.views.controller import display
@@ -42,7 +43,8 @@ def narrate(controller: Controller, lines: Iterable[str], emit: Callable[[str], 
     """Print the initial state, and then execute each line."""
     view = controller.session.view()
     title = view.scene or "A cluster"
-    emit(f"{title}, profile {view.profile}, seed {view.seed}, paused at tick 0.")
+    if not isinstance(controller.session, ReadOnlySession):
+        emit(f"{title}, profile {view.profile}, seed {view.seed}, paused at tick 0.")
     if controller.notice:
         emit(controller.notice)
     print_state(controller, emit)

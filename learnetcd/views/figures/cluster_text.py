@@ -8,6 +8,7 @@ It needs only a `ClusterView`, and uses the symbols that all views share.
 from __future__ import annotations
 
 from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.session.real.member_status import with_names
 from learnetcd.stepping.session.views import ClientView, ClusterView, MemberView
 from learnetcd.util.text import count
 from learnetcd.views.figures.symbols import (
@@ -75,7 +76,8 @@ def _describe_client(client: ClientView) -> str:
 
 def describe_members(view: ClusterView) -> list[str]:
     """Describe each member, and any partition, in one line."""
-    lines = [describe_member(member) for member in view.members]
+    names = {member.id: member.name for member in view.members}
+    lines = [with_names(describe_member(member), names) for member in view.members]
     return [*lines, f"cut {describe_partition(view)}."] if view.cuts else lines
 
 
@@ -88,8 +90,11 @@ def describe_partition(view: ClusterView) -> str:
 
 def describe_member(view: MemberView) -> str:
     """For example: S1 ◆ leader, term 2, voted for S1; match S2:3; heartbeat fires in 40 ms."""
+    if view.absence:
+        return f"{view.name} is {view.absence}."
+    timer = timer_text(view) if view.reports_log else ""
     vote = f"voted for {member_name(view.vote)}" if view.vote else "has not voted"
-    details = [detail for detail in (role_details(view), timer_text(view)) if detail]
+    details = [detail for detail in (role_details(view), timer) if detail]
     _, shape = ROLES[view.role]
     summary = f"{view.name} {shape} {role_label(view)}, term {view.term}, {vote}"
     return f"{'; '.join([summary, *details])}."
@@ -97,6 +102,8 @@ def describe_member(view: MemberView) -> str:
 
 def describe_log(view: MemberView) -> str:
     """Describe a log: log of S1: 1 x=1 t1 █ applied, 2 y=2 t1 · stored."""
+    if not view.reports_log:
+        return f"{view.name}'s log is not reported."
     first = max(1, view.last_index - MAX_ENTRIES + 1)
     entries = []
     if view.first_index > 1:

@@ -10,7 +10,6 @@ from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlyS
 from learnetcd.stepping.session.real.remote_events import RemoteEvents, RemoteStep
 from learnetcd.stepping.session.real.status_changes import STATUS
 from learnetcd.stepping.session.session import StepSize
-from learnetcd.stepping.session.views import ClusterView
 from learnetcd.stepping.stage.attached.grouping import Group, group_steps, timeline_label
 from learnetcd.stepping.stage.attached.occurrences import occurrences_of
 from learnetcd.stepping.stage.beats import build_still_beat
@@ -56,7 +55,7 @@ class AttachedRun:
         group = self._groups[number]
         step = self._source.events.at(cluster.step)
         beat = self._beat(group.headline if step.number == group.last else step, group.first, step)
-        beat = replace(beat, after=_frame_of(cluster))
+        beat = replace(beat, after=frame_from_view(cluster))
         cycle = self.pictures()
         if picture not in cycle.names:
             picture = RAFT
@@ -95,7 +94,7 @@ class AttachedRun:
         """A beat of one step alone."""
         step = self._source.events.at(number)
         beat = self._beat(step, step.number, step)
-        return replace(beat, after=_frame_of(self._source.view_at(number)))
+        return replace(beat, after=frame_from_view(self._source.view_at(number)))
 
     def next(self) -> None:
         """Go to the end of the next beat, or let a held server continue."""
@@ -135,19 +134,7 @@ class AttachedRun:
         """Without the logs, which are slow to build, and which the diagram does not need."""
         cluster = self._source.view_at(step.number)
         members = (replace(view, entries=lambda first, last: ()) for view in step.members)
-        return _frame_of(replace(cluster, members=tuple(members)))
-
-
-def _frame_of(cluster: ClusterView) -> Frame:
-    """Without tallies, because a member does not report each count that it has made."""
-    frame = frame_from_view(replace(cluster, clients=cluster.clients[-1:]))
-    members = tuple(
-        replace(member, membership=view.absence, reports_log=view.reports_log)
-        for member, view in zip(frame.members, cluster.members, strict=True)
-    )
-    if not any(member.reports_log for member in members):
-        frame = replace(frame, first_index=0, last_index=0)
-    return replace(frame, members=members, meters=(), empty_meter=None)
+        return frame_from_view(replace(cluster, members=tuple(members), clients=step.clients[-1:]))
 
 
 def _text(step: RemoteStep) -> BeatText:

@@ -84,7 +84,15 @@ def frame_from_view(view: ClusterView) -> Frame:
     clients = latest_clients([client_from_view(client) for client in view.clients])
     voters = {member.id: reported_voters(member, view.members) for member in view.members}
     frame = _build_frame(view.members, view.cuts, voters)
-    return replace(frame, step=view.step, now_ms=view.now_ms, clients=clients)
+    members = tuple(
+        replace(member, membership=reported.absence, reports_log=reported.reports_log)
+        for member, reported in zip(frame.members, view.members, strict=True)
+    )
+    if not any(member.reports_log for member in members):
+        frame = replace(frame, first_index=0, last_index=0)
+    if view.is_part:  # a member does not report each count that it has made
+        frame = replace(frame, meters=(), empty_meter=None)
+    return replace(frame, members=members, step=view.step, now_ms=view.now_ms, clients=clients)
 
 
 def _build_frame(

@@ -19,6 +19,7 @@ from learnetcd.stepping.simulator.decisions import Deliver
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.occurrences import Change, Transit
+from learnetcd.views.controller.acts.file_export import render_export
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.pages.menu import Menu
 from learnetcd_tui.app import Application
@@ -194,6 +195,8 @@ def test_what_an_etcd_does_not_report_is_neither_offered_nor_drawn_as_empty():
     assert [view.beat.after.name(member) for member in order] == ["m1", "m2", "m3"]
     assert "does not report" in page_text("disk", subject_of(controller))
     assert "snapshot" not in page_text("state", subject_of(controller))
+    exported = render_export(controller, "now.svg", view.beat.last)
+    assert not [word for word in ("crashed:", "a snapshot", "Saaaa") if word in exported]
     offered = " ".join(item.text for item in Menu(controller).items)
     assert not [word for word in ("Disk", "logs", "hold", "crash", "scene") if word in offered]
     screen = screen_after(Application(controller, animates=False), "tab", "left", "right")
