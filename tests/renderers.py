@@ -12,7 +12,8 @@ from tests.stepping.stage.claims.screen import WIDTH, card_texts
 
 OMISSIONS = {
     # Its sequence diagram has the messages, and `claims/diagram.py` checks that.
-    "terminal": {"message", "remark"},
+    # Its tally has room for a whole phrase about each pending reply.
+    "terminal": {"message", "remark", "pending"},
     "still": {"redundant tag"},
     "player": {"redundant tag"},
 }
@@ -29,6 +30,8 @@ def facts(frame):
         yield "redundant tag" if tag.is_redundant else "tag", tag.wordings
     for meter in frame.tally:
         yield "tally", (meter.text, *meter.wordings)
+        for pending in badges.pending_slots(frame, meter):
+            yield "pending", (pending.reason,)
     for message in frame.drawn_messages:
         text = badges.text_of(frame, message)
         if text.label:

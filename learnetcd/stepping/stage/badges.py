@@ -16,6 +16,7 @@ from learnetcd.stepping.labels import Label, abbreviation, join_labels
 if TYPE_CHECKING:
     from learnetcd.stepping.stage.model import Frame, Member, Message, Meter
 
+SHORT_METER_SLOTS = 3
 REPLIES = {"votes": "ballot", "commit": "ack"}
 """The kind of message that each kind of meter counts."""
 
@@ -106,6 +107,14 @@ def pending_in(frame: Frame, meter: Meter) -> list[Pending]:
         if is_open and is_current and can_count:
             pending[message.sender] = Pending(meter.heading, message.sender, "coming")
     return list(pending.values())
+
+
+def pending_slots(frame: Frame, meter: Meter) -> list[Pending]:
+    """The same beside a ring. That shows the replies too, so a long meter does not repeat them."""
+    if meter.reached:
+        return []
+    is_short = meter.slots <= SHORT_METER_SLOTS
+    return [one for one in pending_in(frame, meter) if is_short or one.reason == "saving"]
 
 
 def is_old_reply(frame: Frame, message: Message) -> bool:

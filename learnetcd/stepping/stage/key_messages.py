@@ -63,9 +63,11 @@ def deciding_arrivals(
     replies = [one for one in causes if one.kind in ("ballot", "ack", *REJECTIONS)]
     covered = {(reply.receiver, reply.sender) for reply in replies}
     covered |= {(one.sender, one.receiver) for one in traveling if not one.label}
+    busy = {(one.sender, one.receiver) for one in beat.after.messages if one.label}
 
     def is_needed(message: Message) -> bool:
-        if message.kind == "ballot" or message.receiver in responders:  # the tally has a vote
+        is_link_busy = (message.receiver, message.sender) in busy
+        if message.receiver in responders or (message.kind == "ballot" and is_link_busy):
             return False
         return message in replies or (message.sender, message.receiver) not in covered
 
@@ -97,6 +99,8 @@ def with_labeled_subjects(beat: Beat) -> Beat:
 
 def _label(message: Message, beat: Beat) -> str:
     """As in the diagram, a heartbeat with a purpose says so: `commit 2`."""
+    if message.kind == "heartbeat-reply" and message.match_index:
+        return f"ack {message.match_index}"
     if message.kind == "heartbeat":
         changes = (one for one in beat.occurrences if isinstance(one, Change))
         commits = {change.step for change in changes if change.kind == "learned-commit"}

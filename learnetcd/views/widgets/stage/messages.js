@@ -153,7 +153,7 @@ function againstReceiver(message, size, layout, frame) {
   const angle = Math.atan2(sender.y - receiver.y, sender.x - receiver.x);
   // It stops short of a crown, because beside its link it could seem to be the client's.
   const { role, was_leader } = find(frame, message.receiver) ?? {};
-  const gaps = role === "leader" || was_leader ? [11, 19, 27, 35] : [11];
+  const gaps = role === "leader" || was_leader ? [11, 19, 27, 35] : [14, 11];
   return TURNS.flatMap((turn) => {
     const from = {
       x: receiver.x + layout.reach * Math.cos(angle + turn),
