@@ -96,5 +96,8 @@ def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Pag
     view.press("Show its code")
     expect(view.panel).to_contain_text("advance_commit")
     view.stage.locator(".board .value", has_text="receive").click()
-    expect(view.panel).to_contain_text("an HTTP handler, open the tiny edition")
+    expect(view.panel).to_contain_text("The tiny edition, a small etcd")
+    expect(view.panel).to_contain_text("async def handle_key")
+    view.stage.locator(".board .value", has_text="fsync").first.click()
+    expect(view.panel).to_contain_text("os.fsync(")
     assert PAGE_ERRORS == []

@@ -200,7 +200,7 @@ def test_a_click_on_a_box_selects_its_stage_until_the_picture_changes():
         assert "lists what each part did" in user.screen
         await user.click("receive]")
         await user.type("?")
-        assert "parses the HTTP request" in user.screen
+        assert "async def handle_key" in user.screen
         await user.type("tab")
         assert user.app.controller.selected is None
 
@@ -211,7 +211,7 @@ def test_the_arrows_keep_a_stages_code_open_when_it_needs_no_scrolling():
     async def scenario(user):
         await user.type(*ELECTION, "P", "enter", "tab", "?", "down", "enter", "down", "up")
         assert user.app.controller.selected.kind == "stage"
-        assert "parses the HTTP request" in user.screen
+        assert "async def handle_key" in user.screen
 
     use(new_app(), scenario)
 
