@@ -39,7 +39,7 @@ async def follow_tour(user):
         assert len(kinds) < 40, hint
         assert hint in " ".join(user.screen.split()) or user.app.state.notice
         key = hint.lower().partition("press ")[2].split()[0].removeprefix("shift-")
-        names = {"→": "right", "→.": "right", "p,": "p enter", "↑": "up enter"}
+        names = {"→": "right", "→.": "right", "p,": "P enter", "↑": "up enter"}
         await user.type(*names.get(key, key.upper()).split())
         kinds.append(user.app.state.view.beat.kind)
     return kinds

@@ -103,8 +103,8 @@ def _network_faults(world: World) -> Iterator[str]:
     if any(network.fault_rates):
         yield "unreliable network"
     for rule in network.loss_rules:
-        link = f" {member_name(rule.sender)}→{member_name(rule.receiver)}" if rule.sender else ""
-        yield f"to be lost: {rule.kind.replace('-', ' ')}{link} ×{rule.count}"
+        route = f" {member_name(rule.sender)}→{member_name(rule.receiver)}" if rule.sender else ""
+        yield f"to be lost: {rule.kind.replace('-', ' ')}{route} ×{rule.count}"
 
 
 def slow_links(world: World) -> dict[tuple[int, int], tuple[int, int]]:

@@ -114,7 +114,7 @@ def leader_items(world: World) -> Iterator[MenuItem]:
             "run until leader",
             "first, run until there is a leader",
             f"{MEMBERSHIP_WORDS} elect leader transfer leadership send take snapshot",
-            detail="Membership changes, leadership transfers and snapshots need a leader.",
+            detail="This menu's membership changes, transfers and snapshots act on the leader.",
         )
     else:
         yield NO_MAJORITY_ITEM
