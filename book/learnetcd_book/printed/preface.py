@@ -57,12 +57,13 @@ KEY = """\
 | a circle | A member. A leader is gold and has a crown, a candidate is purple, and a follower is \
 gray. A crashed member has a red cross. |
 | an arc around it | What is left of its election timer. |
-| a line between members | A network link. A red cross marks one that is cut. |
-| a label or a dot on a line | A message on its way. |
+| a line between members | A network link. A red cross marks one that is cut, and a tint \
+joins the members on one side of a partition. |
+| a label or a dot on a line | A message that is on its way, or has just arrived. |
 | a row of boxes | A member's log, by index. An entry is dashed while it is only in memory, and \
-green once that member knows that it is committed. |
+green once that member knows that it is committed. A digit at its left is its term. |
 | slots with names | A tally of votes or copies. The upright line marks the majority. |
-| a card | A client, with its request and the response. |
+| a card | A client, with its request and the response. A line leads to its member. |
 
 Other pictures have a row for each key, client or part of a member, and time runs from left to
 right. Their arrows are requests and responses, and red marks what is lost, stale or rejected. The
