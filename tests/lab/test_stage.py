@@ -305,7 +305,7 @@ def test_the_keyboard_alone_can_step_explain_and_crash(still_page: Page):
     still_page.keyboard.press("Enter")
     expect(view.button("S2, crashed, term 1")).to_be_focused()
     still_page.keyboard.press("C")  # a key of the terminal that prompts for text
-    expect(still_page.get_by_role("combobox", name="Type groups")).to_be_focused()
+    expect(still_page.get_by_role("combobox", name="Partition")).to_be_focused()
 
 
 def test_python_and_the_scrubber_stay_at_the_same_step(still_page: Page):
