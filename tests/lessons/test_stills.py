@@ -113,3 +113,10 @@ def test_an_export_as_text_has_only_the_latest_state(monkeypatch: pytest.MonkeyP
 
 def test_a_transcript_under_a_heading_about_real_members_says_that_it_is_simulated():
     assert "simulated" in Lesson(1).transcript(1).shown["stage"]["title"]
+
+
+def test_opening_a_chapter_installs_the_scroller_before_any_widget(monkeypatch):
+    calls = []
+    monkeypatch.setattr("learnetcd.views.widgets.output_scroller.install", lambda: calls.append(1))
+    Lesson(3)
+    assert len(calls) == 1

@@ -26,7 +26,7 @@ class Predictions(HasStill, Widget):
     question = traitlets.Dict().tag(sync=True)
     warning = traitlets.Unicode().tag(sync=True)
     """Why the last answer was not saved."""
-    results = traitlets.List().tag(sync=True)
+    results: traitlets.List[tuple[int, bool]] = traitlets.List().tag(sync=True)
     """For each answered question: its number, and whether the answer is correct."""
 
     def __init__(

@@ -43,7 +43,10 @@ function catchUp() {
   const cell = next?.previousElementSibling;
   if (!panel || !next || !cell) return;
   const counts = [...panel.querySelectorAll(".jp-CodeCell")].map(executionCount);
-  const ranLast = executionCount(cell) === Math.max(1, ...counts);
+  // A collapsed cell shows no number. A quick reader runs one while the chapter's first cell is still busy.
+  const isCollapsed = cell.querySelector(".jp-InputPlaceholder") !== null;
+  const mayBeResuming = next.matches(".jp-CodeCell"); // "Continue from here" leaves its own cell active
+  const ranLast = (isCollapsed && !mayBeResuming) || executionCount(cell) === Math.max(1, ...counts);
   // Run All selects the last cell, and the commands like it queue many.
   const isLast = !next.nextElementSibling?.matches(".jp-Cell");
   const isBatch = isLast || counts.filter((count) => count === Infinity).length > 2;
