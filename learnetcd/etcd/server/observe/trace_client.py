@@ -184,7 +184,11 @@ class Attachment:
         if not (server.error or server.has_status.is_set()):
             at_ms = server.asked_at_ms
         is_rejection = isinstance(problem, GatewayError) or not isinstance(problem, NoResponseError)
-        error = str(problem) or "the connection failed"
+        # A stream has no end, so it is no news that its response was cut short.
+        error = (
+            str(problem).removesuffix(" before the response was complete")
+            or "the connection failed"
+        )
         report = Report(server.url, at_ms, at_ms, error=error, is_rejection=is_rejection)
         self._report(server, report, take_events(server))
 

@@ -51,7 +51,10 @@ class AttachedSession(ReadOnlySession):
     """Running servers, observed over HTTP."""
 
     is_live = True
-    read_only_reason = "These servers run on their own. v replays their recent events."
+    read_only_reason = (
+        "Nothing was done: these servers run on their own, so act on them from another terminal. "
+        "v replays their recent events."
+    )
 
     def __init__(self, urls: Sequence[str], credentials: Credentials | None = None) -> None:
         """Attach to these servers, sending the certificate and password in `credentials`."""

@@ -64,7 +64,9 @@ class CausalOrder:
         """Yield the events up to a time, each with the sender of its message if that is known."""
         while queues := [queue for queue in self._queues.values() if queue]:
             ready = [queue for queue in queues if not self._must_wait(*queue[0])]
-            # After a gap, an event can mistake a later one for its cause, so that none is ready.
+            # An event whose message went unreported can mistake a later one for it, so that none
+            # is ready. Levels are more reliable.
+            ready = ready or [queue for queue in queues if not self._awaits_level(queue[0][1])]
             queue = min(ready or queues, key=lambda queue: queue[0][0].at_ms)
             event, ties = queue[0]
             if event.at_ms > until_ms:
@@ -78,8 +80,9 @@ class CausalOrder:
     def _must_wait(self, event: MemberEvent, ties: Dependencies) -> bool:
         if self._unsent[ties.receives] and ties.receives not in self._in_flight:
             return True
-        if self._awaits_read_index(event):
-            return True
+        return self._awaits_read_index(event) or self._awaits_level(ties)
+
+    def _awaits_level(self, ties: Dependencies) -> bool:
         return any(
             self._levels.get(key, 0) < level <= self._queued_levels.get(key, 0)
             for key, level in ties.needs.items()
@@ -95,6 +98,9 @@ class CausalOrder:
         return is_read and is_open and self._unsent["read index", view.id] > 0
 
     def _record(self, event: MemberEvent, ties: Dependencies) -> int:
+        if event.line.get("kind") == "LeaderAppended" and not ties.receives:
+            # A busy leader holds forwarded proposals, and then appends them all at once.
+            self._in_flight.pop(("proposal", event.view.id, event.view.term), None)
         if event.line.get("kind") in ("Skipped", "Reachable"):
             self._in_flight.clear()  # they may have arrived unseen
         self._levels |= ties.reaches
@@ -133,7 +139,8 @@ def dependencies(event: MemberEvent, others: Sequence[int], request: int) -> Dep
         ties.reaches["commit", term] = view.commit_index
     elif view.alive and view.leader:
         ties.needs["leader", term] = 1
-        ties.needs["commit", term] = view.commit_index
+        if kind in ("CommitLearned", "Reachable"):  # otherwise, an earlier leader may have told it
+            ties.needs["commit", term] = view.commit_index
     return ties
 
 

@@ -7,7 +7,7 @@ from typing import Literal, NamedTuple
 
 from learnetcd.stepping.stage.frames.cluster import connected_components, links_between
 from learnetcd.stepping.stage.model import Frame, Sides
-from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Party
+from learnetcd.stepping.stage.occurrences import AS_LEADER, Change, NetworkChange, Party
 
 
 class Lifeline(NamedTuple):
@@ -25,7 +25,9 @@ class Lifeline(NamedTuple):
         match change.kind:
             case "crashed" | "stopped" | "unreachable":
                 return self._replace(process="down", leads=False)
-            case "started" | "resumed" | "reachable":
+            case "reachable":
+                return self._replace(process="running", leads=change.object == AS_LEADER)
+            case "started" | "resumed":
                 return self._replace(process="running")
             case "paused":
                 return self._replace(process="paused")

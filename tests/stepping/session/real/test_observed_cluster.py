@@ -121,6 +121,18 @@ def test_the_cards_agree_with_the_event_at_every_step():
         assert max(member.commit_index for member in step.members) == committed
 
 
+def test_a_follower_does_not_share_a_row_above_the_commit_that_it_learns():
+    cluster = observe_etcd(1, 2, 3)
+    for at_ms, (member, commit) in enumerate([(3, 8), (1, 8), (2, 8), (3, 9), (1, 9)], 1):
+        cluster.add(etcd_report(member, at_ms, leader=3, term=3, commit=commit))
+    for member in (3, 2, 1):
+        cluster.add(etcd_report(member, 9, leader=3, term=3, commit=10))
+    stage = Stage(AttachedReplay(cluster.history()))
+    marks = [mark for row in History(stage, stage.view()).diagram(40).rows for mark in row.marks]
+    kinds = [mark.kind for mark in marks if mark.object == "entry 10"]
+    assert kinds == ["committed", "learned-commit", "learned-commit"]
+
+
 def test_a_flood_is_counted_and_its_elections_are_kept():
     buffer = EventBuffer()
     kinds = ["ElectionStarted", *["LogWritten", "HeartbeatHeard"] * 1000, "BecameLeader"]
