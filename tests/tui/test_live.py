@@ -15,6 +15,7 @@ from h2.connection import H2Connection
 from learnetcd.cli import main
 from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.decisions import MeasureDatabase
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from learnetcd_tui.stage.session_player import SessionPlayer
@@ -302,6 +303,14 @@ def test_a_restart_invents_no_client_and_the_history_survives_a_visit_to_the_pas
             controller.do("past")
             controller.stage.view()
         assert [beat.caption for beat in controller.stage.beats()] == captions
+
+
+def test_a_late_report_of_the_database_size_does_not_replace_the_caption(folder):
+    with ready_session(folder) as session:
+        past = session.past()
+    past.crash(1)
+    past.execute([MeasureDatabase(2, 1 << 20)])
+    assert "S1 crashes" in Controller(past).stage.show("raft").beat.caption
 
 
 def test_the_title_distinguishes_live_from_past_and_the_past_warns_once(folder):
