@@ -267,7 +267,9 @@ def test_demo_4_with_real_clients(folder, client):
 def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_path):
     """At 80x24 it is too long for a line, and a shell takes it all the same."""
     choose_ports(folder, 3)
-    terminal = Tmux(tmp_path / "tmux", 80, 24, arguments=("--live", "--data-dir", str(folder)))
+    # With animation, the next key would come before the response is drawn.
+    arguments = ("--live", "--no-animation", "--data-dir", str(folder))
+    terminal = Tmux(tmp_path / "tmux", 80, 24, arguments=arguments)
     try:
         terminal.wait_for("In another terminal")
         terminal.wait_for("★ leader")
@@ -284,12 +286,12 @@ def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_pat
         terminal.wait_for("waiting…")
         assert client.poll() is None
         for _ in range(60):
-            if "✓ OK" in (screen := terminal.screen()):
+            if "─ OK ─" in (screen := terminal.screen()):
                 break
             terminal.press(".")
             wait_until(lambda screen=screen: terminal.screen() != screen)
         assert client.communicate(timeout=TIMEOUT_S)[0] == b"OK\n"
-        terminal.wait_for("✓ OK")
+        terminal.wait_for("─ OK ─")
     finally:
         terminal.kill()
 
