@@ -201,15 +201,15 @@ def attach_to_servers(urls: list[str], overrides: dict[str, str]) -> ReadableSes
         AttachedSession,  # the simulator needs no sockets
     )
 
-    urls = [_endpoint_url(endpoint) for word in urls for endpoint in word.split(",")]
-    return AttachedSession(
-        urls, credentials_from_environment(credentials.credential_env_vars(overrides, os.environ))
-    )
+    identity = credentials_from_environment(credentials.credential_env_vars(overrides, os.environ))
+    scheme = "https" if identity.ca_file or identity.cert_file else "http"
+    urls = [_endpoint_url(endpoint, scheme) for word in urls for endpoint in word.split(",")]
+    return AttachedSession(urls, identity)
 
 
-def _endpoint_url(endpoint: str) -> str:
+def _endpoint_url(endpoint: str, scheme: str) -> str:
     """As for etcdctl, an endpoint is a URL, or a host and a port."""
-    url = f"http://{endpoint}" if re.fullmatch(r"[^/]+:\d+", endpoint) else endpoint
+    url = f"{scheme}://{endpoint}" if re.fullmatch(r"[^/]+:\d+", endpoint) else endpoint
     if not is_server_url(url):
         raise UserError(f"--attach expects a URL such as http://127.0.0.1:2379, not {endpoint!r}.")
     return url
