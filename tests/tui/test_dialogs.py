@@ -314,7 +314,7 @@ def test_the_menu_lists_each_key_that_the_help_does_not():
     known = {item.command for item in Menu(controller).items}
     known |= {label for labels, _ in ESSENTIAL_KEYS for label in labels.split()}
     missing = {key.label for key in KEYS if key.group != HIDDEN} - known
-    other_spellings = {*"1234567", "arrows", "Ctrl-P", "Esc"}
+    other_spellings = {*"1234567", "arrows", "Ctrl-P", "Esc", "shift+tab"}
     listed_as_commands = {"f", "p", "<", ">"}
     only_for_real_members = {"v", "i"}
     assert missing == other_spellings | listed_as_commands | only_for_real_members

@@ -16,7 +16,7 @@ from learnetcd.etcd.tracing import discard
 from learnetcd.stepping.session.cursor import Cursor
 from learnetcd.stepping.session.session import Session, stepper_of
 from learnetcd.stepping.simulator.decisions import PassTime
-from learnetcd.stepping.stage.race import race_of
+from learnetcd.stepping.stage.animation.race import race_of
 from learnetcd.views.controller.controller import Controller
 
 

@@ -75,7 +75,9 @@ def test_a_crash_before_the_fsync_tears_the_write_and_recovery_repairs_it():
 
 def test_next_skips_heartbeats_and_a_single_step_does_not():
     run = idle_run()
-    assert run.next().beat.flights == ()
+    beat = run.next().beat
+    assert (beat.kind, beat.after.messages) == ("idle", ())
+    assert [flight.fate for flight in beat.flights] == ["arrives"] * 4  # one round stands for all
     act(run, "Take one step, even a heartbeat")
     assert [message.kind for message in run.view().beat.after.messages] == ["heartbeat"] * 2
 

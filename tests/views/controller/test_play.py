@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stop
-from learnetcd.stepping.stage.race import CAPTION, ONE_TIMER_CAPTION, race_of
+from learnetcd.stepping.stage.animation.race import CAPTION, ONE_TIMER_CAPTION, race_of
 from learnetcd.stepping.stage.sentence import without_suggestion
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller import idle_time

@@ -6,7 +6,6 @@ The tour has no state. Its next step follows from the frame, so keys can be pres
 from __future__ import annotations
 
 from learnetcd.stepping.stage import Frame, Member
-from learnetcd_tui.stage.keys import NEXT
 
 FINISHED = (
     "Tour complete. Press space to let it run, then Shift-K to crash the leader.\n"
@@ -51,11 +50,6 @@ def next_tour_hint(frame: Frame) -> str:
     if is_first_leader:
         return f"Tour 3/4: press Shift-K to crash the leader, {leaders[0].name}."
     return FINISHED
-
-
-def asks_for_steps(hint: str) -> bool:
-    """Whether a hint names the key for the steps that Play takes by itself."""
-    return NEXT.label in hint
 
 
 def _is_replicating_no_op(frame: Frame, leader: Member) -> bool:
