@@ -12,8 +12,8 @@ from dataclasses import replace
 
 from learnetcd.stepping.session.session import stepper_of
 from learnetcd.stepping.stage import Frame, StageView, Stop
-from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.stepping.stage.animation.race import Race
+from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.stepping.stage.run import Beats
 from learnetcd.views.controller import play
 from learnetcd.views.controller.controller import Controller
