@@ -112,10 +112,10 @@ def test_only_the_sentence_for_a_screen_is_left_out():
         (3, "vote-memory", [2, 7], 7),
         (3, "first-leader", [3, 9], 9),  # the restart after it is left out
         (7, "possible-logs", [0, 2], 2),  # the logs before and after their repair
-        (6, "crash-durability", [2, 3], 6),
+        (6, "crash-durability", [2, 3, 6], 6),
     ],
 )
-def test_a_scene_has_two_panels_and_each_step_once(number, scene, shown, last):
+def test_a_scene_has_its_panels_and_each_step_once(number, scene, shown, last):
     story = story_of(Stage(played(chapter_by_number(number).scene(scene))))
     assert [panel.number for panel in story.panels] == shown
     assert [step for panel in story.panels for step in panel.steps] == [*range(1, last + 1)]

@@ -60,14 +60,16 @@ gray. A crashed member has a red cross. |
 | a line between members | A network link. A red cross marks one that is cut, and a tint \
 joins the members on one side of a partition. |
 | a label or a dot on a line | A message that is on its way, or has just arrived. |
-| a row of boxes | A member's log, by index. An entry is dashed while it is only in memory, and \
-green once that member knows that it is committed. A digit at its left is its term. |
+| a row of boxes | A member's log, by index. An entry is dashed until it is on disk, then blue, \
+and green once that member knows that it is committed. A digit at its left is its term. |
 | slots with names | A tally of votes or copies. The upright line marks the majority. |
 | a card | A client, with its request and the response. A line leads to its member. |
 
 Other pictures have a row for each key, client or part of a member, and time runs from left to
-right. Their arrows are requests and responses, and red marks what is lost, stale or rejected. The
-small circles in their corner are the members.
+right. Arrows are requests and responses. Red marks what is lost or stale, a black label is an error
+or a failed comparison, and a dashed gray box has been erased or discarded. A bar that ends in a
+stroke shows how far a watch has come, or how much of a log the leader knows to be stored. The small
+circles in the corner are the members and their links.
 """
 
 
