@@ -29,7 +29,7 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.animation.journeys import responses_in
 from learnetcd.stepping.stage.captions.endings import is_uneventful
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet
-from learnetcd.stepping.stage.key_messages import LOST_POSITION
+from learnetcd.stepping.stage.labeling.key_messages import LOST_POSITION
 from learnetcd.stepping.stage.meters import read_meter, vote_meters, voters_in
 from learnetcd.stepping.stage.model import Frame, Member, Message, Meter
 from learnetcd.stepping.stage.reasons.disks import lost_indexes

@@ -11,8 +11,9 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import product
 
 from learnetcd.stepping.labels import fit_label
-from learnetcd.stepping.stage import CLIENT, Frame, Message, badges
-from learnetcd.stepping.stage.key_messages import AT_RECEIVER
+from learnetcd.stepping.stage import CLIENT, Frame, Message
+from learnetcd.stepping.stage.labeling import badges
+from learnetcd.stepping.stage.labeling.key_messages import AT_RECEIVER
 from learnetcd.views.figures.stage.colors import ENTRY, FAULT, GROUND, INK, VOTE, WHITE, WIRE
 from learnetcd.views.figures.stage.stage_layout import PixelBox, RingLayout, prose_width
 from learnetcd.views.figures.stage.stage_sprites import (

@@ -17,7 +17,8 @@ from textwrap import wrap
 from typing import NamedTuple
 
 from learnetcd.stepping.labels import width_in_cells
-from learnetcd.stepping.stage import CLIENT, Frame, badges
+from learnetcd.stepping.stage import CLIENT, Frame
+from learnetcd.stepping.stage.labeling import badges
 from learnetcd.util.graphemes import graphemes
 
 CHARACTER_WIDTH = 7.9
