@@ -100,6 +100,14 @@ def test_a_run_can_still_pass_after_a_setback():
     assert learner.goal.is_reached
 
 
+def test_a_no_op_is_not_described_as_the_write():
+    learner = Learner("6.lost_write")
+    learner.type("etcdctl get x")
+    assert "No write has been committed" in learner.goal.note
+    learner.type("start over, put x 1 && crash S2, restart S2, crash S1, sleep 3, etcdctl get x")
+    assert "S1, S2 and S3 have the write on disk" in learner.goal.note
+
+
 def test_a_run_is_lost_only_beyond_its_budget():
     learner = Learner("3.two_leaders")
     learner.type(f"crash S3, restart S3, partition 12|3, {ELECT}, partition 1|23")

@@ -117,10 +117,10 @@ does, and their disks keep only what was synced.
 def describe_copies(run: Run) -> str:
     """Say which disks have the last committed write now."""
     history = run.checker.history
-    if history is None or not len(history.committed):
+    writes = [] if history is None else [entry for entry in history.committed if entry.payload]
+    if not writes:
         return "No write has been committed yet."
-    index = history.committed.end - 1
-    term = history.committed[index].term
+    index, term = writes[-1].index, writes[-1].term
     disks = sorted(run.checker.disks.items())
     holders = [member_name(member) for member, disk in disks if disk.holds(index, term)]
     names = join_with_and(holders)
