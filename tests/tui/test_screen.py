@@ -209,7 +209,11 @@ def test_a_click_on_a_box_selects_its_stage_until_the_picture_changes():
 
 def test_the_arrows_keep_a_stages_code_open_when_it_needs_no_scrolling():
     async def scenario(user):
-        await user.type(*ELECTION, "P", "enter", "tab", "?", "down", "enter", "down", "up")
+        await user.type(*ELECTION, "P", "enter", "tab", "?")
+        assert "Press ↓ to select a part" in user.screen
+        await user.type("?")
+        assert "Why (?)" not in user.screen
+        await user.type("?", "?", "down", "enter", "down", "up")
         assert user.app.controller.selected.kind == "stage"
         assert "async def handle_key" in user.screen
 
