@@ -24,6 +24,9 @@ function dialog(label, ...children) {
   return made;
 }
 
+/** @param {Command} command */
+const sendAtShownTime = (command) => send({ ...command, shown_ms: shownStage?.race?.nowMs });
+
 /** A form that sends a command and closes its dialog.
  * @type {(command: () => Command, ...children: HTMLElement[]) => HTMLFormElement} */
 function form(command, ...children) {
@@ -32,7 +35,7 @@ function form(command, ...children) {
   made.onsubmit = (event) => {
     event.preventDefault();
     made.closest("dialog")?.close();
-    send(command());
+    sendAtShownTime(command());
   };
   return made;
 }
@@ -75,7 +78,7 @@ const logs = Object.assign(document.createElement("textarea"), {
 const choice = (label, action, target) =>
   button(label, () => {
     whatIf.close();
-    send({ do: action, target });
+    sendAtShownTime({ do: action, target });
   });
 
 const crashes = element("div", "");

@@ -70,6 +70,8 @@ class PageCommand:
     action: str
     target: str = ""
     words: str = ""
+    shown_ms: int | None = None
+    """The simulated time on the page, during a race of the timers."""
 
 
 def parse_page_command(body: bytes) -> PageCommand:
@@ -86,5 +88,8 @@ def parse_page_command(body: bytes) -> PageCommand:
             words = words.encode(errors="replace").decode()
             if action == "logs":
                 parse_table(words)  # a typing error is reported to its page, and not to the class
-            return PageCommand(action, target, words)
+            shown_ms = fields.get("shown_ms")
+            if not isinstance(shown_ms, int | None):
+                raise UserError(f"Expected an integer for shown_ms; found {shown_ms!a}.")
+            return PageCommand(action, target, words, shown_ms)
     raise UserError(f"Expected text, and one of the actions {', '.join(TARGETS)}.")

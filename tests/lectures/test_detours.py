@@ -164,6 +164,45 @@ def test_all_pages_freeze_resume_and_finish_a_race_together():
     assert lecture.digest() == digest
 
 
+def pause_in_race(presenter):
+    presenter.act("play")
+    presenter.execute(PageCommand("isolate", "member 2"))
+    for _ in range(10):
+        played(presenter)
+        if presenter.playback.race_speed:
+            break
+    presenter.act("pause")
+
+
+def heal_in_time(presenter):
+    shown_ms = presenter.controller.stage.view().beat.after.now_ms - 300
+    presenter.execute(parse_page_command(b'{"do": "heal", "shown_ms": %d}' % shown_ms))
+    assert presenter.controller.stage.view().beat.after.now_ms == shown_ms
+    assert published_script(presenter.presentation)["race_speed"] is None
+
+
+def test_healing_during_a_race_prevents_the_election():
+    lecture = present(LEADING, pause_in_race, heal_in_time, "play", *[played] * 10)
+    assert [member.term for member in lecture.controller.session.view().members] == [1, 1, 1]
+
+
+def test_undo_returns_to_the_middle_of_a_race():
+    lecture = present(LEADING, pause_in_race, heal_in_time, PageCommand("undo"))
+    view = lecture.controller.session.view()
+    assert view.cuts
+    assert [member.term for member in view.members] == [1, 1, 1]
+
+
+def test_the_lecture_goes_on_after_an_interrupted_race():
+    lecture = present(LEADING, pause_in_race, heal_in_time, "return", "next")
+    assert lecture.digest() == present(LEADING, "next").digest()
+
+
+def test_the_shown_time_must_be_an_integer():
+    with pytest.raises(UserError, match="integer for shown_ms"):
+        parse_page_command(b'{"do": "heal", "shown_ms": "soon"}')
+
+
 def test_idle_play_pauses_with_a_notice_and_back_skips_it(monkeypatch):
     monkeypatch.setattr("learnetcd.views.controller.idle_time.MAX_IDLE_S", 15)
     lecture = present(LEADING, "play", *[played] * 20)

@@ -9,6 +9,7 @@ While the class votes, only "next" reveals the answer, so that a stray key canno
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager, nullcontext
 from typing import get_args
 
 from learnetcd.errors import UserError
@@ -18,6 +19,7 @@ from learnetcd.stepping.stage.animation.race import race_of
 from learnetcd.util.text import count
 from learnetcd.views.controller.controller import NEW_BRANCH
 from learnetcd.views.controller.idle_time import pause_notice
+from learnetcd.views.controller.play import acting_at
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_lectures.lecturer.projector import (
     Cover,
@@ -35,6 +37,9 @@ LEFT_RUNNING = Note("From here on, the cluster runs by itself.")
 
 REVEALING = ("advance", "play", "why", "outlook", "show_loss")
 """The actions and commands that wait until the vote has closed."""
+
+AFTER_RACE = ("undo", "deliver", "why", "outlook", "show_loss", "logs", "new_cluster")
+"""The commands that start from the end of a race. All others interrupt it at the time shown."""
 
 MAX_COUNT_DIGITS = 9
 
@@ -166,13 +171,20 @@ class Presenter:
         else:
             self.cover = ""
             self._close_explanation()
-            self._act_on_cluster(command)
+            with self._at_shown_time(command):
+                self._act_on_cluster(command)
             if controller.is_showing_rejection:  # the next beat would remove the notice
                 self.playback.pause()
             self.shows_why = controller.explanation is not None
         self._page_notice = "" if controller.notice == NEW_BRANCH else controller.notice
         self.presentation.follow_manual_steps()
         self.publish()
+
+    def _at_shown_time(self, command: PageCommand) -> AbstractContextManager[None]:
+        is_racing = self.playback.race_step is not None
+        if not is_racing or command.shown_ms is None or command.action in AFTER_RACE:
+            return nullcontext()
+        return acting_at(self.controller, command.shown_ms)
 
     def _act_on_cluster(self, command: PageCommand) -> None:
         controller = self.controller
@@ -241,6 +253,8 @@ class Presenter:
         elif self.shows_why:
             self.playback.pause()
         has_moved = self.playback.race_step != self.controller.session.view().step
+        if self.playback.race_step is not None and not race_of(self.controller.stage.view().beat):
+            has_moved = True  # an interruption can end at the same step of another branch
         if has_moved or self.shows_why or self.presentation.is_on_script:
             self.playback.race_step = None
         overlays = Overlays(self.cover, self.explanation, self._page_notice, undo.is_enabled)
