@@ -6,9 +6,8 @@ Where a member is wrong about the cluster, the caption also says what is true
 (`learnetcd.stepping.session.ground_truth`).
 
 Modules, in reading order: `phrases`, `elections`, `repairs`, `replication`, `internal_writes`,
-`requests`, `store`,
-`actions`, `machines`, `clients`, `details`, `arrivals`, `messages`, `text`, `chains`, `fsyncs`,
-`single_step`, `written`, `no_op`, `advice`, `endings`, `deferred_endings`.
+`requests`, `store`, `actions`, `machines`, `clients`, `details`, `arrivals`, `messages`, `text`,
+`chains`, `fsyncs`, `single_step`, `written`, `no_op`, `advice`, `endings`, `deferred_endings`.
 """
 
 from learnetcd.stepping.stage.captions.text import BeatText, beat_text, opening_text, shorten

@@ -6,9 +6,8 @@
 
 An item stands for a command or a key, so the menu can do nothing that a user could not type.
 
-Modules, in reading order: `item`, `members`, `network`, `cluster`, `obstacles`,
-`shortcuts`, `attached`,
-`search`.
+Modules, in reading order: `item`, `members`, `network`, `cluster`, `obstacles`, `shortcuts`,
+`attached`, `search`.
 """
 
 from __future__ import annotations

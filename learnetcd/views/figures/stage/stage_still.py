@@ -188,9 +188,8 @@ def draw_beat(beat: Beat, width: float) -> tuple[Markup, RingLayout | SvgBoardLa
         return assemble(log_sprites(grid, log_layout, beat.subjects)), log_layout
     if beat.board is None:
         layout = lay_out([beat.after], width)
-        return picture(
-            beat.after, layout, beat.subjects, beat.subject_index, beat.own_elements
-        ), layout
+        ring = picture(beat.after, layout, beat.subjects, beat.subject_index, beat.own_elements)
+        return ring, layout
     (board,) = fit_boards([beat.board])
     (board_layout,) = lay_out_boards([board], width)
     shapes = board_sprites(board, board_layout, beat.after, beat.subjects)
