@@ -51,6 +51,13 @@ def test_without_a_folder_the_list_suggests_lesson_start(
     assert "Not in a lessons folder. Create one" in capsys.readouterr().err
 
 
+def test_checking_a_chapter_ends_with_what_is_still_required(current_folder, capsys):
+    assert main(["lesson", "check", "1"]) == 1
+    summary = capsys.readouterr().out.split("\n\n")[-1]
+    assert "Required, and not passed yet:" in summary
+    assert "first_failover" in summary
+
+
 def test_next_to_a_lessons_folder_the_error_names_it(lesson_folder, monkeypatch, capsys):
     monkeypatch.chdir(lesson_folder.parent)
     assert main(["lesson", "check"]) == 2

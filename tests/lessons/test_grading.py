@@ -194,7 +194,7 @@ def test_a_fresh_answer_sheet_reveals_no_answers(lessons_dir: Path):
     text = folder.path_of(lessons_dir, "3.1").read_text()
     assert "The answer is" not in text
     assert answer_sheet.parse_answers(text, [4] * 5) == (None,) * 5
-    assert grade(lessons_dir, "3.1").sentence.startswith("Unanswered questions: 1, 2, 3, 4, 5")
+    assert grade(lessons_dir, "3.1").sentence.startswith("Unanswered: questions 1, 2, 3, 4, 5")
 
 
 def test_a_wrong_prediction_shows_only_its_own_run(lessons_dir: Path):

@@ -149,6 +149,7 @@ def test_a_wrong_answer_of_a_quiz_opens_the_run_that_refutes_it():
     index, wrong = next((index, option) for index, option in options if isinstance(option, Wrong))
     assert "Incorrect." in screen_after(app, "a", "abcde"[index], "enter")
     assert app.controller.session.view().scene == wrong.refuted_by
+    assert "Answer again" in app.guide.verdict
 
 
 def test_a_goal_reached_in_the_tui_is_saved_and_passes(lesson_folder: Path):

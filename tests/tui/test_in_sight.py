@@ -17,6 +17,25 @@ def app_with_long_page(verdict: str) -> Application:
     return Application(Controller(Session.open()), guide=Guide([page]), animates=False)
 
 
+def test_a_page_without_a_question_asks_for_no_answer():
+    async def scenario(user):
+        await user.type("a")
+        assert "This page has no question." in user.screen
+        assert "your answer" not in user.screen
+
+    guide = Guide([GuidePage("Elections", LONG_TEXT)])
+    use(Application(Controller(Session.open()), guide=guide, animates=False), scenario, SMALL)
+
+
+def test_quitting_a_lesson_says_where_progress_is_kept():
+    async def scenario(user):
+        user.app.controller.prompt.enter("crash S1")
+        await user.type("q")
+        assert "progress is kept." in user.screen
+
+    use(app_with_long_page(""), scenario, SMALL)
+
+
 def test_the_verdict_on_an_answer_is_shown_and_scrolls_if_it_is_long():
     verdict = "\n".join(f"Reason {number}." for number in range(1, 30))
 

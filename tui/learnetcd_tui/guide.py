@@ -20,6 +20,8 @@ from learnetcd.views.controller.keys import Key
 OPTION = re.compile(r"^  ([A-Z])  ", re.MULTILINE)
 """Matches the start of an answer option."""
 
+NO_QUESTION = "This page has no question."
+
 AnswerResult = tuple[str, Session | None]
 """The verdict on an answer, and the run that shows why, if there is one."""
 
@@ -133,7 +135,7 @@ class Guide:
     def answer(self, text: str) -> Session | None:
         """Check an answer, and return the run that demonstrates it, if there is one."""
         if self.page.check_answer is None:
-            self.verdict = "This page has no question."
+            self.verdict = NO_QUESTION
             return None
         self.verdict, session = self.page.check_answer(text)
         return session

@@ -74,7 +74,19 @@ def run_check(args: argparse.Namespace) -> int:
     failed = [id_ for id_ in ids if not check(lessons_dir, progress, id_, is_alone=len(ids) == 1)]
     if len(ids) > 1:  # an optional exercise affects the exit code only when it is checked alone
         failed = [id_ for id_ in failed if id_ in progress.required_ids(chapter_by_id(id_))]
+        print(f"\n{wrap_feedback(summarize_checks(failed))}")
     return 1 if failed else 0
+
+
+def summarize_checks(failed: list[str]) -> str:
+    """Name the required exercises that failed, whose results may have scrolled off the screen."""
+    if not failed:
+        return "All required exercises pass."
+    names = [name_of(id_) for id_ in failed]
+    return (
+        f"Required, and not passed yet: {', '.join(names)}.\n"
+        f"To see one result: learnetcd lesson check {names[0]}"
+    )
 
 
 def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = True) -> bool:

@@ -152,7 +152,8 @@ def sheet_result(right: int, unanswered: list[str], wrong: list[str]) -> Exercis
     count = right + len(unanswered) + len(wrong)
     sentences = [*wrong]
     if unanswered:
-        sentences.append(f"Unanswered questions: {', '.join(unanswered)}.")
+        noun = "question" if len(unanswered) == 1 else "questions"
+        sentences.append(f"Unanswered: {noun} {', '.join(unanswered)}.")
     if not count:
         return ExerciseResult(False, "No question has been answered yet.")
     success_message = (

@@ -14,7 +14,7 @@ VIOLATIONS = {
     "verified commit": "{member} committed an entry that it had not verified",
     "fresh reads": "A linearizable read returned stale data",
     "votes are durable": "A vote was sent before it was on disk",
-    "acknowledgements are durable": "An entry was acknowledged before it was on disk",
+    "acknowledgements are durable": "An acknowledgment did not wait for the disk",
     "one change at a time": "Two membership changes overlapped",
     "configuration follows the log": "{member} has the wrong list of members",
     "memory matches disk": "{member} relies on an entry that is not on its disk",

@@ -286,10 +286,13 @@ The request is always from `self.term`, and `self.voted_for` is `""` until you v
 Your log ends in `self.log.last`.
 """,
     hints=Hints(
-        question="What must a voter remember, and what must it know about the two logs?",
+        question="The candidate's log ends at `request.last_index`, in `request.last_term`. What "
+        "must a voter know about the two logs, and what must it remember?",
         rule="Grant the vote if `voted_for` is empty or this candidate, and the candidate's log is "
         "at least as up to date: its last term is later, or it is equal and the log is at least "
-        "as long (Raft §5.2, §5.4.1).",
+        "as long (Raft §5.2, §5.4.1). Your last entry has a `term` and an `index`. To persist a "
+        "vote, pass a `HardState(term, voted_for)` to `self.save`. To postpone your election, "
+        "call the method `reset_election_timer`.",
         near_solution="Python compares tuples from left to right, so build (term, index) for the "
         "end of each log. Save a `HardState` as `start_election` does, but in the same term, "
         "and reset the timer. Do both only if you grant the vote.",

@@ -46,7 +46,7 @@ does, and their disks keep only what was synced.
         near_solution="Only three of the eight survive, and an entry does only if its fsync has "
         "finished. The store is rebuilt from the log, but only up to the commit index.",
     ),
-    question="Is that still there after a power failure?",
+    question="After a power failure, is this piece of state still there?",
     rounds=(
         Round(
             "Its term. S2 is in term 2.",
