@@ -87,10 +87,11 @@ def test_a_level_names_a_step_on_the_way_and_resumes_with_its_commands(lessons_d
         reply = send_request(cluster=1, hears={"stage": {"do": "run", "words": line}})
     resumed = send_request(cluster=2, tries="3.4", code=reply["code"], step=10**6)
     for stage in (reply["shown"]["stage"], resumed["shown"]["stage"]):
-        texts = [line["text"] for line in stage["prompt"]["lines"]]
+        welcome, *texts = [line["text"] for line in stage["prompt"]["lines"]]
+        assert welcome.startswith("Use commands like: time out S1")
         assert texts.pop(4).startswith("This replaces the earlier cuts")
         assert texts == [f"$ {one}" for one in lines]
-        assert stage["goals"][0]["note"].startswith("S2 forgot its vote.")
+        assert stage["goals"][0]["note"].startswith("Only S1 won term 1. You have")
         assert "forgot" in stage["beats"][-1]["caption"]
         assert "used 5 of 8" in stage["goals"][0]["note"]
 
