@@ -144,7 +144,7 @@ def test_a_prediction_is_asked_before_the_run_and_written_to_the_sheet(lesson_fo
 
 def test_a_wrong_answer_of_a_quiz_opens_the_run_that_refutes_it():
     quiz = VOTES.quiz("split")
-    app = app_at_page("Quiz", text=quiz.question)
+    app = app_at_page(quiz.heading, text=quiz.question)
     options = enumerate(shuffled_options(quiz))
     index, wrong = next((index, option) for index, option in options if isinstance(option, Wrong))
     assert "Incorrect." in screen_after(app, "a", "abcde"[index], "enter")

@@ -44,7 +44,9 @@ def test_each_section_opens_on_its_own_page():
 def test_an_answer_goes_to_the_sheet_of_its_chapter(tmp_path: Path):
     folder.start(tmp_path, [chapter_by_number(10)])
     before = folder.path_of(tmp_path, "10.quiz").read_text()
-    quiz = next(page for page in pages.unnumbered_guide(V2, tmp_path).pages if page.title == "Quiz")
+    quiz = next(
+        page for page in pages.unnumbered_guide(V2, tmp_path).pages if "quiz" in page.title.lower()
+    )
     quiz.check_answer("A")
     assert folder.path_of(tmp_path, "10.quiz").read_text() != before
 
