@@ -206,7 +206,7 @@ def test_an_exercise_is_solved_by_typing_its_commands_at_the_prompt(number: int,
     script = bridge.stage.script()
     assert script["goals"][0]["is_reached"]
     assert script["prompt"]["is_open"]
-    _, mistake, *echoed = script["prompt"]["lines"]
+    _welcome, _command, mistake, *echoed = script["prompt"]["lines"]
     assert mistake["kind"] == "error"
     typed = [line["text"] for line in echoed if line["kind"] == "command"]
     assert [re.sub(r"^(\$|\w+ \w+>) ", "", line) for line in typed] == commands
