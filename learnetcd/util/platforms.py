@@ -221,7 +221,8 @@ def limit_resources(memory_bytes: int, file_bytes: int, cpu_s: int | None = None
     else:
         limits = {resource.RLIMIT_AS: memory_bytes, resource.RLIMIT_FSIZE: file_bytes}
         if cpu_s is not None:
-            limits[resource.RLIMIT_CPU] = cpu_s
+            startup_s = round(time.process_time())  # imports take seconds on a slow machine
+            limits[resource.RLIMIT_CPU] = startup_s + cpu_s
         for kind, maximum in limits.items():
             _, hard = resource.getrlimit(kind)
             maximum = maximum if hard == resource.RLIM_INFINITY else min(maximum, hard)

@@ -55,7 +55,7 @@ from learnetcd_lessons.content.chapter import MEMBER_FILE, Chapter, chapters, ex
 from learnetcd_lessons.grading.folder import open_in_tui_command
 
 CPU_LIMIT_S = 5
-"""The CPU time limit. A correct solution takes a fraction of a second."""
+"""The CPU time limit, not counting the start of the process."""
 TIMEOUT_S = 20
 """The wall-clock limit, for code that blocks. It is generous to allow for a busy machine."""
 MEMBER_TIME_FACTOR = 12
@@ -121,8 +121,8 @@ def time_factor(exercise: Code) -> int:
 def main(args: list[str]) -> None:
     """Limit this process, load the learner's file, check it, and write the result."""
     id_, path, out, cpu_limit_s = args
-    set_resource_limits(MEMORY_LIMIT_BYTES, int(cpu_limit_s))
     chapter, exercise = exercise_by_id(id_)
+    set_resource_limits(MEMORY_LIMIT_BYTES, int(cpu_limit_s))
     assert isinstance(exercise, Code), f"{id_} of {chapter.title} is not a Code exercise"
     recording_path(exercise, Path(path)).unlink(missing_ok=True)  # left by the previous check
     verdict = grade_in_process(exercise, Path(path))
