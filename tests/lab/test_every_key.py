@@ -25,7 +25,6 @@ NAMES = {
 NOT_IN_TINY = {*"SsmurLDVWlfM<>Z$cRQYAEg!J0OFBwxovbh", "tab", "shift+tab"}
 NOT_IN_BROWSER = set("jtq")
 BROWSER_SHORTCUTS = {"tab", "shift+tab", "Ctrl-P", "F1"}
-CAPITALIZED_IN_TERMINAL = set("pc")
 
 
 class Case(NamedTuple):
@@ -85,7 +84,8 @@ CASES = {
     "]": Case(lambda old, new: new.step > old.step and is_at_mark(new), before=("Home",)),
     "z": Case(lambda old, new: len(new.view.stops) > len(old.view.stops), before=("Home", "K")),
     "y": Case(lambda old, new: "down" in roles(new) - roles(old), before=("K", "z")),
-    "space": Case(FORWARD.holds, answer=("Space",)),
+    # `z` takes back the beats of Play together with the action before them.
+    "space": Case(FORWARD.holds, before=("X",), answer=("Space",)),
     "+": says("speed: 2x"),
     "-": says("speed: 1x"),
     **{str(member): selects(member) for member in (1, 2, 3)},
@@ -165,7 +165,11 @@ def cases_for(edition, view):
         cases |= {label: unavailable(label) for label in NOT_IN_TINY}
         cases["e"] = Case(lambda old, new: new.tab == "code" and new.text != old.text)
     if view == "terminal":
-        return cases | {label: cases[label.upper()] for label in CAPITALIZED_IN_TERMINAL}
+        # There, the diagram is the main picture, and `c` stands for its capital.
+        cases["p"] = Case(lambda old, new: new.view.picture == "raft" and not new.asks)
+        if edition == "full":
+            cases["p"] = cases["p"]._replace(before=("Tab",))
+        return cases | {"c": cases["C"]}
     cases |= {label: unavailable(label) for label in NOT_IN_BROWSER}
     return {label: case for label, case in cases.items() if label not in BROWSER_SHORTCUTS}
 
