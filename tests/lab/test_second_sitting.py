@@ -95,7 +95,10 @@ def resume(page: Page, name: str) -> None:
     expect(question).to_be_in_viewport()
     expect(page.locator(".predicts .earlier")).to_contain_text("1: B ✓")
     save_screenshot(page, f"{name} 4 resumed")
-    page.wait_for_function(IDLE)
+    if name == "jupyterlite":  # the site does not expose `jupyterapp`
+        expect(page.get_by_text("Python (Pyodide) | Idle")).to_be_visible()
+    else:
+        page.wait_for_function(IDLE)
     expect(cell(page, 3).locator(".le-stage")).to_have_count(0)  # a later cell has not run
     cell(page, 3).get_by_role("button", name="Continue from here").press("Enter")
     expect(cell(page, 3).locator(".le-stage")).to_contain_text("You solved this with 3 commands")
