@@ -157,16 +157,17 @@ def _unmatched_case(step: Step, calls: Sequence[Call]) -> StepCode | None:
     """Show the `case` for a message that Raft has ignored, such as a vote after it has won."""
     if step.effect or len(step.received) != 1:
         return None
-    pattern = f"case {type(step.received[0].message.body).__name__}("
+    kind = type(step.received[0].message.body).__name__
     tried = [
         (call, node) for call in calls for node in call.ran if isinstance(node, ast.match_case)
     ]
     if any(case.body[0] in call.ran for call, case in tried):
         return None
     for call, case in tried:
-        line = case.pattern.lineno
-        if pattern in call.source.lines[line - 1]:
-            return StepCode(_noted(view_of(call, step.name, line=line), "no match"), call)
+        classes = (node.cls for node in ast.walk(case.pattern) if isinstance(node, ast.MatchClass))
+        if any(ast.unparse(name).rpartition(".")[2] == kind for name in classes):
+            view = view_of(call, step.name, line=case.pattern.lineno)
+            return StepCode(_noted(view, "no match"), call)
     return None
 
 

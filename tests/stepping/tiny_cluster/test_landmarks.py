@@ -18,9 +18,10 @@ def marked_lines(run):
     ]
 
 
-def test_renamed_variables_move_no_mark(tmp_path):
+def test_other_names_and_spacing_move_no_mark(tmp_path):
     types, heading, raft = (FOLDER / "raft.py").read_text("utf-8").partition("class Raft:")
     renamed = re.sub(r"(?<![.\w])(index|entry|peer)\b", lambda name: name[0][0], raft)
+    renamed = re.sub(r"case (\w+)\(", r"case \1 (", renamed)
     ours = marked_lines(open_run())
     assert "advance_commit" in dict(ours)
     assert marked_lines(open_run(copy_with(tmp_path, "raft.py", types + heading + renamed))) == ours
