@@ -1,11 +1,12 @@
 """The scenario language: its forms, and the messages about mistakes."""
 
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.simulator.language import scene_commands
+from learnetcd.stepping.simulator.language import corrections, scene_commands
 from learnetcd.stepping.simulator.language.library import scene_names, scene_text
 from learnetcd.stepping.simulator.language.scene_file import (
     InvalidSceneError,
@@ -210,6 +211,15 @@ def test_the_command_list_is_shown_once_for_repeated_errors():
     assert message.count("Choose from: apiserver, apply") == 1
     assert "found 'settl', expected 'settle'." in message
     assert message.endswith("line 6: 'fly S1' is not a valid command: unknown word 'fly'.")
+
+
+def test_prose_is_refused_without_respelling_its_words_for_every_candidate(monkeypatch):
+    search = Mock(wraps=corrections.get_close_matches)
+    monkeypatch.setattr(corrections, "get_close_matches", search)
+    prose = "Several members crash, and the remaining voters elect another leader."
+    with pytest.raises(InvalidSceneError, match="line 3"):
+        parse("mine", f"claim: It is so.\n\n{prose}\n")
+    assert 0 < search.call_count < 5 * len(prose.split())
 
 
 def test_a_user_scenes_claim_may_be_any_text():
