@@ -242,6 +242,9 @@ def _lay_out_row(
     notes = _notes_size(row)
     notes_left = _notes_left(board, row, edges)
     are_notes_below = notes_left + notes.width > area.width - MARGIN + 1
+    if row.notes and edges[0] + notes.width < notes_left and _is_passed_by_arrow(board, row):
+        notes_left = edges[0]  # on the arrow, they would seem to be its label
+        are_notes_below = True
 
     arrows = board.lane_arrows(row)
     lanes_height = LANE_HEIGHT * len(arrows)
@@ -277,6 +280,14 @@ def _notes_left(board: Board, row: BoardRow, edges: Sequence[float]) -> float:
         return edges[0]
     _, right = _column_edges(edges, 0, max(ends))
     return right + 10
+
+
+def _is_passed_by_arrow(board: Board, row: BoardRow) -> bool:
+    """Whether the request of a lower row passes just beyond the end of this one."""
+    lower = {other.id for other in board.rows[board.rows.index(row) + 1 :]}
+    targets = {arrow.target for arrow in board.arrows if arrow.source in lower}
+    above = (tile for tile in board.tiles if tile.id in targets and tile.row not in lower)
+    return any(tile.first == max(board.end_columns(row)) + 1 for tile in above)
 
 
 def _parts_height(board: Board, row: BoardRow) -> float:
