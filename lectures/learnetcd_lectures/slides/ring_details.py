@@ -60,12 +60,11 @@ def _draw_timer_bars(frame: Frame, area: PixelBox) -> Iterator[Markup]:
         name = fit_label(member.name, cells_in(NAME_WIDTH))
         yield text(left - NAME_WIDTH / 2, y, name, font_weight=BOLD)
         if member.timer_ms is None:
-            yield text(left, y, f"{member.status}: no timer", DIM, text_anchor="start")
+            yield text(left, y, member.timer_note, DIM, text_anchor="start")
             continue
         for width, color in ((length, RULE), (length * fractions[member.id], WIRE)):
             bar = PixelBox(left + width / 2, y, width, BAR_HEIGHT)
             yield draw_rectangle(bar, 3, color, at=bar)
         yield text(left + length + TIME_WIDTH, y, f"{member.timer_ms:,} ms", text_anchor="end")
-        if member.role == "candidate":
-            note = "ran out, and started again"
+        if note := member.timer_note:
             yield text(left, y + BAR_HEIGHT, note, VOTE, font_size=11, text_anchor="start")

@@ -160,7 +160,7 @@ def check_drawn_timers(beat, expect):
     arcs = re.findall(r'rotate\(-90\)" stroke-dasharray="([\d.]+) ([\d.]+)"', svg)
     for member, (length, circumference) in zip(timed, arcs, strict=True):
         drawn = float(length) / float(circumference)
-        share = member.timer_ms / frame.timer_scale_ms
+        share = min(1, member.timer_ms / frame.timer_scale_ms)
         expect("a ring has the timer", abs(drawn - share) < 0.01, drawn, member)
 
 
