@@ -7,6 +7,7 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
+from learnetcd.views.figures.stage.board_layout import lay_out_boards
 from learnetcd.views.figures.stage.colors import SIDES
 from learnetcd.views.figures.stage.stage_animation import AnimationBuilder
 from learnetcd.views.figures.stage.stage_layout import lay_out
@@ -55,10 +56,31 @@ def test_a_slide_labels_the_heartbeats_and_the_new_term_of_its_caption():
     assert ">term 1→2<" in slide("split-vote", "S3 is first")
 
 
-def test_timers_keep_their_scale_as_members_draw_new_timeouts():
-    frames = [beat.after for beat in Stage(*RUNS["lecture election"]()).beats()]
+@pytest.mark.parametrize("name", ["lecture election", "slow-leader-clock", "pre-vote-not-binding"])
+def test_timers_keep_their_scale_as_members_draw_new_timeouts(name):
+    frames = [beat.after for beat in Stage(*RUNS[name]()).beats()]
     assert len({max(member.timeout_ms for member in frame.members) for frame in frames}) > 1
     assert len({frame.timer_scale_ms for frame in frames}) == 1
+
+
+def test_a_last_heartbeat_says_that_it_was_sent_before_the_crash():
+    assert ">sent before<" in slide("election", "the heartbeats stop")
+
+
+def test_a_delivered_message_gives_way_to_its_acknowledgment():
+    beats = Stage(*RUNS["cut-leader"]()).beats()
+    frame = next(beat.after for beat in beats if "replaces it" in beat.caption)
+    assert [one.label for one in frame.drawn_messages] == ["ack 2"]
+
+
+def test_a_watchers_note_keeps_clear_of_another_clients_write():
+    stage = Stage(RUNS["lecture lost-update"]()[-1])
+    stage.show("store")
+    boards = (beat.board for beat in stage.beats())
+    board = next(one for one in boards if any("blue" in arrow.label for arrow in one.arrows))
+    (layout,) = lay_out_boards([board], WIDE)
+    (row,) = (row for row in layout.rows.values() if row.notes)
+    assert row.notes.x + row.notes.width / 2 < layout.edges[-2]
 
 
 def test_a_commit_shows_the_deciding_acknowledgment_and_then_its_announcement():
@@ -75,7 +97,7 @@ def test_a_partition_has_sides_and_the_client_a_line_to_its_member():
 
 
 def test_a_message_says_that_its_sender_has_crashed():
-    assert still_words(crash_during_a_write(3).view().beat).count("sent before S1 crashed") == 2
+    assert still_words(crash_during_a_write(3).view().beat).count("sent before S1 crashed") == 1
 
 
 @pytest.mark.parametrize("members", [5, 7])

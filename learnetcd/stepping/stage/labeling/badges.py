@@ -81,7 +81,7 @@ def tag_of(frame: Frame, member: Member) -> Tag | None:
         return Tag(member.id, "outdated", ("outdated",))
     if member.was_leader or member.has_led:
         return Tag(member.id, "former", ("was leader",), is_redundant=not member.was_leader)
-    if member.id not in frame.shown_votes:
+    if not member.voted_for or member.id not in frame.shown_votes:
         return None
     name = frame.name(member.voted_for)
     if member.voted_for != member.id:
@@ -127,12 +127,21 @@ def is_old_reply(frame: Frame, message: Message) -> bool:
 def text_of(frame: Frame, message: Message) -> MessageText:
     """A message's label, with what has happened since it was sent."""
     label = message.label
-    if is_old_reply(frame, message):
+    if message.id in frame.old_replies or is_old_reply(frame, message):
         label = Label(label, abbreviation(", term ", ", t"), str(message.term))
     if message.held:
         label = join_labels(filter(None, ("‖", label)), " ")
     has_crashed = any(one.id == message.sender and one.status == "crashed" for one in frame.members)
-    if label and has_crashed and message not in frame.lost:
+    is_notable = bool(label) or message.kind == "heartbeat"  # a crash is said to stop those
+    if has_crashed and is_notable and _is_first_of_broadcast(frame, message):
         remark = "sent before", f"{frame.name(message.sender)} crashed"
         return MessageText(message.id, label, remark)
     return MessageText(message.id, label)
+
+
+def _is_first_of_broadcast(frame: Frame, message: Message) -> bool:
+    """One remark serves all copies of a message, as in the sequence diagram."""
+    for other in (*frame.arrived, *frame.messages):
+        if (other.sender, other.label) == (message.sender, message.label):
+            return other.id == message.id
+    return False

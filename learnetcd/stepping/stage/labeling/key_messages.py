@@ -63,6 +63,8 @@ def deciding_arrivals(
     replies = [one for one in causes if one.kind in ("ballot", "ack", *REJECTIONS)]
     covered = {(reply.receiver, reply.sender) for reply in replies}
     covered |= {(one.sender, one.receiver) for one in traveling if not one.label}
+    acks = (one for one in beat.after.messages if one.kind == "ack" and one.id in sent)
+    covered |= {(ack.receiver, ack.sender) for ack in acks}
     busy = {(one.sender, one.receiver) for one in beat.after.messages if one.label}
 
     def is_needed(message: Message) -> bool:

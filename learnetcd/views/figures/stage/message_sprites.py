@@ -14,7 +14,7 @@ from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.stage import CLIENT, Frame, Message
 from learnetcd.stepping.stage.labeling import badges
 from learnetcd.stepping.stage.labeling.key_messages import AT_RECEIVER
-from learnetcd.views.figures.stage.colors import ENTRY, FAULT, GROUND, INK, VOTE, WHITE, WIRE
+from learnetcd.views.figures.stage.colors import DIM, ENTRY, GROUND, INK, VOTE, WHITE, WIRE
 from learnetcd.views.figures.stage.stage_layout import PixelBox, RingLayout, prose_width
 from learnetcd.views.figures.stage.stage_sprites import (
     BOLD,
@@ -107,16 +107,24 @@ class _Ring:
         self.layout = layout
         self.taken = list(obstacles(frame, layout))
         self.places: dict[str, PixelBox] = {}
+        self.dotted_links: set[tuple[int, int]] = set()
 
     def place(self, message: Message, height: float, asides: Sequence[int]) -> None:
         """Give a message the best free place, if there is one. A dot stays on its link."""
         label, start = measure_message(message, self.frame, self.layout, height)
+        link = message.sender, message.receiver
+        if not label:
+            if link in self.dotted_links:  # heartbeats that travel the same way share one dot
+                return
+            self.dotted_links.add(link)
         goal = self.layout.positions[message.receiver]
         for box in self._candidates(message, start, asides if label else [0]):
             head = _ahead_of(box, goal, ARROW / 2 + 1) if label else box.padded(8)
             if self._is_free(box, self.clearance) and self._is_free(head, self.clearance / 2):
                 self.places[message.id] = box
-                self.taken += [box.padded(3), head.padded(2)]
+                self.taken.append(box.padded(3))
+                if label:
+                    self.taken.append(head.padded(2))
                 return
 
     def sprite(self, message: Message) -> Sprite:
@@ -145,7 +153,7 @@ class _Ring:
                 yield draw_rectangle(note, 4, GROUND, at=PixelBox(x, y))
                 for row, line in enumerate(lines):
                     middle = y - height / 2 + pitch * (row + 0.5)
-                    yield text(x, middle, line, FAULT, font_size=SMALL_FONT_SIZE)
+                    yield text(x, middle, line, DIM, font_size=SMALL_FONT_SIZE)
                 return
 
     def _candidates(
@@ -154,12 +162,12 @@ class _Ring:
         """The places that keep a message's turn on its link, the nearest to its true one first."""
         goal = self.layout.positions[message.receiver]
         stop = 50 if self.frame.is_blocked(message) else 85  # a cut is in the middle of its link
-        wanted = 100 * message.position
+        wanted = 20 + 60 * message.position  # nearer its receiver, it would seem to have arrived
         ahead, behind = _queue_around(message, self.frame)
         if ahead or behind:
             wanted = 20 + (stop - 20) * len(behind) / (len(ahead) + len(behind))
         if message.position == AT_RECEIVER:
-            stop = 100
+            wanted = stop = 100
         distances = {id_: math.dist(box.center, goal.center) for id_, box in self.places.items()}
         nearest = max((distances[id_] for id_ in ahead if id_ in distances), default=0)
         farthest = min((distances[id_] for id_ in behind if id_ in distances), default=math.inf)

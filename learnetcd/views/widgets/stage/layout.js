@@ -70,9 +70,8 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth) {
     /** The radius of a member with its timer. */
     reach: radius + 12,
     client,
-    /** A client among the members is drawn only once it has a request. @type {(frame: Frame) => boolean} */
-    showsClient: (frame) =>
-      layers.includes("client") && (client === corner || (frame.shows_client && frame.clients.length > 0)),
+    /** The client is drawn only with a request, as in a still. @type {(frame: Frame) => boolean} */
+    showsClient: (frame) => layers.includes("client") && frame.shows_client && frame.clients.length > 0,
     /** Whether a box is inside the cluster's area. @type {(box: Box) => boolean} */
     holds: ({ x, y, width: across, height: down }) =>
       Math.min(x, cluster.width - x) > across / 2 && Math.min(y, cluster.height - y) > down / 2,

@@ -4,7 +4,7 @@ import { between, distance, overlap, sum, touches, toward } from "./geometry.js"
 import { CLIENT } from "./layout.js";
 import { arrow, obstacles, requestHead, sentRequest, wirePoints } from "./members.js";
 import { noteBoxes } from "./notes.js";
-import { find, nameOf, progress } from "./schedule.js";
+import { nameOf, progress } from "./schedule.js";
 import { cross, fitted, group, place, rectangle, shape, text } from "./shapes.js";
 import { widthOf } from "./typesetting.js";
 
@@ -19,6 +19,8 @@ const REMARK_ROW = 14;
 const ARROW = 16;
 /** How many places along a link are tried. */
 const ALONG = 13;
+/** An arrived message stops short of a crown or a tag, because beside its link it could seem to be the client's. */
+const ARRIVAL_GAPS = [14, 11, 20, 27, 34, 41];
 /** The angles from its link at which a message may touch its receiver, in radians. */
 const TURNS = [0, 0.3, -0.3, 0.6, -0.6, 0.9, -0.9, 1.2, -1.2];
 /** The distances from its link at which a message may rest. Far inside the ring, it would be on another link. */
@@ -147,20 +149,17 @@ function headOf(message, box, layout) {
 }
 
 /** The places from which a message's arrowhead touches its receiver, the nearest to its link first.
- * @type {(message: Message, size: {width: number, height: number}, layout: Layout, frame: Frame) => Box[]} */
-function againstReceiver(message, size, layout, frame) {
+ * @type {(message: Message, size: {width: number, height: number}, layout: Layout) => Box[]} */
+function againstReceiver(message, size, layout) {
   const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
   const angle = Math.atan2(sender.y - receiver.y, sender.x - receiver.x);
-  // It stops short of a crown, because beside its link it could seem to be the client's.
-  const { role, was_leader } = find(frame, message.receiver) ?? {};
-  const gaps = role === "leader" || was_leader ? [11, 19, 27, 35] : [14, 11];
   return TURNS.flatMap((turn) => {
     const from = {
       x: receiver.x + layout.reach * Math.cos(angle + turn),
       y: receiver.y + layout.reach * Math.sin(angle + turn),
     };
     const { edge } = bearing(message, { ...size, ...from }, layout);
-    return gaps.map((gap) => ({ ...size, ...toward(receiver, from, layout.reach + gap + edge) }));
+    return ARRIVAL_GAPS.map((gap) => ({ ...size, ...toward(receiver, from, layout.reach + gap + edge) }));
   });
 }
 
@@ -205,9 +204,7 @@ function restingPlaces(frame, layout, beat) {
   // A message at its receiver touches it, or is left out: anywhere else, it would seem to be in flight.
   for (const message of visible(frame).filter(({ position }) => position === 1)) {
     const box = [isCrowded, true]
-      .flatMap((isBrief) =>
-        againstReceiver(message, sizeOf(withText(message, frame), isBrief), layout, frame),
-      )
+      .flatMap((isBrief) => againstReceiver(message, sizeOf(withText(message, frame), isBrief), layout))
       .find((one) => isFree(one, 0, message.receiver) && isClear(headOf(message, one, layout)));
     if (!box) continue;
     places.set(message.id, box);
@@ -257,6 +254,7 @@ function restingPlaces(frame, layout, beat) {
     // The beat's message becomes smaller to stay on its link, unless that would shorten its label.
     const mayShrink = rank(message) === 2 && labelOf(named, true) === labelOf(named, isCrowded);
     const box = dots.get(way) ??
+      search(usual, 20, ALONG) ??
       search(usual, 8, ALONG) ??
       search(usual, 2, ALONG) ??
       search(sizeOf(named, isCrowded || mayShrink), 2, ALONG) ??
@@ -271,11 +269,23 @@ function restingPlaces(frame, layout, beat) {
   for (const { id, remark } of frame.message_texts ?? []) {
     const box = places.get(id);
     if (!box || box.remark || !remark.length) continue;
-    box.remark = remarkBoxes(remark, box).find((one) => isFree(one, 0));
+    const free = remarkBoxes(remark, box).filter((one) => isFree(one, 0));
+    box.remark = free.find((one) => !coversLine(one, frame, layout)) ?? free[0];
     if (box.remark) taken.push(box.remark);
   }
   known.set(frame, { layout, places });
   return places;
+}
+
+/** Whether a box covers a link, or the client's line. @type {(box: Box, frame: Frame, layout: Layout) => boolean} */
+function coversLine(box, frame, layout) {
+  const parts = Array.from({ length: 20 }, (_, index) => index / 20);
+  const points = frame.links.flatMap(({ a, b }) =>
+    parts.map((part) => between(layout.at(a), layout.at(b), part)),
+  );
+  const request = frame.clients.at(-1);
+  if (request && layout.showsClient(frame)) points.push(...wirePoints(layout, request.member));
+  return points.some((point) => touches(box, point, 4));
 }
 
 /** The places for a remark around its message, the corners last. @type {(rows: string[], box: Box) => Box[]} */
