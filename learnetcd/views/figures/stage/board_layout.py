@@ -283,10 +283,11 @@ def _notes_left(board: Board, row: BoardRow, edges: Sequence[float]) -> float:
 
 
 def _is_passed_by_arrow(board: Board, row: BoardRow) -> bool:
-    """Whether the request of a lower row passes just beyond the end of this one."""
+    """Whether the arrow of a lower row passes just beyond the end of this one."""
     lower = {other.id for other in board.rows[board.rows.index(row) + 1 :]}
-    targets = {arrow.target for arrow in board.arrows if arrow.source in lower}
-    above = (tile for tile in board.tiles if tile.id in targets and tile.row not in lower)
+    ends = {arrow.target for arrow in board.arrows if arrow.source in lower}
+    ends |= {arrow.source for arrow in board.arrows if arrow.target in lower}
+    above = (tile for tile in board.tiles if tile.id in ends and tile.row not in lower)
     return any(tile.first == max(board.end_columns(row)) + 1 for tile in above)
 
 
