@@ -73,6 +73,18 @@ def test_a_delivered_message_gives_way_to_its_acknowledgment():
     assert [one.label for one in frame.drawn_messages] == ["ack 2"]
 
 
+def test_a_resent_entry_stays_beside_its_acknowledgment():
+    svg = slide("election", "No committed write")
+    assert ">ack 1<" in svg
+    assert svg.count(">x=1<") == 5  # three logs, the caption and the message
+
+
+def test_the_card_has_the_captions_request_when_several_finish_together():
+    beats = Stage(*RUNS["match-index-reset"]()).beats()
+    client = next(beat.after.client for beat in beats if "applies put a" in beat.caption)
+    assert (client.request, client.state) == ("put a", "ok")
+
+
 def test_a_watchers_note_keeps_clear_of_another_clients_write():
     stage = Stage(RUNS["lecture lost-update"]()[-1])
     stage.show("store")

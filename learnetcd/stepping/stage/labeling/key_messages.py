@@ -59,7 +59,9 @@ def deciding_arrivals(
     causes = [one for one in arrived if any(_is_same_news(one, cause) for cause in causes)]
     traveling = [one for one in beat.after.messages if _is_among(one, subjects)]
     sent = {flight.message.id for flight in beat.flights if flight.start == 0}
-    responders = {one.sender for one in traveling if one.id in sent and beat.topic != "resend"}
+    if beat.topic == "resend":  # its response cannot stand for the entry that was missing
+        sent.clear()
+    responders = {one.sender for one in traveling if one.id in sent}
     replies = [one for one in causes if one.kind in ("ballot", "ack", *REJECTIONS)]
     covered = {(reply.receiver, reply.sender) for reply in replies}
     covered |= {(one.sender, one.receiver) for one in traveling if not one.label}
