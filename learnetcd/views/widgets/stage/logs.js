@@ -17,9 +17,12 @@ const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 const TWO_LINE_HEIGHT = 38;
 const SMALL_TILE = 64;
 
-/** @type {(moment: Moment, columns: Column[]) => Shape[]} */
-export function logs(moment, columns) {
-  const { layout } = moment;
+/** The columns end with the longest log, so an empty slot is an entry that its member lacks.
+ * @type {(moment: Moment, allColumns: Column[]) => Shape[]} */
+export function logs(moment, allColumns) {
+  const { beat, layout } = moment;
+  const lastIndex = Math.max(1, beat.ready.last_index, beat.after.last_index);
+  const columns = allColumns.filter(({ first }) => first <= lastIndex);
   const { left, top, row } = layout.logs;
   const rows = layout.ids.map((id, number) => {
     const y = top + (number + 0.5) * row;

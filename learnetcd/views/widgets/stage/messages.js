@@ -203,7 +203,7 @@ function restingPlaces(frame, layout, beat) {
   const rank = ({ id, label }) => (label ? 1 + Number(subjects.includes(`message-${id}`)) : 0);
   // A message at its receiver touches it, or is left out: anywhere else, it would seem to be in flight.
   for (const message of visible(frame).filter(({ position }) => position === 1)) {
-    const box = [isCrowded, true]
+    const box = [isCrowded || layout.ids.length > 3, true]
       .flatMap((isBrief) => againstReceiver(message, sizeOf(withText(message, frame), isBrief), layout))
       .find((one) => isFree(one, 0, message.receiver) && isClear(headOf(message, one, layout)));
     if (!box) continue;
@@ -235,7 +235,10 @@ function restingPlaces(frame, layout, beat) {
         return turn < 0 || !box || (index < turn ? left(box) < left(point) : left(point) < left(box));
       });
     const named = { ...withText(message, frame), copies };
-    const usual = sizeOf(named, isCrowded);
+    // Only the beat's own messages on a small ring have the full size, and those whose labels need it.
+    const mayShrink = labelOf(named, true) === labelOf(named, isCrowded);
+    const isMinor = rank(message) < 2 || layout.ids.length > 3;
+    const usual = sizeOf(named, isCrowded || (mayShrink && isMinor));
     // On the line of the beat's request, an older message would seem to be that request.
     /** @param {Point} point */
     const coversWire = (point) =>
@@ -251,8 +254,6 @@ function restingPlaces(frame, layout, beat) {
     // Heartbeats that travel the same way share one dot.
     const way = labelOf(named, false) ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };
-    // The beat's message becomes smaller to stay on its link, unless that would shorten its label.
-    const mayShrink = rank(message) === 2 && labelOf(named, true) === labelOf(named, isCrowded);
     const box = dots.get(way) ??
       search(usual, 20, ALONG) ??
       search(usual, 8, ALONG) ??
