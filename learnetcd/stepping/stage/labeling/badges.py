@@ -45,7 +45,7 @@ class Pending:
 
 @dataclass(frozen=True, slots=True)
 class MessageText:
-    """The words on a message, and any beside it."""
+    """The words on a message, and an optional remark."""
 
     id: str
     label: str
@@ -110,7 +110,7 @@ def pending_in(frame: Frame, meter: Meter) -> list[Pending]:
 
 
 def pending_slots(frame: Frame, meter: Meter) -> list[Pending]:
-    """The same beside a ring. That shows the replies too, so a long meter does not repeat them."""
+    """The pending members to draw. A long meter omits the replies, which the ring shows."""
     if meter.reached:
         return []
     is_short = meter.slots <= SHORT_METER_SLOTS
@@ -132,7 +132,8 @@ def text_of(frame: Frame, message: Message) -> MessageText:
     if message.held:
         label = join_labels(filter(None, ("‖", label)), " ")
     has_crashed = any(one.id == message.sender and one.status == "crashed" for one in frame.members)
-    is_notable = bool(label) or message.kind == "heartbeat"  # a crash is said to stop those
+    # Without a remark, a last heartbeat would contradict "its heartbeats stop".
+    is_notable = bool(label) or message.kind == "heartbeat"
     if has_crashed and is_notable and _is_first_of_broadcast(frame, message):
         remark = "sent before", f"{frame.name(message.sender)} crashed"
         return MessageText(message.id, label, remark)

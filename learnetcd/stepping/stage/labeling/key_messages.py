@@ -59,7 +59,7 @@ def deciding_arrivals(
     causes = [one for one in arrived if any(_is_same_news(one, cause) for cause in causes)]
     traveling = [one for one in beat.after.messages if _is_among(one, subjects)]
     sent = {flight.message.id for flight in beat.flights if flight.start == 0}
-    if beat.topic == "resend":  # its response cannot stand for the entry that was missing
+    if beat.topic == "resend":  # the caption is about the entry, so keep it despite its response
         sent.clear()
     responders = {one.sender for one in traveling if one.id in sent}
     replies = [one for one in causes if one.kind in ("ballot", "ack", *REJECTIONS)]

@@ -235,7 +235,7 @@ function restingPlaces(frame, layout, beat) {
         return turn < 0 || !box || (index < turn ? left(box) < left(point) : left(point) < left(box));
       });
     const named = { ...withText(message, frame), copies };
-    // Only the beat's own messages on a small ring have the full size, and those whose labels need it.
+    // A minor message is drawn smaller, unless that would shorten its label.
     const mayShrink = labelOf(named, true) === labelOf(named, isCrowded);
     const isMinor = rank(message) < 2 || layout.ids.length > 3;
     const usual = sizeOf(named, isCrowded || (mayShrink && isMinor));
