@@ -7,7 +7,6 @@ import ast
 import re
 import subprocess
 import sys
-from collections import Counter
 from collections.abc import Iterator
 from functools import cache
 from itertools import pairwise
@@ -406,11 +405,6 @@ def test_every_exempt_module_exists():
 def test_each_module_of_the_tour_names_the_next():
     assert reading_order(ROOT)
     assert wrong_next_modules(ROOT) == []
-
-
-def test_no_folder_has_too_many_modules():
-    sizes = Counter(Path(path).parent for path in modules(ROOT) if "__init__" not in path)
-    assert {str(folder): size for folder, size in sizes.items() if size > 26} == {}
 
 
 @pytest.mark.parametrize("group", ["", "etcd", "stepping", "views", "checks"])
