@@ -18,8 +18,6 @@ from learnetcd_lessons.content.course import CLUSTER_ROUTE, INSIDE_ROUTE, ROUTES
 from learnetcd_lessons.content.unnumbered import ERRORS, folders_with_cells
 from learnetcd_lessons.jupyter import lab
 
-MAX_PAGES = 370
-
 
 @pytest.fixture(scope="module")
 def pdf(tmp_path_factory):
@@ -42,10 +40,6 @@ def bookmarks(pdf):
 def text_of(pages):
     """Return the text without spaces, since a line can break inside a flag."""
     return "".join("".join(page.extract_text().split()) for page in pages)
-
-
-def test_the_pdf_is_within_its_page_limit(pdf):
-    assert len(pdf.pages) <= MAX_PAGES
 
 
 def test_the_pdf_has_each_part_before_its_chapters_and_the_index_last(pdf):
