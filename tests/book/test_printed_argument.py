@@ -9,6 +9,7 @@ import pytest
 from learnetcd_book.printed import chapter as printed
 from learnetcd_book.printed import document, markup
 from learnetcd_book.printed.predictions import predictions
+from learnetcd_book.printed.solutions import solved_in_place
 from learnetcd_lessons.checks.exercise import ClientProgram, Commands, MakeIt
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
@@ -125,13 +126,33 @@ def entry_of(name, title):
     return rest.partition("#answer.with")[0]
 
 
+@cache
+def solved_in_chapters():
+    return {
+        (slug, name) for slug, folder in FOLDERS.items() for name in solved_in_place(folder.body())
+    }
+
+
+def test_a_walk_through_follows_its_exercise_and_the_appendix_does_not_repeat_it():
+    solved = [
+        (name, each) for name, each in exercises() if (name, each.name) in solved_in_chapters()
+    ]
+    assert len(solved) >= 9
+    for name, exercise in solved:
+        heading = f'#exercise([#"Exercise"], [{markup.inline(exercise.title)[:-1]}'
+        after_task = files()[f"{name}.typ"].partition(heading)[2].partition("#exercise(")[0]
+        assert '#strong[#"Our solution"]' in after_task, exercise.name
+        assert "Our solution" not in entry_of(name, exercise.title), exercise.name
+
+
 def test_each_client_program_and_each_puzzle_has_labeled_hints_and_a_solution():
     solved = [pair for pair in exercises() if isinstance(pair[1], ClientProgram | MakeIt)]
     assert len(solved) > 20
     for name, exercise in solved:
         entry = entry_of(name, exercise.title)
         assert '#ragged([#emph[#"Hint 1."]' in entry  # which puts it below the title
-        assert re.search("Hint 1.*Hint 2.*Our solution.*#listing", entry, re.S), exercise.name
+        if (name, exercise.name) not in solved_in_chapters():
+            assert re.search("Hint 1.*Hint 2.*Our solution.*#listing", entry, re.S), exercise.name
         assert not re.search(r'(#listing\("|\\n)\(', entry), (
             exercise.name
         )  # a phrase, not a command

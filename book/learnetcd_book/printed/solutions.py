@@ -25,21 +25,28 @@ class Solution(NamedTuple):
 
 
 def solution_parts(chapter: Chapter, parts: Sequence[lesson.Part]) -> dict[str, list[lesson.Part]]:
-    """Return the parts that give each exercise away, with the paragraphs that introduce them."""
+    """Return the parts that move to each exercise's hints, with their introductions."""
     solutions: dict[str, list[lesson.Part]] = defaultdict(list)
-    exercise = ""
     for before, part in pairwise(parts):
         match part:
-            case lesson.ExercisePart(name):
-                exercise = name
-            case lesson.Prose() if part.is_solution:
-                solutions[exercise].append(part)
             case lesson.WorkedPart(name):
                 solutions[name].append(part)
             case lesson.Source(symbol) if solved := chapter.exercise_solved_by(symbol):
                 introduction = [before] if isinstance(before, lesson.Prose) else []
                 solutions[solved.name] += [*introduction, part]
     return solutions
+
+
+def solved_in_place(parts: Sequence[lesson.Part]) -> set[str]:
+    """Return the exercises whose solution the chapter itself walks through."""
+    solved = set()
+    exercise = ""
+    for part in parts:
+        if isinstance(part, lesson.ExercisePart):
+            exercise = part.exercise
+        elif isinstance(part, lesson.Prose) and part.is_solution:
+            solved.add(exercise)
+    return solved
 
 
 def reference_solution(owner: Chapter, exercise: Exercise) -> str:
