@@ -29,9 +29,10 @@ with LiveCluster(3) as cluster:
 
 
 @pytest.mark.plain(reason="compiled functions are not profiled")
-def test_a_put_runs_every_function_between_the_socket_and_the_response():
-    write_path, heading, _ = (ROOT / "docs/tour.md").read_text("utf-8").partition("## Afterward")
-    assert heading
-    named = {symbol_of(link) for link in SOURCE_LINK.finditer(write_path)}
+def test_a_put_runs_every_part_that_the_real_server_adds():
+    section = (ROOT / "docs/tour.md").read_text("utf-8").split("## What the real server adds")[1]
+    parts, _ = section.split("The server also saves")
+    named = {symbol_of(link) for link in SOURCE_LINK.finditer(parts)}
+    assert named
     called = subprocess.check_output([sys.executable, "-c", PUT], text=True).split()
     assert named - set(called) == set()

@@ -40,7 +40,7 @@ PARTS = (
             "README": "all pages of the manual, and learnetcd's ten terms",
             "tutorial": "an election, a write, a fault, a snapshot and a hook, in 25 minutes",
             "tiny": "run, read and change the smallest complete etcd",
-            "tour": "follow one write through the full edition, function by function",
+            "tour": "follow a put and a restart through the full edition, function by function",
         },
     ),
     Part(
@@ -56,7 +56,7 @@ PARTS = (
             "lessons": "take the course, and keep your work",
             "notebooks": "solve exercises and script clusters in Jupyter",
             "python": "step, observe and break a cluster from a program, with hooks",
-            "examples": "a view of your own, a property test and a load balancer",
+            "examples": "a view of your own, a property test, a load balancer and a plain driver",
             "teaching": "give and write lectures",
             "syllabus": "plan a unit of two or six weeks",
             "grading": "hand out assignments, and grade a class",

@@ -16,7 +16,7 @@ confirmed in order, however, so it may have to wait for an earlier one.
 
 Source: etcd 2.3 etcdserver/raft.go; raft.MustSync; Thesis §10.2.1 for writing in parallel.
 
-Read next: `etcd.server.group_commit`.
+Read next: `etcd.storage.wal`.
 """
 
 from __future__ import annotations

@@ -7,6 +7,8 @@
 The driver has already read the files into a `StoredState` (`learnetcd.etcd.storage.replay`).
 
 Source: Thesis §3.8, §5.1.
+
+Read next: `etcd.raft.election`.
 """
 
 from __future__ import annotations

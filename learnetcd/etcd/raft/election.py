@@ -13,6 +13,8 @@ Source: Raft §5.2, §5.4.1, Figure 2; Thesis §9.6 for pre-vote, §6.2 for chec
 Without these rules, one term could have two leaders, or a leader could lack a committed entry.
 
 Left out: preferring some members as leaders.
+
+Read next: `etcd.server.member_driver`.
 """
 
 from __future__ import annotations

@@ -9,6 +9,8 @@ are applied in batches, and the member sends heartbeats in between. A single ent
 is executed in a thread (`etcd.member.api_v3.v3_execution`). Later entries wait for it, as in etcd.
 
 Source: etcd 3.4 etcdserver/server.go, run: entries are applied outside the Raft goroutine.
+
+Read next: `etcd.server.transport.link`.
 """
 
 from __future__ import annotations

@@ -10,8 +10,6 @@ Writes run in a worker thread, one at a time. This includes snapshots, each of w
 together with the matching v3 store. A failed write stops the member.
 
 Source: etcd 3.4 mvcc/backend/backend.go.
-
-Read next: `etcd.member.snapshots`.
 """
 
 from __future__ import annotations

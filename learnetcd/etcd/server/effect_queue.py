@@ -8,6 +8,8 @@ to the back of the queue, so that they overtake nothing.
 
 The queue pauses at any of the `gates` that a user holds, and while it needs a snapshot to be saved.
 Otherwise, `run(effects)` amounts to `for effect in effects: perform(effect)`.
+
+Read next: `etcd.server.applier`.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ because a retry could report success even though the data has been lost.
 
 Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
 
-Read next: `etcd.storage.wal`.
+Read next: `etcd.server.effect_queue`.
 """
 
 from __future__ import annotations

@@ -23,7 +23,7 @@ work that it has put off, such as a compaction.
 
 Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
 
-Read next: `etcd.member.member`.
+Read next: `etcd.server.group_commit`.
 """
 
 from __future__ import annotations

@@ -20,7 +20,7 @@ writes (etcd #13509).
 
 Source: etcd 3.4 etcdserver/server.go NewServer, wal/wal.go.
 
-Read next: `etcd.raft.election`.
+Read next: `etcd.member.recovery`.
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ An invalid request is rejected before it writes anything. These functions only r
 
 Source: etcd 3.4 etcdserver/apply.go (Put, DeleteRange), mvcc/kvstore_txn.go (put, delete).
 
-Read next: `etcd.server.v3.grpc_connection`.
+Read next: `etcd.member.snapshots`.
 """
 
 from __future__ import annotations

@@ -15,8 +15,6 @@ sent. This also prevents a client that never reads from exhausting our memory. A
 is served in time slices, so that it cannot delay heartbeats and other clients.
 
 Source: Go's net/http server.go (one goroutine reads ahead while another responds).
-
-Read next: `etcd.server.database`.
 """
 
 from __future__ import annotations

@@ -17,6 +17,8 @@ soon as its write was applied would wake each client separately.
 Callbacks must not block, and must tolerate being called when there is nothing to read.
 
 Source: epoll(7), kqueue(2): their own descriptor becomes readable when an event is pending.
+
+Read next: `etcd.server.v3.grpc_connection`.
 """
 
 from __future__ import annotations

@@ -16,6 +16,8 @@ A stream that is silent for five seconds is considered dead, even if the operati
 the connection open. Each stream therefore sends its own heartbeat three times per timeout.
 
 Source: etcd 3.4 etcdserver/api/rafthttp/peer.go, stream.go, pipeline.go, snapshot_sender.go.
+
+Read next: `etcd.server.http.poller`.
 """
 
 from __future__ import annotations

@@ -15,7 +15,7 @@ frames, and silently closes the connection after others.
 
 Source: RFC 9113; gRPC over HTTP2; grpc-go internal/transport/http2_server.go.
 
-Read next: `etcd.server.http.connection`.
+Read next: `etcd.server.v3.handlers`.
 """
 
 from __future__ import annotations

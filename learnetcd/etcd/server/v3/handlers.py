@@ -17,7 +17,7 @@ When authentication is enabled, they require the root role, or at least a user.
 
 Source: etcd 3.4 etcdserver/api/v3rpc (interceptor.go for the checks before each call).
 
-Read next: `etcd.server.member_driver`.
+Read next: `etcd.server.database`.
 """
 
 from __future__ import annotations
