@@ -161,6 +161,15 @@ def test_an_outage_loses_a_write_only_while_it_is_pending(results):
     assert set(outcomes) == {("pending", "old"), ("pending", "new"), ("ok", "new")}
 
 
+def test_a_later_term_beats_a_longer_log():
+    assert list(Cluster.from_logs("1 2 / 1 2 / 1 1 1").possible_leaders()) == ["S1", "S2"]
+
+
+def test_all_but_the_lowest_log_of_figure_8c_can_win():
+    cluster = Cluster.from_logs("1 2 4 / 1 2 / 1 2 / 1 / 1 3")
+    assert list(cluster.possible_leaders()) == ["S1", "S2", "S3", "S5"]
+
+
 def test_two_more_copies_shut_out_the_rival(results):
     assert "S5" in results(8).tried("shut_out").text
     assert "S5" not in Cluster.from_logs("1 2 4 / 1 2 4 / 1 2 4 / 1 / 1 3").possible_leaders()
@@ -174,7 +183,6 @@ def test_invariants_catch_bugs_that_no_client_notices(results):
         None: (False, False),
         "up-to-date": (True, True),
         "sync-before-reply": (True, True),
-        "sync-before-counting": (False, True),
         "own-term": (False, True),
     }
     ((losses, runs, alarms),) = run.numbers("fast_disks")
@@ -185,7 +193,7 @@ def test_a_serializable_read_is_stale_for_about_one_message(results):
     run = results(9)
     stale = {gap_ms: mean(reads) for gap_ms, reads in run["local"].items()}
     assert 1 == stale[0] > stale[5] > stale[15] > stale[25] == 0
-    assert not any(map(any, run["linearizable"].values()))
+    assert not any(run["stale_reads"](gap_ms=0, serializable=False))
 
 
 def test_sleeping_does_not_make_a_serializable_read_safe(results):
@@ -200,7 +208,7 @@ def test_an_isolated_store_reports_a_change_late_but_skips_none(results):
 
 def test_snapshots_bound_the_replay_except_after_a_burst(results):
     run = results(12)
-    assert run.printed(0).startswith("51 ")
+    assert run.printed(2).startswith("51 ")
     assert 15 <= max(map(max, run["replayed"].values())) < 20
     assert run.tried("burst").value >= 50
 

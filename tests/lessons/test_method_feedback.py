@@ -8,6 +8,7 @@ from learnetcd.stepping.tiny_cluster import failover
 from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters, exercise_by_id
+from learnetcd_lessons.content.definitions import markdown_listing
 from learnetcd_lessons.content.markup import hints_html
 from learnetcd_lessons.content.unnumbered import PAGES
 from learnetcd_lessons.grading import my_etcd
@@ -57,6 +58,30 @@ def test_the_naive_follower_drops_a_committed_write_and_reveals_no_later_answer(
     assert "violated" not in f"{result.sentence} {result.film}"
     views = [beat["code"] for beat in result.film["beats"] if beat.get("code")]
     assert [len(view["lines"]) for view in views if view["function"] == "advance_commit"] == [1]
+
+
+STRICT_VOTER = """
+from learnetcd.tiny.raft import HardState, RequestVoteReply
+
+def handle_vote_request(self, candidate, request):
+    last = self.log.last
+    up_to_date = request.last_term >= last.term and request.last_index >= last.index
+    granted = self.voted_for in ("", candidate) and up_to_date
+    if granted:
+        self.save(HardState(self.term, candidate))
+    self.send(candidate, RequestVoteReply(granted))
+"""
+
+
+def test_a_strict_voters_stall_is_blamed_on_the_denied_vote_and_not_on_its_timer(lesson_folder):
+    sentence = check(lesson_folder, "3.6", STRICT_VOTER).sentence
+    assert "RequestVote(last_index=3, last_term=4)" in sentence
+    assert "whatever its length" in sentence
+    assert "timer" not in sentence
+
+
+def test_a_listing_names_the_class_of_each_of_its_methods():
+    assert "methods of Log and Raft" in markdown_listing("raft", ["Log.last", "Raft.send"])
 
 
 def test_code_folds_a_method_until_it_is_solved_or_edited(tmp_path):

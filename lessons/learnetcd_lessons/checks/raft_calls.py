@@ -19,6 +19,8 @@ LOG = (1, 1, 3, 3)
 
 def check_vote(module: ModuleType) -> str:
     """Every request gets the right reply, and only a granted vote restarts the timer."""
+    # A wrong reply comes first: it can stall every election, and no change to the timer cures that.
+    timer_mistakes = []
     for voted_for, last_term, last_index in product(("", "S2", "S3"), (2, 3, 4), (3, 4, 5)):
         raft = _new_raft(module)
         raft.load(module.HardState(5, voted_for))
@@ -31,16 +33,27 @@ def check_vote(module: ModuleType) -> str:
             f"term {LOG[-1]}. S2 sends {request}."
         )
         if problem := _check_reply(raft, module.RequestVoteReply(granted)):
-            return f"{situation} {problem}"
+            return f"{situation} {problem} {_voting_rule(voted_for, last_term)}"
         if granted and raft.outbox[0].body.granted is not True:
             return f"{situation} `step` counts only `granted=True`, not {raft.outbox[0].body}."
-        if granted and raft.election_elapsed:
-            return f"{situation} S1 grants its vote, but does not reset its election timer."
-        if not granted and not raft.election_elapsed:
-            return f"{situation} S1 denies its vote, but resets its election timer."
         if not granted and raft.voted_for != voted_for:
             return f"{situation} S1 denies its vote, but changes `voted_for`."
-    return ""
+        if granted and raft.election_elapsed:
+            timer_mistakes.append(
+                f"{situation} S1 grants its vote, but does not reset its election timer."
+            )
+        if not granted and not raft.election_elapsed:
+            timer_mistakes.append(f"{situation} S1 denies its vote, but resets its election timer.")
+    return timer_mistakes[0] if timer_mistakes else ""
+
+
+def _voting_rule(voted_for: str, last_term: int) -> str:
+    """State the rule that decides a request."""
+    if voted_for:
+        return "A member votes for one candidate per term, and may repeat that vote (§5.2)."
+    if last_term == LOG[-1]:
+        return "If the last terms are equal, the candidate's log must be at least as long (§5.4.1)."
+    return "The log with the later last term is more up to date, whatever its length (§5.4.1)."
 
 
 def check_commit(module: ModuleType) -> str:

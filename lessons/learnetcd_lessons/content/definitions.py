@@ -40,8 +40,10 @@ def markdown_listing(module: str, names: Sequence[str], excerpts: Sequence[str] 
         code = dedent("\n".join(_excerpt(code, excerpt) for excerpt in excerpts))
         place += f", in {names[0]}"
     elif classes := [name.partition(".")[0] for name in names if "." in name]:
-        label = "class" if len(classes) == len(names) else "with methods of"
-        place += f", {label} {classes[0]}"
+        distinct = dict.fromkeys(classes)
+        is_one_class = len(distinct) == 1 and len(classes) == len(names)
+        label = "class" if is_one_class else "with methods of"
+        place += f", {label} {' and '.join(distinct)}"
     return f"```python\n# {place}\n{code}\n```"
 
 

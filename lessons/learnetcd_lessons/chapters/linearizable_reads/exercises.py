@@ -439,26 +439,24 @@ ANY_MEMBER = Quiz(
 
 AT_THE_LEADER = Quiz(
     name="at_the_leader",
-    question="A client sends its serializable reads only to the leader. That member's virtual "
-    "machine is frozen for a minute, and then resumes. What may the first read after the pause "
-    "return?",
+    question="A client sends its serializable reads only to the leader. A partition cuts that "
+    "member off from its peers, but not from the client. What may the client's reads return?",
     options=(
         Right(
-            "A value that was overwritten during the pause.",
+            "A value that was overwritten during the partition.",
             why="a deposed leader keeps its role until it sees a higher term or times out",
         ),
         Wrong(
             "Only the current value, because all writes go through the leader.",
             belief="M3",
             refuted_by="deposed-leader",
-            because="The others elect a new leader during the pause. In a similar case, S1 is "
-            "partitioned instead of frozen, and still serves reads while S2 leads a later term.",
+            because="The others elect S2 and commit a write, while S1 still serves reads.",
         ),
         Wrong(
-            "Only an error, because the member has stepped down by then.",
+            "Only an error, because the member can't reach a majority.",
             belief="",
-            refuted_by="paused-leader",
-            because="A paused leader notices nothing, and resumes believing that it still leads.",
+            refuted_by="deposed-leader",
+            because="A serializable read needs no other member, so S1 responds from its own store.",
         ),
     ),
 )
@@ -526,7 +524,7 @@ CHAPTER = read_chapter(
         Statement("A serializable read can be stale, even at the leader.", "deposed-leader"),
         Statement("A linearizable read needs a majority, but no log entry.", "linearizable-read"),
         Statement(
-            "A new leader must commit an entry from its own term before it serves reads.",
+            "A new leader serves no linearizable read until it commits an entry from its own term.",
             "read-new-leader",
         ),
     ),
