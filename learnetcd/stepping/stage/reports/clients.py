@@ -11,6 +11,7 @@ from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage.frames.clients import client_from_record, is_drawn, request_summary
 from learnetcd.stepping.stage.occurrences import ChangeKind, Phase, Transit
+from learnetcd.stepping.stage.reasons.requests import request_kind
 from learnetcd.stepping.stage.reports.report import Report
 
 FAULTS: dict[type[decisions.Decision], ChangeKind] = {
@@ -20,6 +21,7 @@ FAULTS: dict[type[decisions.Decision], ChangeKind] = {
     decisions.CutClient: "cut-off",
     decisions.HealClient: "reconnected",
 }
+READ_KINDS = {"read": "linearizable", "quorum-read": "linearizable", "local-read": "serializable"}
 
 
 def report_request(report: Report, names: Mapping[int, str]) -> None:
@@ -42,6 +44,7 @@ def report_request(report: Report, names: Mapping[int, str]) -> None:
         sender=names.get(record.request_id, "client"),
         receiver=record.member,
         label=request_summary(record, report.span.after),
+        read_kind=READ_KINDS.get(request_kind(record.request), ""),
     )
     end: Phase = "lost" if record.is_connection_refused else "arrived"
     report.occurrences += [sent, sent._replace(phase=end)]

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from learnetcd.etcd.raft.entry import Entry
+from learnetcd.etcd.raft.quorum import majority
 from learnetcd.etcd.tracing import (
     TraceEvent,
     elections,
@@ -18,7 +21,8 @@ from learnetcd.stepping.session.build_views.request_outcomes import entry_reques
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.occurrences import ChangeKind
+from learnetcd.stepping.stage.meters import voters_in
+from learnetcd.stepping.stage.occurrences import BY_LEASE, ChangeKind
 from learnetcd.stepping.stage.reasons.disks import lost_indexes
 from learnetcd.stepping.stage.reports.report import MAX_NAMED_ENTRIES, Report, entry_names
 
@@ -54,7 +58,9 @@ def _report_role(report: Report, member: int, event: TraceEvent) -> None:
     campaign = [f"campaign-{member}"]
     match event:
         case elections.ElectionStarted() if isinstance(report.step.decision, decisions.Campaign):
-            report.add_change("forced", member, names=campaign)
+            report.add_change(
+                "forced", member, names=campaign, term=0 if event.pre_vote else event.term
+            )
         case elections.ElectionStarted(pre_vote=True):
             report.add_change("pre-campaigned", member, names=campaign)
         case elections.ElectionStarted(term=term):
@@ -65,14 +71,15 @@ def _report_role(report: Report, member: int, event: TraceEvent) -> None:
                 report.add_change("campaigned", member, str(term), causes=pre_votes, names=campaign)
         case elections.BecameLeader(term=term):
             votes = [f"vote-{member}-{voter}-{term}" for voter in event.voters]
-            report.add_change("elected", member, causes=campaign + votes)
+            tally = _tally(report, member, event.voters)
+            report.add_change("elected", member, causes=campaign + votes, term=term, tally=tally)
         case elections.CandidateGaveUp(term=term) if report.step.has(elections.ElectionLost):
             rejections = (f"rejection-{member}-{peer}-{term}" for peer in peers)
             report.add_change("gave-up", member, causes=rejections)
         case elections.CandidateGaveUp():
             report.add_change("gave-up", member)
-        case elections.LeaderSteppedDown():
-            report.add_change("stepped-down", member)
+        case elections.LeaderSteppedDown(old_term=old_term, term=term):
+            report.add_change("stepped-down", member, term=term if term > old_term else 0)
         case storage.MemberStarted():
             report.add_change("started", member)
 
@@ -95,11 +102,13 @@ def _report_vote(report: Report, member: int, event: TraceEvent) -> None:
 
 
 def _report_log(report: Report, member: int, event: TraceEvent) -> None:
-    def add(kind: ChangeKind, first: int, last: int, causes: list[str]) -> None:
+    def add(kind: ChangeKind, first: int, last: int, causes: list[str], tally: str = "") -> None:
         indexes = range(first, last + 1)
         names = entry_names("committed" if kind == "learned-commit" else kind, member, indexes)
         text = _describe(report.span.after, member, last)
-        report.add_change(kind, member, text, indexes=indexes, causes=causes, names=names)
+        report.add_change(
+            kind, member, text, indexes=indexes, causes=causes, names=names, tally=tally
+        )
 
     match event:
         case replication.LeaderAppended(first=first, last=last):
@@ -113,7 +122,9 @@ def _report_log(report: Report, member: int, event: TraceEvent) -> None:
                 f"saved-{member}-{last}" if holder == member else f"counted-{member}-{holder}"
                 for holder in event.verdict.facts.copies
             ]
-            add("committed", first, last, copies)
+            add(
+                "committed", first, last, copies, _tally(report, member, event.verdict.facts.copies)
+            )
         case replication.CommitLearned(first=first, last=last):
             leader = report.step.packet.sender if report.step.packet else 0
             add("learned-commit", first, last, [f"committed-{leader}-{last}"])
@@ -143,10 +154,14 @@ def _report_save(report: Report, member: int) -> None:
 def _report_service(report: Report, member: int, event: TraceEvent) -> None:
     match event:
         case membership.ConfigurationChanged():
-            report.add_change("reconfigured", member)
+            sizes = map(len, voters_in(report.span.after, member).values())
+            tally = " and ".join(f"{majority(size)} of {size}" for size in sizes)
+            report.add_change("reconfigured", member, tally=tally)
         case membership.ReadIndexGiven():
-            replies = (f"confirmed-{member}-{peer}" for peer in event.verdict.facts.answered)
-            report.add_change("confirmed-read", member, causes=replies)
+            facts = event.verdict.facts
+            replies = (f"confirmed-{member}-{peer}" for peer in facts.answered)
+            tally = BY_LEASE if facts.lease else _tally(report, member, {member, *facts.answered})
+            report.add_change("confirmed-read", member, causes=replies, tally=tally)
         case membership.ReadDropped():
             report.add_change("dropped-read", member)
         case replication.ProposalDropped():
@@ -155,6 +170,14 @@ def _report_service(report: Report, member: int, event: TraceEvent) -> None:
             report.add_change("expired", member, f"lease {lease_label(lease)}")
         case storage.KeysExpired(keys=keys):
             report.add_change("expired", member, join_labels(map(key_label, keys)))
+
+
+def _tally(report: Report, member: int, counted: Collection[int]) -> str:
+    """`2 of 3`, or in a joint configuration `2 of 3 old, 3 of 3 new`."""
+    return ", ".join(
+        f"{len({*counted} & {*voters})} of {len(voters)} {group}".strip()
+        for group, voters in voters_in(report.span.before, member).items()
+    )
 
 
 def _requests_in(report: Report, member: int, indexes: range) -> list[str]:

@@ -34,6 +34,8 @@ class Report:
         indexes: range = range(0),
         causes: Iterable[str] = (),
         names: Iterable[str] = (),
+        term: int = 0,
+        tally: str = "",
     ) -> None:
         """Add a change that follows from the latest occurrence, and from any further causes."""
         change = Change(
@@ -46,6 +48,8 @@ class Report:
             indexes=indexes,
             causes=(*self.latest, *causes),
             names=tuple(names),
+            term=term,
+            tally=tally,
         )
         self.occurrences.append(change)
         if isinstance(party, int) and kind not in DROPS:
