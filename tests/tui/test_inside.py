@@ -34,6 +34,7 @@ def test_a_crash_at_a_box_shows_inside_and_its_election_in_the_cluster():
         assert "only if the next leader has its entry" in user.screen
         await user.type("right")
         assert "[Cluster]" in user.screen
+        assert "The picture is now Cluster" in user.screen
 
     use(app_after_election(), scenario, SMALL)
 
@@ -81,5 +82,20 @@ def test_during_the_tour_a_member_that_is_selected_at_a_box_gets_the_next_write(
         user.app.player.hints.is_touring = True
         await user.type("P", "enter", "tab", "1", "P")
         assert "put at S1" in user.screen
+
+    use(app_after_election(), scenario, SMALL)
+
+
+def test_a_restart_stays_in_memory_until_the_key_is_back_and_the_rows_hold_still():
+    async def scenario(user):
+        await user.type("P", "enter", "tab", *["right"] * 3, "K", "U")
+        assert "The picture is now Memory" in user.screen
+        places = set()
+        for text in ("store starts empty", "read the WAL", "wins", "commits", "now holds x=1"):
+            assert text in user.screen
+            lines = user.screen.splitlines()
+            places |= {(y, line.index("WAL")) for y, line in enumerate(lines) if "  WAL" in line}
+            await user.type("right")
+        assert len(places) == 1
 
     use(app_after_election(), scenario, SMALL)

@@ -100,8 +100,21 @@ def test_disk_that_fakes_fsync_marks_the_leader_and_then_the_client_as_wrong():
 def test_recovery_loads_the_snapshot_and_the_entries_after_it():
     board = chapter_board(12, "snapshot-and-replay")
     assert tiles(board, "snapshot") == [("x=3 y=1", "filled")]
-    assert tiles(board, "log") == [("discarded", "dashed"), ("z=1", "filled")]
-    assert {arrow.target for arrow in board.arrows} == {"store prefix", "log 5"}
+    assert tiles(board, "log") == []
+    beats = Stage(played(chapter_by_number(12).scene("snapshot-and-replay"))).beats()[-4:]
+    assert tiles(beats[1].board, "log") == [("discarded", "dashed"), ("z=1", "filled")]
+    assert [[(arrow.source, arrow.target) for arrow in beat.board.arrows] for beat in beats] == [
+        [("snapshot prefix", "store prefix")],
+        [("WAL 5", "log 5")],
+        [("peer 5", "log 5")],
+        [("log 5", "store prefix")],
+    ]
+
+
+def test_a_new_request_lights_its_boxes_although_the_previous_one_had_the_same():
+    for scene in ("store-last", "two-reads"):
+        beat = Stage(played(chapter_by_number(2).scene(scene))).beats()[1]
+        assert {tile.id for tile in beat.board.tiles} <= set(beat.subjects)
 
 
 def test_a_long_log_shows_its_last_entries():

@@ -293,3 +293,23 @@ def test_the_lit_box_is_always_in_the_picture_of_overlapping_requests():
             assert lit(controller) in {*tiles, None}
         controller.member = member
         controller.do("put", f"y={member}")
+
+
+def test_idle_time_ahead_does_not_swallow_the_last_boxes():
+    controller = walking()
+    press_next(controller, len(WRITE) + 12)
+    while lit(controller) != "Raft commit":
+        controller.boxes.back()
+    assert list(boxes(controller)) == WRITE[-3:]
+
+
+def test_the_code_of_an_idle_picture_is_that_of_its_request():
+    controller = walking()
+    press_next(controller, len(WRITE) + 3)
+    assert function(controller) == "respond_if_waiting"
+
+
+def test_the_code_of_an_fsync_says_who_runs_it():
+    controller = walking()
+    press_next(controller, 2)
+    assert "Wal.sync" in str(catalog.build("code", Subject.of(controller)))

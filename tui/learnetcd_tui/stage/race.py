@@ -14,6 +14,7 @@ from learnetcd.stepping.session.session import stepper_of
 from learnetcd.stepping.stage import Frame, StageView, Stop
 from learnetcd.stepping.stage.animation.race import Race
 from learnetcd.stepping.stage.pictures.catalog import RAFT
+from learnetcd.stepping.stage.pictures.news import SHOWS_TIMERS
 from learnetcd.stepping.stage.run import Beats
 from learnetcd.views.controller import play
 from learnetcd.views.controller.controller import Controller
@@ -135,6 +136,7 @@ class SessionRace(ShownRace):
         stage = self._controller.stage
         if stage.view().picture != RAFT:
             stage.show(RAFT)
+            self._controller.notice = SHOWS_TIMERS
 
     @contextmanager
     def interrupting(self) -> Iterator[None]:

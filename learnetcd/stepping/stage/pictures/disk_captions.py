@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from learnetcd.etcd.tracing import member_name, replication, storage
+from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.simulator.decisions import CommitBackend, Crash
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures import contents, recovery, recovery_story
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.wal import WalContents, has_torn_record, read_wal
 from learnetcd.stepping.stage.reasons import disks, faults, snapshots
@@ -80,6 +80,8 @@ def _describe_progress(
             template = "{member} starts and reads its {snapshot} and its {wal}."
             return say(template, disks.RECOVERY, member=name, snapshot=SNAPSHOT, wal=WAL)
         return say("{member} starts and reads its {wal}.", disks.RECOVERY, member=name, wal=WAL)
+    if any(step.has(elections.BecameLeader) for step in context.steps):
+        return None  # Raft's caption reports the election
     if storage.StoreRestored in kinds:
         template = "{member} replaces its {store} with the leader's {snapshot}."
         return say(template, log_reasons.SNAPSHOT, member=name, store=STORE, snapshot=SNAPSHOT)
@@ -106,6 +108,9 @@ def _describe_progress(
         entries = _entries(handled[0].index, handled[-1].index, "committed")
         template = "{member} skips {entries}, up to its consistent index."
         return say(template, disks.CONSISTENT_INDEX, member=name, entries=entries)
+    if boxes := recovery.shown_boxes(context):
+        story = recovery_story.tell(boxes[-1], context)
+        return Caption(story.caption, story.reason)
     if new.synced_index > old.synced_index:
         entries = _entries(old.synced_index + 1, new.synced_index, "entry")
         return say("{member} syncs {entries} to its WAL.", disks.SYNC, member=name, entries=entries)

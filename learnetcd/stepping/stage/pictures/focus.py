@@ -29,6 +29,8 @@ def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
     after = replace(after, rows=tuple(_with_refill(row, before) for row in after.rows))
     caption = Sentence(*(_link_to_board(part, after) for part in beat.sentence))
     known = {part.id: _facts(part, before) for part in before.parts}
+    if after.request > before.request:  # its boxes look like those of the previous request
+        known |= {tile.id: set() for tile in after.tiles}
     news = [part.id for part in after.parts if _facts(part, after) - known.get(part.id, set())]
     ids = [*after.subjects, *news, *caption.elements]
     if not ids:  # only time has passed, which shows on the countdowns

@@ -8,6 +8,10 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures.disk import DISK
 from learnetcd.stepping.stage.steps import Step
 
+SHOWS_ELECTION = "The picture is now Cluster, because the members need a leader."
+SHOWS_TIMERS = "The picture is now Cluster, which shows the election timers."
+SHOWS_NEWS = "The picture is now Cluster, which shows faults and elections."
+
 
 def is_hidden_news(step: Step, picture: str, member: int) -> bool:
     """Whether a board about a member leaves out a step's fault or election."""

@@ -54,6 +54,8 @@ class BeatContext:
     """The member that has applied the most, even if it has crashed. See `Memory.furthest`."""
     furthest_before: Member | None = None
     """The same at the start of the beat."""
+    box: str = ""
+    """The one part of a recovery to show, such as `load`; empty for the whole beat."""
 
     def request_caption(self, sentence: str, record: ClientRecord) -> Caption:
         """Give a sentence about a request the reason for that request's state."""

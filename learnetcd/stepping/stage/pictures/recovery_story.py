@@ -1,0 +1,156 @@
+"""What is said about each box of a recovery. At 80 columns, each text fits on one line.
+
+read the WAL                                                    the label of the arrow
+S2 reads its WAL: term 1, its vote for S1, and entry 5.         the caption
+S2 applies an entry only once it knows that it is committed.    the aside
+"""
+
+from __future__ import annotations
+
+from learnetcd.etcd.member.member import Member
+from learnetcd.etcd.tracing import elections, member_name, replication, storage
+from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.stepping.stage.pictures.recovery import latest_recovery
+from learnetcd.stepping.stage.pictures.request_stages import TracedStage
+from learnetcd.stepping.stage.pictures.request_story import Story
+from learnetcd.stepping.stage.pictures.wal import has_torn_record
+from learnetcd.stepping.stage.reasons import disks
+from learnetcd.stepping.stage.reasons import replication as reasons
+from learnetcd.stepping.stage.sentence import compose
+
+KEYS_LENGTH = 20
+"""The characters that a caption has for the keys of a store."""
+
+
+def tell(box: TracedStage, context: BeatContext) -> Story:
+    """Describe a box, given a beat that has no later one."""
+    world = context.world
+    member = world.member(contents.shown_member(context))
+    name = member_name(member.id)
+    match box.source:
+        case storage.MemberStarted() if box.name == "load":
+            return _load(world, member, box)
+        case storage.MemberStarted() as event:
+            return _read(context, member, box, event)
+        case elections.BecameLeader(term=term):
+            caption = f"{member_name(box.member)} wins the election for term {term}."
+            aside = f"Until now, no leader could tell {name} which entries are committed."
+            if box.member == member.id:
+                aside = "To learn what is committed, it must first commit an entry of its own term."
+            return Story(caption, reasons.COMMIT_LEARNED, aside=aside)
+        case replication.CommitLearned():
+            return _learn_commit(context, member, box)
+        case replication.EntryCommitted(last=last):
+            caption = f"As the leader, {name} commits entry {last}, and with it all earlier ones."
+            return Story(caption, reasons.COMMIT, aside="Now it can apply them (✓).")
+        case replication.EntriesAccepted(leader=leader):
+            return _fetch(member, box, leader)
+        case storage.EntryApplied():
+            return _apply(world, member, box)
+        case replication.SnapshotAccepted(leader=leader):
+            sender = member_name(leader)
+            caption = f"{sender} has discarded entries that {name} lacks, so it sends its snapshot."
+            aside = f"It replaces {name}'s log. The store follows once the snapshot is on disk."
+            return Story(caption, reasons.SNAPSHOT, "send the snapshot", aside)
+        case _:
+            template = "{name} saves the snapshot, and replaces its store with it: {keys}."
+            caption = compose(template, name=name, keys=_keys(member))
+            return Story(
+                caption, reasons.SNAPSHOT, "install the snapshot", _describe_lag(world, member)
+            )
+
+
+def _load(world: World, member: Member, box: TracedStage) -> Story:
+    name = member_name(member.id)
+    template = "{name} restarts, and loads its store from its {file}: {keys}."
+    if loaded := world.machine(member.id).loaded:
+        caption = compose(template, name=name, file="database", keys=_keys(member))
+        aside = "The database has no consistent index, so no entry will be skipped."
+        if index := loaded.store.consistent_index:
+            aside = f"Its consistent index says that this covers the entries up to {index}."
+        return Story(caption, disks.CONSISTENT_INDEX, "load the database", aside)
+    if box.indexes:
+        caption = compose(template, name=name, file="snapshot", keys=_keys(member))
+        aside = f"The crash erased its memory. The snapshot covers {_entries(box)}."
+        return Story(caption, disks.RECOVERY, "load the snapshot", aside)
+    caption = f"{name} restarts. It has no snapshot to load, so its store starts empty."
+    return Story(caption, disks.RECOVERY, aside="The crash erased its memory, but not its disk.")
+
+
+def _read(
+    context: BeatContext, member: Member, box: TracedStage, event: storage.MemberStarted
+) -> Story:
+    name = member_name(member.id)
+    vote = f", its vote for {member_name(event.vote)}," if event.vote else ""
+    entries = _entries(box) if box.indexes else "no entries"
+    caption = f"{name} reads its WAL: term {event.term}{vote} and {entries}."
+    known = member.raft.log.commit_index
+    if has_torn_record(context.before, member.id):
+        aside = "It discards the torn record at the end."
+    elif not box.indexes:
+        aside = "It needs only the entries after its snapshot." if event.snapshot_index else ""
+    elif known in box.indexes:
+        aside = f"The WAL also says that the entries up to {known} are committed (✓)."
+    else:
+        aside = "It can apply nothing yet, because the WAL does not say what is committed."
+    return Story(caption, disks.RECOVERY, "read the WAL", aside)
+
+
+def _learn_commit(context: BeatContext, member: Member, box: TracedStage) -> Story:
+    name = member_name(member.id)
+    last = box.indexes[-1]
+    caption = f"The leader tells {name} that the entries up to {last} are committed (✓)."
+    recovery = latest_recovery(context)
+    aside = "Now it can apply them."
+    if recovery and box.indexes[0] <= recovery.last_index:
+        aside = f"Before the crash, {name} saved entries, but not that they were committed."
+    if last == member.raft.log.last_index < GroundTruth(context.world).commit_index:
+        caption = f"The leader tells {name} that all entries in {name}'s log are committed (✓)."
+        aside += f"\nThe leader stops at {last}, because {name} lacks entry {last + 1}."
+    return Story(caption, reasons.COMMIT_LEARNED, f"“committed up to {last}”", aside)
+
+
+def _fetch(member: Member, box: TracedStage, leader: int) -> Story:
+    name = member_name(member.id)
+    caption = f"{member_name(leader)} sends {_entries(box)}, which {name} lacked."
+    aside = f"{name} adds new entries to its log and its WAL, as every follower does."
+    if (known := member.raft.log.commit_index) > member.applied_index:
+        aside = f"{name} also knows now that the entries up to {known} are committed (✓)."
+    return Story(caption, reasons.RECEIVED, f"send {_entries(box)}", aside)
+
+
+def _apply(world: World, member: Member, box: TracedStage) -> Story:
+    name = member_name(member.id)
+    aside = _describe_lag(world, member)
+    if box.name == "skip":
+        caption = f"{name} skips {_entries(box)}, which its consistent index covers."
+        return Story(caption, disks.CONSISTENT_INDEX, aside=aside)
+    template = "{name} applies {entries}, so its store now holds {keys}."
+    if not contents.store_contents(member):
+        template = "{name} applies {entries} to its store, which holds no keys."
+    caption = compose(template, name=name, entries=_entries(box), keys=_keys(member))
+    loaded = world.machine(member.id).loaded
+    if loaded and loaded.store.consistent_index == box.indexes[0] - 1 > 0:
+        aside = f"Its consistent index covers the earlier ones. {aside}"
+    return Story(caption, reasons.REPLAY, f"apply {_entries(box)}", aside)
+
+
+def _describe_lag(world: World, member: Member) -> str:
+    name = member_name(member.id)
+    if member.applied_index < GroundTruth(world).commit_index:
+        return f"{name} is still behind."
+    if member.applied_index < member.raft.log.last_index:
+        return "The rest is not committed yet."
+    return f"{name} has caught up."
+
+
+def _entries(box: TracedStage) -> str:
+    return replication.describe_entries(box.indexes[0], box.indexes[-1])
+
+
+def _keys(member: Member) -> str:
+    keys = contents.store_contents(member)
+    return contents.format_contents(keys, KEYS_LENGTH) if keys else "no keys"

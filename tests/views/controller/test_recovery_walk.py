@@ -1,0 +1,109 @@
+"""In Memory, a member recovers with one press for each part."""
+
+import pytest
+
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.controller import key_defaults
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.widgets.stage_bridge import StageBridge
+from tests.views.controller.test_box_walk import boxes, function, press_next, texts, walking
+
+pytestmark = pytest.mark.plain("the compiled core cannot be traced")
+
+MISSED_WRITE = ("put S2 y=2", "settle", "crash S1", "put S2 z=3", "settle")
+
+
+def after(*commands, **knobs):
+    """A user in Inside, who has written x=1 and then chosen these commands from the menu."""
+    controller = walking(**knobs)
+    for command in ("settle", *commands):
+        controller.do("more", command)
+        assert not controller.was_rejected, controller.notice
+    return controller
+
+
+def names(controller):
+    return [controller.boxes.lit.name for _ in boxes(controller)]
+
+
+def test_each_press_draws_one_arrow_with_its_function_and_nothing_else_moves():
+    controller = after("backend commit S1", *MISSED_WRITE, "restart S1")
+    assert "Memory" in controller.notice
+    seen = []
+    layouts = set()
+    for _ in boxes(controller):
+        beat = controller.boxes.view().beat
+        (arrow,) = beat.board.arrows
+        assert arrow.id in beat.subjects
+        assert beat.why
+        assert all(len(line) <= 78 for line in (beat.caption, *controller.boxes.aside.split("\n")))
+        seen.append((arrow.source, arrow.target, function(controller)))
+        layouts.add((beat.board.columns, tuple(row.id for row in beat.board.rows)))
+    assert seen == [
+        ("database 2", "store 2", "recover"),
+        ("WAL 3", "log 3", "recover"),
+        ("peer 3", "log 3", "update_commit_index"),
+        ("log 3", "store 3", "put"),
+        ("peer 4", "log 4", "append_entries"),
+        ("log 4", "store 4", "put"),
+    ]
+    assert len(layouts) == 1
+
+
+def test_back_retraces_the_same_pictures():
+    controller = after(*MISSED_WRITE, "restart S1")
+    beats = [controller.boxes.view().beat for _ in boxes(controller)]
+    for expected in reversed(beats):
+        controller.boxes.back()
+        beat = controller.boxes.view().beat
+        assert (beat.caption, beat.board.tiles) == (expected.caption, expected.board.tiles)
+
+
+def test_an_election_is_a_part_of_a_former_leaders_recovery():
+    assert names(after("reboot S2")) == ["load", "read", "elect", "commit", "apply"]
+
+
+def test_a_running_follower_that_receives_a_snapshot_is_shown_in_memory():
+    controller = after("isolate S1", "put S2 y=2", "settle", "take snapshot", "heal")
+    press_next(controller)
+    assert "S1 recovers" in controller.notice
+    assert names(controller) == ["transfer", "install"]
+
+
+def test_memory_is_offered_after_a_restart_without_joining_the_cycle():
+    controller = after("crash S1")
+    key_defaults.show_picture(controller, "raft")
+    cycle = controller.stage.pictures()
+    controller.do("more", "restart S1")
+    assert controller.stage.view().picture == "raft"
+    assert controller.stage.pictures().names == cycle.names
+    key_defaults.show_picture(controller, controller.stage.pictures().neighbor("raft", -1))
+    assert names(controller) == ["load", "read", "commit", "apply"]
+
+
+def test_memory_counts_the_entries_in_the_apply_queue():
+    controller = after("put S2 y=2", "run until S2 committed 3")
+    key_defaults.show_picture(controller, "disk")
+    assert "1 in the apply queue" in texts(controller)
+
+
+def test_a_restart_from_the_browsers_menu_starts_the_walk():
+    bridge = StageBridge(Controller(Session(new_cluster())))
+    for command in ("elect S2", "put S2 x=1", "settle", "crash S1"):
+        bridge.controller.session.act(command)
+    bridge.execute({"do": "show", "picture": "member"})
+    bridge.execute({"do": "restart", "target": "member 1"})
+    assert "Memory" in bridge.script()["notice"]
+    bridge.execute({"do": "next"})
+    script = bridge.script()
+    assert "S1 reads its WAL" in script["beats"][script["number"] - script["first"]]["caption"]
+
+
+def test_a_scene_has_the_code_of_each_part_without_the_walk():
+    stage = Stage.open("consistent-index", api="scene")
+    load, read, *others = map(stage.code, stage.beats()[-4:])
+    assert (load.function, read.function) == ("recover", "recover")
+    assert load.lines != read.lines
+    assert [code.function for code in others] == ["update_commit_index", "put"]
