@@ -141,6 +141,12 @@ def test_a_constant_in_place_of_an_increment_is_visible(run):
     assert "likes: 10" in run_cell(Cell(changed), run("server")[0]).text
 
 
+def test_an_increment_that_stores_a_number_is_reported(run):
+    code, answer = your_turn("server")
+    changed = insert_above(code, 'if request.method == "GET":', answer.replace("str(", "("))
+    assert "must be strings" in run_cell(Cell(changed), run("server")[0]).text
+
+
 def cells_without_unix(name):
     with patch.object(platforms, "IS_UNIX", False):
         cells = json.loads(notebook.page_text(PAGES[name]))["cells"]
