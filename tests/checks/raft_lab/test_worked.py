@@ -122,3 +122,28 @@ def test_a_reader_who_asks_gets_the_worked_version(capsys):
 def test_only_a_stage_with_code_has_a_worked_version(stage, capsys):
     assert main(["lesson", "solution", *stage, "--worked"]) == 2
     assert "elections, replication, persistence, snapshots" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("stage", "correct", "naive", "test"),
+    [
+        ("elections", "votes.add(voter)", "votes.add(len(self.votes))", "a vote arrives twice"),
+        (
+            "replication",
+            "max(self.match_index[peer], reply.index)",
+            "self.log.last.index",
+            "a new leader catches up a lagging follower",
+        ),
+        (
+            "snapshots",
+            "[snapshot, HardState(self.term, self.voted_for), *self.log.entries]",
+            "[snapshot]",
+            "all members restart from snapshots",
+        ),
+    ],
+    ids=["elections", "replication", "snapshots"],
+)
+def test_the_chapter_quotes_the_real_failure_of_its_first_attempt(stage, correct, naive, test):
+    quoted = re.search(rf"## Stage \d: {stage}.*?```text\n(.*?)```", CHAPTER.full_text(), re.S)[1]
+    program = worked.program_after(CHAPTER, stage).replace(correct, naive)
+    assert quoted in worked.run_test(program, test)
