@@ -113,8 +113,7 @@ HOW_MUCH_FAILURE = Predict(
     task="""
 Three members have committed `x=1`, and S1 is the leader. Predict what happens after each failure.
 
-On screen, `x=1` is entry 2, after the no-op, and a member that is down may have forgotten that it
-is committed.
+On screen, `x=1` is entry 2, after the no-op.
 """,
     hints=Hints(
         question="How many members can still store the new entry?",
