@@ -77,6 +77,13 @@ class SnapshotSaved(Timed):
 
 
 @fast_dataclass(frozen=True, slots=True)
+class BackendLocked(Timed):
+    """A slow backend commit took or released the store's locks. Only the simulator has these."""
+
+    is_locked: bool
+
+
+@fast_dataclass(frozen=True, slots=True)
 class DatabaseMeasured(Timed):
     """The driver measured the v3 database's size on disk, which is used only for the quota."""
 
@@ -153,6 +160,7 @@ Input = (
     | WalSynced
     | SnapshotSaved
     | DatabaseMeasured
+    | BackendLocked
     | ApplyDue
     | PeerUnreachable
     | SnapshotReported

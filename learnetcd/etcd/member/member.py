@@ -52,6 +52,7 @@ from learnetcd.etcd.member.clients import PendingRequest
 from learnetcd.etcd.member.effects import Effect, SendMessage
 from learnetcd.etcd.member.inputs import (
     ApplyDue,
+    BackendLocked,
     CampaignAsked,
     DatabaseMeasured,
     ElectionTimerSet,
@@ -219,6 +220,9 @@ class Member:
                 self.wall_minus_now_ms = input.wall_ms - input.at
             case DatabaseMeasured():
                 self.v3.database_bytes = input.size
+            case BackendLocked():
+                self.v3.is_locked = input.is_locked
+                clients.serve_linearizable_reads(self, effects)
             case SnapshotSaved():
                 snapshots.handle_saved(self, input.index)
             case PeerUnreachable():

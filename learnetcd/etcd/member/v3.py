@@ -35,6 +35,7 @@ class V3State:
         "cluster_id",
         "database_bytes",
         "database_bytes_in_use",
+        "is_locked",
         "last_branch",
         "lease_clock",
         "on_applied",
@@ -62,6 +63,8 @@ class V3State:
         """The database's size on disk, as last measured by the driver."""
         self.database_bytes_in_use = 0
         """That size without free pages. Only status reports read it, so it is not an input."""
+        self.is_locked = False
+        """Whether a backend commit holds the readers' lock."""
         self.last_branch: BranchTaken | None = None
         """The branch that this member's last transaction took. Used only for display."""
         self.on_applied: Callable[[object], None] | None = None
@@ -94,6 +97,7 @@ class V3State:
         copy.revoking = self.revoking.copy()
         copy.database_bytes = self.database_bytes
         copy.database_bytes_in_use = self.database_bytes_in_use
+        copy.is_locked = self.is_locked
         copy.last_branch = self.last_branch
         copy.on_applied = None
         return copy

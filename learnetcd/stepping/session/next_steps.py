@@ -23,6 +23,7 @@ from learnetcd.stepping.simulator.decisions import (
     Drop,
     Duplicate,
     Expire,
+    FinishBackendCommit,
     FireTimer,
     KeepSnapshot,
     Report,
@@ -64,6 +65,8 @@ def choice_text(world: World, decision: Decision) -> str:
             return f"{member_name(member)} store: apply{through}"
         case KeepSnapshot(member=member):
             return f"{member_name(member)} disk: save its snapshot"
+        case FinishBackendCommit(member=member):
+            return f"{member_name(member)} disk: finish its backend commit"
         case Report(member=member, peer=peer):
             return f"{member_name(member)} learns the status of its snapshot to {member_name(peer)}"
         case Dispatch(member=member, request_id=number):

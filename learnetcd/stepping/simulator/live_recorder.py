@@ -201,5 +201,7 @@ def input_to_decision(member: int, input: Input) -> Decision:
                 "this recording began with a single member and cannot include peer messages."
                 " Restart the server to record it as part of a cluster"
             )
+        case inputs.BackendLocked():
+            raise AssertionError("a server never locks its store")
         case _:
             assert_never(input)

@@ -35,6 +35,7 @@ from learnetcd.stepping.simulator.decisions import (
     Drop,
     Duplicate,
     Expire,
+    FinishBackendCommit,
     FireTimer,
     KeepSnapshot,
     Report,
@@ -49,7 +50,7 @@ from learnetcd.stepping.simulator.world import World
 
 LOCAL_WORK = (Sync, KeepSnapshot, ApplyCommitted)
 """Work on a member's own disk and store, which involves no other member."""
-ALWAYS_AUTOMATIC = (Deliver, FireTimer, Report, Dispatch, Expire, *LOCAL_WORK)
+ALWAYS_AUTOMATIC = (Deliver, FireTimer, Report, Dispatch, Expire, FinishBackendCommit, *LOCAL_WORK)
 
 
 # --- members --------------------------------------------------------------------------------------
@@ -320,7 +321,8 @@ def is_quiet(world: World) -> bool:
     has_traffic = any(will_arrive(world, p) and not is_heartbeat(p) for p in world.packets())
     if has_traffic or world.has_server_work():
         return False
-    return local_work(world, world.member_ids) is None
+    tasks = (task for member in world.member_ids for task in world.machine(member).tasks())
+    return all(isinstance(decision, FireTimer) for _, decision, _ in tasks)
 
 
 def has_response(world: World, request_id: int) -> bool:

@@ -264,6 +264,8 @@ class Tracer:
             return None
         if load.is_write(decision):
             return None
+        if isinstance(decision, decisions.FinishBackendCommit):  # it ends the user's action
+            return Cause("action", decision.member, subject=self.world.step)
         if kind := ACTIONS.get(type(decision)):
             return Cause(kind, world_queries.member_of(decision), subject=self.world.step)
         notable = [

@@ -16,6 +16,8 @@ from learnetcd.etcd.raft.entry import Snapshot
 from learnetcd.stepping.session.build_views.marks import entry_records
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import MemberView, RecordView
+from learnetcd.stepping.simulator.disks import backend_commits
+from learnetcd.stepping.simulator.world_queries import stored_state
 from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.pictures.contents import v2_contents, v3_contents
 from learnetcd.util.text import count
@@ -61,12 +63,31 @@ def build(subject: Subject, page: Page) -> None:
     page.add(Heading())
     outcome = after_crash_text(member)
     page.add(TableRow(f"{outcome[0].upper()}{outcome[1:]}.", max_lines=MAX_OUTCOME_LINES))
+    _add_database(subject, page)
     if subject.has_keys and not subject.cluster.is_part:
         page.say(SMALL_STEPS, "dim")
     if files := member.files():
         page.add(Heading("Files"))
     for file in files:
         page.add(TableRow(file.name, note=file.about))
+
+
+def _add_database(subject: Subject, page: Page) -> None:
+    """List what a simulated member's latest backend commit has saved, if it has made one."""
+    session = subject.session
+    member = subject.member_view
+    if not isinstance(session, Session):
+        return
+    with session.lock:
+        world = session.history.timeline.world
+        saved = world.machine(member.id).database.saved
+        if saved is not None:
+            saved = backend_commits.latest(saved, stored_state(world, member.id).snapshot)
+    if saved is not None:
+        keys = ", ".join(v3_contents(saved.store)) or "no keys"
+        page.add(Heading(f"{member.name}'s database"))
+        text = f"consistent index {saved.store.consistent_index}: {keys}"
+        page.add(TableRow(text, max_lines=MAX_OUTCOME_LINES))
 
 
 def _add_snapshot_keys(subject: Subject, record: RecordView, page: Page) -> None:

@@ -271,6 +271,8 @@ class Round:
     """The reason for the correct answer, as a clause that follows "because"."""
     picture: str = field(default="raft", kw_only=True)
     """The picture that the question is about, as in a scene's header. The learner cannot switch."""
+    outcome: str = field(default="", kw_only=True)
+    """A caption that shows the whole replay as one step, if its last step would hide the answer."""
 
 
 def with_course_defaults(setup: str) -> str:

@@ -405,12 +405,19 @@ def _split_goals(body: list[str], number: int) -> tuple[tuple[Goal, ...], list[s
 
 
 def scenes_that_answer_a_quiz(parts: Iterable[Part]) -> set[str]:
-    """The scenes that directly follow a quiz, and therefore must not open on their outcome."""
-    return {
-        part.scene
-        for before, part in pairwise(parts)
-        if isinstance(before, QuizPart) and isinstance(part, ScenePart)
-    }
+    """The next scene in each quiz's section, which therefore must not open on its outcome."""
+    scenes = set()
+    is_asked = False
+    for part in parts:
+        match part:
+            case QuizPart():
+                is_asked = True
+            case Prose(text) if re.search(r"^## ", text, re.MULTILINE):
+                is_asked = False
+            case ScenePart(scene) if is_asked:
+                scenes.add(scene)
+                is_asked = False
+    return scenes
 
 
 def is_shown_after_quiz(parts: Iterable[Part], quiz: str, scene: str) -> bool:

@@ -208,7 +208,10 @@ def question_to_scene(round_: Round) -> Scene:
     head = ["claim: What happens?.", "cites: Raft §5", "topic: elections"]
     fields = {"picture": round_.picture, "setup": round_.setup, "start": round_.start}
     head += [f"{key}: {value}" for key, value in fields.items() if value]
-    return parse("question", "\n".join([*head, "", *round_.then.split("; ")]))
+    body = round_.then.split("; ")
+    if round_.outcome:
+        body.append(f'" {round_.outcome}')
+    return parse("question", "\n".join([*head, "", *body]))
 
 
 def run_to_question(round_: Round) -> SceneRunner:

@@ -27,7 +27,7 @@ from learnetcd.etcd.member.api_v3 import v3_clients, v3_watches
 from learnetcd.etcd.member.api_v3.v3_execution import explain_txn_branch
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.effects import Effect
-from learnetcd.etcd.member.request import Handling
+from learnetcd.etcd.member.request import Handling, Request
 from learnetcd.etcd.store_v3 import access, work
 from learnetcd.etcd.store_v3.mvcc import Mvcc
 from learnetcd.etcd.store_v3.transaction import Branch, is_read_only
@@ -101,6 +101,11 @@ def resume_after_read_index(
         # Results are long-lived, and a traceback would keep the whole member alive.
         result = error.with_traceback(None)
     clients.respond_if_waiting(member, request_id, result, effects)
+
+
+def is_range_or_txn(request: Request) -> bool:
+    """Whether a request that has a read index goes on to read v3 keys."""
+    return isinstance(request, V3Request) and isinstance(request.message, RangeRequest | TxnRequest)
 
 
 def is_serializable(message: RangeRequest | TxnRequest) -> bool:

@@ -67,6 +67,8 @@ def explain_wait(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
     if world.paused(record.member):
         return Wait(Awaited.RESUME, [("-", f"{name} is paused", "")])
     member = world.member(record.member)
+    if routing.is_locked_out(world, record):
+        return Wait(Awaited.DISK, [("-", f"{name}'s backend commit holds the readers' lock", "")])
     if record.request_id in world.clients.queued and record.request_id not in member.waiting:
         queued = ("-", f"{name} {routing.wait_reason(world, record)}", "")
         return Wait(Awaited.LEADER, [queued, *_unreachable_majority(world, record.member)])

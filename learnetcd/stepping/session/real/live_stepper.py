@@ -29,6 +29,7 @@ from learnetcd.stepping.session.views import Choice
 from learnetcd.stepping.simulator import step_sizes, world_queries
 from learnetcd.stepping.simulator.decisions import (
     Cancel,
+    CommitBackend,
     Crash,
     Decision,
     Deliver,
@@ -330,6 +331,11 @@ def reject_simulation_only(decision: Decision) -> None:
             raise UserError(
                 "Real members cannot disable a safety rule. Press v to open their past as a "
                 "simulation, and disable it there."
+            )
+        case CommitBackend(ms=ms) if ms:
+            raise UserError(
+                "Only a simulated member can make a slow backend commit. Press v to open the past "
+                "as a simulation."
             )
         case SetProfile():
             raise UserError("Real members keep the profile that they were started with.")

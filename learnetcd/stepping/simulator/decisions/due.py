@@ -39,6 +39,14 @@ class Sync(Decision):
 
 
 @fast_dataclass(frozen=True, slots=True)
+class FinishBackendCommit(Decision):
+    """A backend commit that takes time ends, and releases the store's locks."""
+
+    form = "finish-backend-commit S{member}"
+    member: int
+
+
+@fast_dataclass(frozen=True, slots=True)
 class KeepSnapshot(Decision):
     """The disk finishes saving the oldest snapshot that the member itself took."""
 

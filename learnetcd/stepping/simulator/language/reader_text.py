@@ -305,6 +305,7 @@ RULES: dict[str, Rule] = {
     r"weather (\d+) (\d+) (\d+)": r"of 1,000 messages, \1 are lost, \2 duplicated and \3 reordered",
     rf"disk {MEMBER} slow (\d+)": r"each fsync of \1 now takes \2 ms",
     rf"disk {MEMBER} (\w+)": lambda match: f"{match[1]}'s disk {DISK_PHRASES[match[2]]}",
+    rf"applier {MEMBER} slow (\d+)": r"\1's applier now takes \2 ms",
     rf"sync {MEMBER}": r"\1's fsync completes",
     rf"apply {MEMBER}": r"\1 applies its committed entries",
     rf"snapshot {MEMBER}": r"\1 saves its snapshot",

@@ -25,6 +25,7 @@ REASONS: dict[type[decisions.Decision], Reason] = {
     decisions.RestoreBackup: disks.BACKUP,
     decisions.ForceNewCluster: disks.FORCED_CLUSTER,
     decisions.CommitBackend: disks.BACKEND_COMMIT,
+    decisions.FinishBackendCommit: disks.BACKEND_LOCKS,
     decisions.Skew: faults.SKEW,
     decisions.HoldGate: faults.GATE,
     decisions.OpenGate: faults.GATE,
@@ -37,6 +38,7 @@ NOTE_REASONS = {
         "A member checks whether a snapshot is due only after it applies an entry, so this action "
         "lowers the threshold and commits a no-op."
     ),
+    "'s applier takes ": disks.APPLY_QUEUE,
     " defragments its database file": disks.FILE_SIZE,
 }
 """Some commands appear in a run only as a note, with these words."""
@@ -53,6 +55,8 @@ def machine_caption(step: Step, who: CaptionSubject, span: Span) -> Caption | No
             for words, reason in NOTE_REASONS.items():
                 if words in sentence:
                     return Caption(sentence, reason)
+        case decisions.CommitBackend(ms=ms) if ms:
+            return Caption(step.sentence, disks.BACKEND_LOCKS)
         case decision if type(decision) in REASONS:
             return Caption(step.sentence, REASONS[type(decision)])
     return None

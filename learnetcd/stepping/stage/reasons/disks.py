@@ -74,6 +74,18 @@ BACKEND_COMMIT = Reason(
     "etcd 3.7 server/storage/backend/batch_tx.go",
     states=("save-index", "index-with-data"),
 )
+BACKEND_LOCKS = Reason(
+    "backend",
+    "A backend commit holds the store's locks until its fsyncs end, so reads and the applier wait "
+    "for it. Raft does not.",
+    "etcd 3.7 server/storage/backend/batch_tx.go",
+)
+APPLY_QUEUE = Reason(
+    "apply",
+    "Committed entries wait in a queue for the applier. Their clients and later linearizable reads "
+    "wait with them, but Raft and serializable reads do not.",
+    "etcd 3.7 server/etcdserver/server.go",
+)
 CONSISTENT_INDEX = Reason(
     "backend",
     "A member that starts from its database applies only the entries after its consistent index.",

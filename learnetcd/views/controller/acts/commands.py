@@ -39,11 +39,11 @@ MAX_QUOTA_BYTES = 8 * 2**30
 
 QUICK_COMMAND = re.compile(
     r"(crash|restart|start|pause|resume|time|timer|transfer|skew|disk|lose|defrag|rule|v2|v3"
-    r"|deliver|drop|hold|open|release|duplicate|delay) .*|run until leader"
+    r"|deliver|drop|hold|open|release|duplicate|delay|backend) .*|run until leader"
 )
 """The scene commands that are cheap enough to try on a copy of the world after each letter."""
 
-SIMULATED_VERBS = ("prevote", "quota", "timeouts", "take", "send", "defrag")
+SIMULATED_VERBS = ("prevote", "quota", "timeouts", "take", "send", "defrag", "applier")
 PLANNED_FORMS = ("reboot", "power", "take", "send")
 CHANGE_KINDS = {
     "add": ChangeKind.ADD_VOTER,

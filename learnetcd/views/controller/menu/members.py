@@ -24,6 +24,8 @@ DISK_ACTIONS = {
 """The text and the keywords for each state of a disk."""
 
 SLOW_DISK_MS = 400
+SLOW_APPLY_MS = 3000
+SLOW_BACKEND_MS = 2000
 
 
 def member_items(world: World, member: int) -> Iterator[MenuItem]:
@@ -33,6 +35,7 @@ def member_items(world: World, member: int) -> Iterator[MenuItem]:
         return
     if world.alive(member):
         yield from _running_items(world, member)
+        yield from _store_items(world, member)
         yield from _clock_items(world, member)
         yield from gate_items(member, machine.held)
     else:
@@ -99,6 +102,25 @@ def _disk_items(world: World, member: int) -> Iterator[MenuItem]:
         command = f"disk {name} slow {max(world.setup.disk_ms)}"
         yield item(command, f"restore the disk speed of {who}", "repair fix fast")
     yield item(f"lose disk {name}", f"wipe the disk of {who}", "erase destroy data")
+
+
+def _store_items(world: World, member: int) -> Iterator[MenuItem]:
+    name = member_name(member)
+    who = member_phrase(world, member)
+    machine = world.machine(member)
+    item = partial(MenuItem, Group.DISK, member=member)
+    detail = f"Then send {name} a few requests. The picture Inside shows what each waits for."
+    if machine.has_slow_applier:
+        text = f"restore the applier speed of {who}"
+        yield item(f"applier {name} slow 1", text, "apply fast")
+    else:
+        text = f"slow down the applier of {who}"
+        yield item(f"applier {name} slow {SLOW_APPLY_MS}", text, "apply queue", detail=detail)
+    if not (machine.paused or machine.backend):
+        command = f"backend commit {name}"
+        yield item(command, f"run a backend commit on {who}", "database bbolt")
+        text = f"run a slow backend commit on {who}"
+        yield item(f"{command} slow {SLOW_BACKEND_MS}", text, "database bbolt", detail=detail)
 
 
 def _clock_items(world: World, member: int) -> Iterator[MenuItem]:

@@ -168,8 +168,9 @@ Its messages take 300 ms to reach S2, and every member needs 200 ms to apply an 
 Write a key, and make S2 lose it for good, with at most 12 commands, not counting waits. You are the
 timer: `backend commit S2` commits its backend. You also have `crash S2` and `restart S2`.
 
-After a line that writes, the cluster runs until it is idle. To act sooner, stay on that line, as in
-`etcdctl put y 2 && sleep 0.5 && backend commit S2`.
+After a line that writes, the cluster runs until it is idle. To act sooner, step back to the right
+moment, or stay on that line: `etcdctl put y 2 && sleep 0.5 && backend commit S2`. The sleep begins
+at the client's OK, which S1 sends only after its own apply.
 """,
     hints=Hints(
         question="Counting from the client's OK, when does S2 learn that the entry is committed, "

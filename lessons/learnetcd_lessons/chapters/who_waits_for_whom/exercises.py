@@ -74,6 +74,8 @@ leads, and x is 1.
             setup=SLOW_APPLY,
             start=FIRST_WRITE,
             then="v3 put S1 x=2; run 1 s",
+            picture="member S1",
+            outcome="After a second, x=2 is committed, but its client waits for the applier.",
             why="a commit needs only the WALs, but the response is the result of applying the put",
         ),
         Round(
@@ -86,6 +88,8 @@ leads, and x is 1.
             setup=SLOW_APPLY,
             start=f"{FIRST_WRITE}; v3 put S1 x=2; run until S1 committed 3",
             then="run 2500 ms",
+            picture="member S1",
+            outcome="After 2.5 seconds, S1 has not applied x=2, but it is still the leader.",
             why="the Ready loop has only queued the entry, and keeps sending heartbeats",
         ),
         Round(
@@ -102,6 +106,8 @@ leads, and x is 1.
             setup=SLOW_APPLY,
             start=f"{FIRST_WRITE}; v3 watch S2 x",
             then="v3 put S1 x=2; run 1 s",
+            picture="member S2",
+            outcome="x=2 is still in S2's apply queue, so the watcher has no event.",
             why="events come from the store, so a watcher is notified only when its member applies",
         ),
         Round(
@@ -120,6 +126,7 @@ leads, and x is 1.
             setup=SLOW_APPLY,
             start=f"{FIRST_WRITE}; v3 put S1 x=2; run until S1 committed 3",
             then="crash S1; run 10 s",
+            outcome="S2 and S3 apply x=2 from their own logs, but the client gets no response.",
             why="the others apply it from their own logs, but only S1 had a handler waiting for it",
         ),
     ),
@@ -144,7 +151,7 @@ SLOW_FSYNC = Quiz(
             "Nothing, because the two followers are a majority.",
             belief="",
             refuted_by="slow-wal",
-            because="They store the entry, but the leader is too busy to count their responses.",
+            because="The entry commits, but the waiting Ready loop cannot tell anyone.",
         ),
     ),
     optional=True,
@@ -157,11 +164,6 @@ CHAPTER = read_chapter(
     quizzes=(SLOW_FSYNC,),
     statements=(
         Statement(
-            "If one loop did everything, a slow apply would stop the heartbeats and cost the "
-            "leadership.",
-            "one-loop",
-        ),
-        Statement(
             "etcd applies entries in a separate loop, so a slow apply delays responses and "
             "linearizable reads, but not Raft.",
             "apply-queue",
@@ -170,6 +172,11 @@ CHAPTER = read_chapter(
             "The Ready loop does wait for the WAL, so a slow fsync on the leader can cause an "
             "election.",
             "slow-wal",
+        ),
+        Statement(
+            "A backend commit holds the store's locks, so a slow one delays even a serializable "
+            "read.",
+            "slow-backend",
         ),
     ),
 )

@@ -165,6 +165,8 @@ CONCERNS = [
     Concern("A watch adds|notifies its watchers", "watch|notified|events"),
     Concern("watch existed only|Disconnecting", "disconnect|stops? watching"),
     Concern("database file", "file"),
+    Concern("holds the store's locks", "backend commit"),
+    Concern("in a queue for the applier", "applier"),
     Concern("A backend commit saves the store", "commits its backend", "CommitBackend"),
     Concern("starts from its database", "restarts|loads its store|skips"),
     Concern("apiserver", "apiserver|asks? to|409"),

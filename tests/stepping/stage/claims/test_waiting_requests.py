@@ -1,0 +1,202 @@
+"""Inside's waiting requests: a user can build a queue, and the picture of it is true."""
+
+import random
+import re
+from collections import Counter
+
+import pytest
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.formatting import payload_text
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.menu import menu_items
+from learnetcd.views.controller.menu.search import find_items
+
+
+@pytest.fixture
+def open_player(tmp_path):
+    def open_(setup="profile etcd-3.5", picture="member S1"):
+        path = tmp_path / "queue.txt"
+        path.write_text(
+            f"claim: Requests wait.\npicture: {picture}\nsetup: api v3; {setup}; corrections on\n"
+            "start: elect S1; put S1 x=0; settle\n"
+        )
+        controller = Controller(Session.open(str(path)))
+        controller.boxes.is_enabled = True
+        return controller
+
+    return open_
+
+
+def world_of(controller):
+    return controller.session.history.timeline.world
+
+
+def statuses(controller):
+    return [row.card.lines[0].text for row in controller.stage.view().beat.board.rows if row.card]
+
+
+@pytest.mark.parametrize("fault", ["applier S1 slow 3000", "disk S1 slow 400"])
+@pytest.mark.parametrize("put", [("put", "x=2"), ("more", "put S1 x=2")])
+@pytest.mark.parametrize("is_player", [True, False])
+def test_only_a_program_skips_a_wait(open_player, fault, put, is_player):
+    controller = open_player()
+    controller.boxes.is_enabled = is_player
+    controller.do("more", fault)
+    controller.do("put", "x=1")
+    controller.do("more", "run 100 ms")
+    start = world_of(controller).now
+    controller.do(*put)
+    assert (world_of(controller).now - start < 50) == is_player
+
+
+def test_the_menu_and_next_build_a_queue_and_drain_it(open_player):
+    controller = open_player()
+    controller.do("more", find_items("slow apply", menu_items(controller))[0].command)
+    for write in ("x=1", "x=2"):
+        controller.do("put", write)
+        controller.do("next_beat")
+    controller.do("get", "x")
+    controller.do("next_beat")
+    assert statuses(controller) == [*["waits for the applier"] * 2, "waits for x=2 to be applied"]
+    controller.do("next_beat")
+    assert [status.split()[1] for status in statuses(controller)] == ["OK", "OK", "x=2"]
+
+
+def test_the_menu_and_next_step_through_the_two_second_read(open_player):
+    controller = open_player()
+    controller.do("more", find_items("slow backend commit", menu_items(controller))[0].command)
+    controller.do("get", "x serializable")
+    assert statuses(controller) == ["waits for the backend commit"]
+    controller.do("next_beat")
+    assert statuses(controller) == ["got x=0 after 2 s"]
+
+
+def test_memory_stops_between_a_commit_and_its_slow_apply(open_player):
+    controller = open_player("link S1 S2 300 300; apply 200 200", "disk S2")
+    controller.do("put", "y=2")
+    states = set()
+    for _ in range(6):
+        controller.do("next_beat")
+        member = world_of(controller).member(2)
+        states.add((member.raft.log.commit_index, member.applied_index))
+    assert {(2, 1), (2, 2)} <= states
+
+
+# -- random runs ----------------------------------------------------------------------------------
+
+FAULTS = (
+    "applier {} slow 3000",
+    "applier {} slow 200",
+    "applier {} slow 1",
+    "backend commit {} slow 900",
+    "disk {} slow 300",
+    "disk {} slow 1",
+    "reboot {}",
+    "isolate {}",
+    "heal",
+    "run 100 ms",
+    "take snapshot {}",
+)
+
+
+def act_at_random(controller, rng, number):
+    stage = controller.stage
+    name = f"S{stage.chosen_member}"
+    kinds = {"put": 5, "burst": 1, "get": 4, "next": 8, "back": 1, "fault": 3, "look": 1}
+    match rng.choices(list(kinds), list(kinds.values()))[0]:
+        case "put":
+            controller.do("more", f"put {name} x={number}")
+        case "burst":
+            for value in range(rng.choice((3, 6, 22))):
+                controller.session.put(stage.chosen_member, "y", f"{number}.{value}", api="v3")
+        case "get":
+            controller.do("more", f"v3 get {name} x{rng.choice(('', ' serializable'))}")
+        case "next":
+            controller.do("next_beat")
+        case "back":
+            stage.seek(max(0, stage.view().number - rng.randint(1, 3)))
+        case "fault":
+            controller.do("more", rng.choice(FAULTS).format(name))
+        case "look":
+            stage.chosen_member = rng.choice(world_of(controller).member_ids)
+
+
+def check_counts(beat, world, before, member):
+    board = beat.board
+    labels = {row.id: row.label for row in board.rows}
+    log = member.raft.log
+
+    def number(pattern, text):
+        return sum(map(int, re.findall(pattern, text)))
+
+    own = [one for one in world.clients.values() if one.member == member.id]
+    cards = sum(row.card.lines[0].text.startswith("waits") for row in board.rows if row.card)
+    assert cards + number(r"\d+", labels.get("more", "")) == sum(not one.answer for one in own)
+    total = 0
+    for row in ("apply queue", "Raft", "WAL"):
+        tiles = [one for one in board.tiles if one.row == row and one.id.startswith("entry ")]
+        drawn = sum(1 + number(r" \+(\d+)$", tile.text) for tile in tiles)
+        assert drawn == number(r"(\d+) entr", labels[row])
+        total += drawn
+    assert total == log.last_index - max(member.applied_index, log.first_index - 1)
+    assert len({tile.first for tile in board.tiles}) == len(board.tiles)
+    if responses := number(r"responds to (\d+) requests", beat.caption):
+        assert responses == sum(one.answered_in > before for one in own)
+
+
+def check_card(row, board, world, member):
+    """Compare a card and its arrow with the member's log, and return the kind of its claim."""
+    record = world.clients[int(row.id.split()[1])]
+    status = row.card.lines[0].text
+    log = member.raft.log
+    assert record.member == member.id
+    assert status.startswith("waits") == (record.answer is None)
+    indexes = range(log.first_index, log.last_index + 1)
+    by_text = {payload_text(log.entry(index).payload, "v3"): index for index in indexes}
+    own = by_text.get(row.label.partition("put ")[2])
+    targets = [arrow.target for arrow in board.arrows if arrow.source == row.id]
+    rows = [tile.row for tile in board.tiles if tile.id in targets]
+    match what := status.removeprefix("waits for "):
+        case "the applier":
+            assert member.applied_index < own <= log.commit_index
+            assert rows == ["apply queue"]
+        case "a majority" | "news of a commit":
+            assert log.commit_index < own <= log.durable_index
+            assert (member.raft.role.name == "leader") == (what == "a majority")
+            assert rows == ["Raft"]
+        case "an fsync":
+            assert world.machine(member.id).sync
+            assert rows == ["WAL"]
+        case "the backend commit":
+            assert world.machine(member.id).backend
+            assert rows == ["store"]
+        case "a log entry" | "a leader":
+            assert own is None
+        case "a read index":
+            assert "linearizable" in row.label
+        case _ if what.endswith(" to be applied"):
+            index = member.fresh_reads[record.request_id]
+            assert member.applied_index < int(targets[0].split()[1]) <= index
+            return "an entry"
+    return what
+
+
+@pytest.mark.parametrize("setup", ["profile etcd-3.5", "knob empty_entry on"])
+def test_claims_and_counts_are_true_in_random_runs(open_player, setup):
+    claims = Counter()
+    for seed in range(6):
+        rng = random.Random(seed)
+        controller = open_player(f"{setup}; members S1 S2 S3; learners S4")
+        controller.stage.chosen_member = 1 + seed % 4
+        for number in range(1, 50):
+            act_at_random(controller, rng, number)
+            beat = controller.stage.show("member").beat
+            world = world_of(controller)
+            if any(row.id == "apply queue" for row in beat.board.rows):
+                member = world.member(controller.stage.chosen_member)
+                check_counts(beat, world, beat.first - 1, member)
+                cards = (row for row in beat.board.rows if row.card)
+                claims.update(check_card(row, beat.board, world, member) for row in cards)
+        assert not world.judge.violations
+    assert {"the applier", "a majority", "a read index", "a log entry"} <= set(claims)
