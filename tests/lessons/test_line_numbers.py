@@ -80,3 +80,10 @@ def test_only_the_lines_of_the_editor_are_converted(tmp_path: Path, sentence: st
     cell, path = "def f():\n    return g()\n", tmp_path / "a.py"
     path.write_text(f"def g(): return 1 / 0\n{cell}")
     assert with_editor_lines(ExerciseResult(False, sentence), path, cell).sentence == expected
+
+
+def test_an_exception_comes_with_the_input_as_it_was_before_the_call(site):
+    text = "def compact_index(generations, revision):\n    generations.clear()\n    {}['z']\n"
+    said = site({"exercise": "23.2", "text": text})["said"]
+    assert "Line 3: KeyError" in said
+    assert "compact_index([[2]], 2)" in said

@@ -2,6 +2,6 @@
 
 Modules, in reading order: `state_table`, `command_summary`, `answer_sheet`, `explanations`,
 `grader`, `sheet_grader`, `run_grader`, `run_feedback`, `exercise_goal`, `grader_process`,
-`debugging`, `folder`, `progress`, `folder_merge`, `member_file`, `edited_raft`, `methods`,
-`own_module`, `my_etcd`, `line_numbers`, `spreadsheet`.
+`failed_calls`, `debugging`, `folder`, `progress`, `folder_merge`, `member_file`, `edited_raft`,
+`methods`, `own_module`, `my_etcd`, `line_numbers`, `spreadsheet`.
 """

@@ -52,6 +52,7 @@ from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.own_member import MemberFailure, describe_share
 from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_timeout
 from learnetcd_lessons.content.chapter import MEMBER_FILE, Chapter, chapters, exercise_by_id
+from learnetcd_lessons.grading.failed_calls import with_noted_inputs
 from learnetcd_lessons.grading.folder import open_in_tui_command
 
 CPU_LIMIT_S = 5
@@ -161,7 +162,7 @@ def run_tests(exercise: Code, path: Path) -> ExerciseResult:
         if isinstance(exercise, Method):
             return _grade_method(exercise, path)
         if exercise.check is not None:
-            return result_from_mistake(exercise.check(load_module(path)))
+            return result_from_mistake(exercise.check(with_noted_inputs(load_module(path))))
         return _grade_part(exercise, path)
     except UserError as error:
         return result_from_mistake(str(error))
@@ -278,7 +279,8 @@ def describe_exception(error: BaseException, path: Path) -> str:
         return f"Syntax error on line {error.lineno}: {error.msg}."
     frames = traceback.extract_tb(error.__traceback__)
     lines = [frame.lineno for frame in frames if frame.filename == str(path)]
-    return f"Line {lines[-1]}: {description}." if lines else f"{description}."
+    sentence = f"Line {lines[-1]}: {description}." if lines else f"{description}."
+    return "\n".join([sentence, *getattr(error, "__notes__", ())])
 
 
 if __name__ == "__main__":
