@@ -28,17 +28,12 @@ from learnetcd.etcd.storage.bolt.meta import NOT_STORED, newest_meta
 from learnetcd.etcd.storage.bolt.page import Child, Page
 from learnetcd.etcd.storage.bolt.read_transaction import ReadTransaction, decode_bucket_root
 from learnetcd.etcd.store_v3.revision import read_revision
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, Part, Text, Tile
+from learnetcd.stepping.stage.board import BoardArrow, BoardRow, Part, Text, Tile
 from learnetcd.stepping.stage.pictures.picture import build_board
 from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.stage.caption import caption as draw_caption
-from learnetcd.views.figures.stage.stage_still import WIDE, draw_beat, image
-from learnetcd.views.figures.svg import element
+from learnetcd.views.figures.still_board import board_svg
 
 MAX_PAGES = 16
-COLUMN_WIDTH = 78
-HEAD_WIDTH = 150
 MIN_COLUMNS = 9
 """A smaller file leaves columns empty, so that it also looks smaller."""
 MAX_TILE_TEXT = 7
@@ -49,7 +44,6 @@ ROWS = {
     "leaf": "leaves",
     "unused": "not in use",
 }
-NO_CLUSTER = Frame(0, 0, (), (), (), (), (), (), first_index=0, last_index=0, violation="")
 
 
 class UsedPage(NamedTuple):
@@ -81,8 +75,7 @@ class UsedPage(NamedTuple):
         """The same in words."""
         if not self.revisions:
             return self.label
-        noun = "revisions" if len(self.revisions) > 1 else "revision"
-        records = f"{noun} {_format_revisions(self.revisions, prefix='', separator=', ')}"
+        records = _name_revisions(self.revisions)
         return f"root, with {records}" if self.kind == "root" else records
 
 
@@ -101,6 +94,7 @@ def draw_first_sync(before: bytes, after: bytes, caption: str = "") -> Figure:
     was_used = used_pages(before)
     new = _new_pages(used_pages(after), was_used)
     written = {number: page for number, page in new.items() if page.kind != "meta"}
+    caption = caption or "After the first sync, the copies are on disk, but nothing leads to them."
     return _draw(after, caption, was_used, written, replaced={})
 
 
@@ -117,7 +111,8 @@ def used_pages(data: bytes) -> dict[int, UsedPage]:
     if meta.high_water > MAX_PAGES:
         raise UserError(
             f"The file has {meta.high_water:,} pages, and is too large to draw: the limit is "
-            f"{MAX_PAGES}. Try a new member with a few keys."
+            f"{MAX_PAGES}. Try fewer puts. To see what fills a large file, run "
+            "`learnetcd replay FILE`."
         )
     tx = ReadTransaction(file, file.path, meta)
     start = meta.txid % 2
@@ -181,6 +176,13 @@ def _new_pages(
     return {number: page for number, page in used.items() if not is_unchanged(page)}
 
 
+def _name_revisions(revisions: tuple[int, ...]) -> str:
+    if not revisions:
+        return "no records"
+    noun = "revisions" if len(revisions) > 1 else "revision"
+    return f"{noun} {_format_revisions(revisions, prefix='', separator=', ')}"
+
+
 def _format_revisions(revisions: tuple[int, ...], prefix: str, separator: str) -> str:
     """Join consecutive revisions into ranges: `r2,r5-r7`."""
     ranges = []
@@ -200,11 +202,11 @@ def _draw(
     new: Mapping[int, UsedPage],
     replaced: Mapping[int, UsedPage],
 ) -> Figure:
-    meta = newest_meta(MemoryDatabase(data))
-    count = meta.high_water
-    caption = caption or f"The file has {count} pages of {meta.page_bytes // 1024} KiB."
+    count = newest_meta(MemoryDatabase(data)).high_water
     covered = {page.number + n for page in used.values() for n in range(page.length)}
     unused = [number for number in range(count) if number not in covered]
+    free = len(unused) - 1  # one is the older meta page
+    caption = caption or f"{_summary(used, replaced)} The file has {count} pages, with {free} free."
 
     parts: list[Part] = [BoardRow(row, label) for row, label in ROWS.items()]
     parts.append(BoardRow("legend", "", notes=_legend(has_new_pages=bool(new))))
@@ -214,18 +216,18 @@ def _draw(
     columns = [str(number) for number in range(count)] + [""] * (MIN_COLUMNS - count)
     board = build_board("page", columns, parts)
     lines = [*_tree_lines(used, new), *_unused_lines(unused, new, replaced), caption]
-    return Figure(_svg(board, caption), "\n".join(lines))
+    return Figure(board_svg(board, caption), "\n".join(lines))
 
 
-def _svg(board: Board, caption: str) -> str:
-    """Give all columns one width, and then shrink the image, because a notebook would clip it."""
-    frame = NO_CLUSTER
-    beat = Beat(1, 0, "start", caption, "", "", "", (), 0, frame, frame, frame, (), board=board)
-    shapes, layout = draw_beat(beat, HEAD_WIDTH + COLUMN_WIDTH * len(board.columns))
-    below, height = draw_caption(caption, layout, 17, frame.marks)
-    scale = WIDE / layout.width
-    shrunk = element("g", shapes, below, transform=f"scale({scale:.3f})")
-    return str(image(WIDE, round(height * scale), caption, shrunk))
+def _summary(used: Mapping[int, UsedPage], replaced: Mapping[int, UsedPage]) -> str:
+    """Say what the file holds. A written caption would be false once a reader changes the puts."""
+    revisions = {revision for page in used.values() for revision in page.revisions}
+    contents = f"page {next(iter(used))} leads to {_name_revisions(tuple(sorted(revisions)))}."
+    if not replaced:
+        return f"Meta {contents}"
+    if all(revisions.issuperset(page.revisions) for page in replaced.values()):
+        return f"After the second sync, meta {contents}"
+    return f"After the compaction, meta {contents}"
 
 
 def _legend(*, has_new_pages: bool) -> tuple[Text, ...]:

@@ -12,6 +12,7 @@ PHRASES = {
     "database": "db",
     "defragmentation": "defrag",
     "etcd": "etcd2, etcd3",
+    "free list": "freelist",
     "Kubernetes": "k8s, kube, k3s",
     "leader": "master",
     "leases": "keepalive, lease not found",

@@ -178,3 +178,8 @@ def test_compaction_leaves_free_space_in_a_file_that_is_still_over_its_quota():
 def test_a_peer_in_the_majority_is_not_called_cut_off(groups: str, label: str):
     board = free_run("disk", "put S1 x=1", "settle", f"partition {groups}").beats()[-1].board
     assert [row.label for row in board.rows if row.id == "peer"] == [label]
+
+
+def test_new_records_fill_the_free_space_and_the_others_stay_in_place():
+    texts = [text for text, _ in tiles(chapter_board(23, "reused-space"), "file")]
+    assert texts[:6] == ["a=1", "x=6", "x=7", "free", "free", "x=5"]

@@ -63,7 +63,7 @@ def test_the_overflow_pages_of_a_large_value_are_not_free():
 
 
 def test_what_cannot_be_drawn_is_explained():
-    with pytest.raises(UserError, match="too large to draw"):
+    with pytest.raises(UserError, match=r"too large to draw.*learnetcd replay"):
         draw_pages(database("x" * 80).read())
     with pytest.raises(UserError, match="empty"):
         draw_pages(b"")
@@ -71,3 +71,15 @@ def test_what_cannot_be_drawn_is_explained():
         draw_pages("member/snap/db")
     with pytest.raises(CorruptDataError, match="not a bbolt file"):
         draw_pages(b"text" * 5000)
+
+
+@pytest.mark.parametrize("puts", [3, 9, 14])
+def test_the_caption_follows_the_file(puts):
+    db = database("x" * puts)
+    old = db.read()
+    assert f"leads to revisions 2-{puts + 1}." in draw_pages(old).text
+    db.compact()
+    *pages, caption = draw_pages(db.read(), before=old).text.splitlines()
+    assert caption.startswith("After the compaction")
+    assert caption.endswith(f"with {sum(': free' in page for page in pages)} free.")
+    assert db.describe(old) == f"intact at revision {puts + 1}"

@@ -13,6 +13,7 @@ from itertools import islice
 
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.store_v3.alarms import PUT_OVERHEAD
+from learnetcd.etcd.store_v3.key_space import Record
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.disks.database_file import EMPTY_BYTES
 from learnetcd.stepping.simulator.world import World
@@ -35,7 +36,7 @@ def draw(context: BeatContext) -> Board:
     if member is None:
         row = BoardRow("file", "file", group=group, notes=(Text("the member is down", "bad"),))
         return build_board("record", (), [row])
-    tiles = _record_tiles(member)
+    tiles = _record_tiles(member, _place_records(context, id_))
     columns = max(MIN_COLUMNS, len(tiles))
     parts: list[Part] = [*_database_rows(member, group)]
     if request := contents.current_request(context, contents.recent_requests(context.world)):
@@ -71,17 +72,41 @@ def _record_capacity(size: int) -> int:
     return max(0, size - EMPTY_BYTES) // PUT_OVERHEAD
 
 
-def _record_tiles(member: Member) -> list[Tile]:
+def _place_records(context: BeatContext, id_: int) -> dict[int, Record]:
+    """Give each record a column, which it keeps until a defragmentation, as in bbolt."""
+    placed: dict[int, Record] = {}
+    size = 0
+    for world in (*context.earlier, context.before, context.world):
+        member = world.machine(id_).member if id_ in world.member_ids else None
+        if member is None:
+            continue
+        if member.v3.database_bytes < size:  # it is a new file
+            placed = {}
+        size = member.v3.database_bytes
+        records = list(islice(member.v3.store.keys.changes(0), MAX_COLUMNS))
+        stored = {record.revision for record in records}
+        placed = {column: old for column, old in placed.items() if old.revision in stored}
+        kept = {record.revision for record in placed.values()}
+        free = [column for column in range(MAX_COLUMNS) if column not in placed]
+        added = [record for record in records if record.revision not in kept]
+        placed.update(zip(free, added, strict=False))
+    return placed
+
+
+def _record_tiles(member: Member, placed: dict[int, Record]) -> list[Tile]:
     keys = member.v3.store.keys
+    capacity = min(MAX_COLUMNS, _record_capacity(member.v3.database_bytes))
     tiles: list[Tile] = []
-    for column, record in enumerate(islice(keys.changes(0), MAX_COLUMNS)):
+    for column in range(max([capacity - 1, *placed]) + 1):
+        record = placed.get(column)
+        if record is None:
+            tiles.append(Tile(f"free {column}", "file", column, column, "free", "muted", "dashed"))
+            continue
         is_current = not record.is_tombstone and keys.get(record.kv.key) == record.kv
         id_ = f"record {record.revision.main} {record.kv.key!r}"
         text = contents.record_text(record)
         style: TileStyle = "filled" if is_current else "outline"
         tiles.append(Tile(id_, "file", column, column, text, style=style))
-    for column in range(len(tiles), min(MAX_COLUMNS, _record_capacity(member.v3.database_bytes))):
-        tiles.append(Tile(f"free {column}", "file", column, column, "free", "muted", "dashed"))
     return tiles
 
 

@@ -12,7 +12,7 @@ from itertools import product
 from types import ModuleType
 
 from learnetcd.etcd.store_v3.key_space import KeySpace
-from learnetcd_lessons.chapters.pages_and_the_key_index.sample import Record
+from learnetcd.views.figures.key_index import Record
 from learnetcd_lessons.checks.verdict import mismatch
 
 MAX_CHANGES = 6

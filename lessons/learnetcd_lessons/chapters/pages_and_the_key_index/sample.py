@@ -9,7 +9,6 @@ db.describe(old)                "intact at revision 2"
 from __future__ import annotations
 
 from importlib.resources import files
-from typing import NamedTuple
 
 from learnetcd.etcd.storage.backend import MemoryDatabase
 from learnetcd.etcd.storage.bolt.database import Database
@@ -21,18 +20,12 @@ from learnetcd.etcd.store_v3 import Mvcc, buckets
 from learnetcd.etcd.wire.rpcpb.internal import InternalRaftRequest
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeRequest, PutRequest
 from learnetcd.views.figures.database_pages import used_pages
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.key_index import Record, draw_key_index
 
 VALUE_BYTES = 700
 """Five such values fill a page, and two are too large to be stored inside the root page."""
 PATH = "/db"
-
-
-class Record(NamedTuple):
-    """A record in a leaf, without its value."""
-
-    revision: int
-    key: str
-    is_tombstone: bool
 
 
 class SampleDatabase:
@@ -44,8 +37,8 @@ class SampleDatabase:
         self._database = Database(self._files, PATH)
         self._store = Mvcc()
         self._saved = buckets.empty_database()
-        self._commits: list[tuple[list[tuple[bytes, bytes]], int]] = []
-        """The contents of the bucket `key` after each commit, with the revision."""
+        self._commits: list[Mvcc] = []
+        """The store after each commit. These forks share their records."""
 
     def put(self, key: str, size: int = VALUE_BYTES) -> None:
         """Give a key a new value of `size` bytes."""
@@ -75,22 +68,26 @@ class SampleDatabase:
             for record in self._store.keys.changes(0)
         ]
 
+    def draw_read(self, key: str, revision: int = 0) -> Figure:
+        """Draw etcd's key index for these records, and how a read uses it."""
+        return draw_key_index(self.records(), key, revision, self._store.keys.compact_revision)
+
     def describe(self, data: bytes) -> str:
         """Say whether a file has exactly the records of one of this database's commits."""
         try:
             found = _key_bucket(data)
         except CorruptDataError:
             return "corrupt"
-        for contents, revision in self._commits:
-            if found == contents:
-                return f"intact at revision {revision}"
+        for store in self._commits:
+            if len(store.keys.records) == len(found) and _encode_records(store) == found:
+                return f"intact at revision {store.revision}"
         return "corrupt"
 
     def _commit(self, request: InternalRaftRequest) -> None:
         self._store.apply(request, self._store.consistent_index + 1)
         self._database.commit(buckets.changes(self._store, since=self._saved))
         self._saved = self._store.fork()
-        self._commits.append((_key_bucket(self.read()), self._store.revision))
+        self._commits.append(self._saved)
 
 
 def overwrite_in_place(old: bytes, new: bytes) -> bytes:
@@ -108,6 +105,10 @@ def written_by_etcd() -> bytes:
 
 def _last_leaf(data: bytes) -> int:
     return max(used_pages(data).values(), key=lambda page: page.revisions).number
+
+
+def _encode_records(store: Mvcc) -> list[tuple[bytes, bytes]]:
+    return [buckets.encode_record(record) for record in store.keys.changes(0)]
 
 
 def _key_bucket(data: bytes) -> list[tuple[bytes, bytes]]:
