@@ -9,23 +9,23 @@ from learnetcd_lessons.checks.cluster_formation import form_clusters
 from learnetcd_lessons.checks.configurations import CHANGES, example_files
 from learnetcd_lessons.checks.servers import Servers
 
-ALL = "etcd-0-8, etcd-0-17 and etcd-0-14 form a cluster."
-TWO = "etcd-0-8 and etcd-0-17 form a cluster."
-ALONE = "But it fails if etcd-0-8 stops, because the others cannot reach each other."
+ALL = "s1, s2 and s3 form a cluster."
+TWO = "s1 and s2 form a cluster."
+ALONE = "But it fails if s1 stops, because the others cannot reach each other."
 NONE = "No cluster: no member reaches a majority."
 
 VERDICTS = {
     "the original files": ALL,
-    "etcd-0-14 lists the members in a different order": ALL,
-    "etcd-0-14 has a different token": TWO,
+    "s3 lists the members in a different order": ALL,
+    "s3 has a different token": f"{TWO} s3 runs, but cannot join.",
     "each host has a different token": NONE,
-    "etcd-0-14 does not list etcd-0-8": TWO,
-    "etcd-0-14 has no ETCD_INITIAL_CLUSTER": f"{TWO} etcd-0-14 is a cluster of its own.",
-    "etcd-0-14 has the name of another host": TWO,
-    "etcd-0-14 has the state 'existing'": ALL,
+    "s3 does not list s1": f"{TWO} s3 runs, but cannot join.",
+    "s3 has no ETCD_INITIAL_CLUSTER": f"{TWO} s3 is a cluster of its own.",
+    "s3 has the name of another host": f"{TWO} Host 3 does not start.",
+    "s3 has the state 'existing'": ALL,
     "all three have the state 'existing'": "No cluster: no member can start.",
-    "etcd-0-14 listens for peers only on 127.0.0.1": ALL,
-    "etcd-0-17 and etcd-0-14 listen for peers only on 127.0.0.1": f"{ALL} {ALONE}",
+    "s3 listens for peers only on 127.0.0.1": ALL,
+    "s2 and s3 listen for peers only on 127.0.0.1": f"{ALL} {ALONE}",
 }
 
 
@@ -41,7 +41,7 @@ def test_the_original_files_give_the_ids_that_etcd_computes():
 
 def test_the_tutorial_cluster_files_form_a_cluster(tmp_path: Path):
     texts = [tutorial_cluster.configuration(name, tmp_path) for name in tutorial_cluster.HOSTS]
-    assert form_clusters(texts).verdict == ALL
+    assert form_clusters(texts).verdict == "etcd-0-8, etcd-0-17 and etcd-0-14 form a cluster."
 
 
 @pytest.mark.parametrize(

@@ -46,7 +46,7 @@ def test_an_editor_and_a_form_leave_stills(stills: list[str]):
     Lesson(18).editor()._ipython_display_()
     form = Lesson(13).form("hosts")
     form._ipython_display_()
-    form.children[0].value = "etcd-0-14 has a different token"
+    form.children[0].value = "s3 has a different token"
     assert "raft.py" in stills[0]
     assert "must differ" in stills[-1]
 

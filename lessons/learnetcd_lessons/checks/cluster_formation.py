@@ -1,8 +1,8 @@
 """Determine whether a set of host configurations forms a cluster and, if not, why.
 
     found = form_clusters([text, text, text])  files like /etc/etcd/etcd.conf, one of each host
-    found.verdict                              "etcd-0-8 and etcd-0-17 form a cluster."
-    found.hosts[2].error                       "etcd-0-8 is in another cluster: ..."
+    found.verdict                              "s1 and s2 form a cluster. s3 runs, but ..."
+    found.hosts[2].error                       "s1 is in another cluster: ..."
 
 No server is started. The settings are parsed and the IDs are computed just as a server would do it.
 The outcome then depends on two questions: which hosts have the same cluster ID, and which of those
@@ -80,6 +80,12 @@ def form_clusters(texts: Sequence[str]) -> FormationResult:
         if is_single_point_of_failure(host, largest, hosts)
     ]
     inside = [host for group in groups for host in group]
+    if groups:
+        sentences += [
+            describe_outsider(host, number)
+            for number, host in enumerate(hosts, 1)
+            if host not in inside
+        ]
     diagnosed = [host if host in inside else diagnose_host(host, largest, hosts) for host in hosts]
     return FormationResult(" ".join(sentences), tuple(diagnosed))
 
@@ -91,6 +97,13 @@ def describe_cluster(group: Sequence[Host], is_largest: bool) -> str:
     if is_largest:
         return f"{names} {verb} a cluster."
     return f"{names} {verb} a cluster of its own."
+
+
+def describe_outsider(host: Host, number: int) -> str:
+    """Say what becomes of a host that is in no cluster."""
+    if host.cluster is None:  # its name may be the mistake
+        return f"Host {number} does not start."
+    return f"{host.name} runs, but cannot join."
 
 
 # --- one host -------------------------------------------------------------------------------------

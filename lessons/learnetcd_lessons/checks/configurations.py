@@ -1,6 +1,6 @@
 """The configuration files of three example hosts, and common operator mistakes in them.
 
-    example_files("etcd-0-14 has a different token")  three texts like /etc/etcd/etcd.conf
+    example_files("s3 has a different token")  three texts like /etc/etcd/etcd.conf
 
 These are the initial contents of a notebook form, and appear as a table in the chapter's text.
 """
@@ -12,7 +12,7 @@ from typing import NamedTuple
 from learnetcd.etcd.server.options.environment_file import from_environment_file
 from learnetcd_lessons.checks.cluster_formation import form_clusters
 
-HOSTS = {"etcd-0-8": "172.16.0.8", "etcd-0-17": "172.16.0.17", "etcd-0-14": "172.16.0.14"}
+HOSTS = {"s1": "172.16.0.8", "s2": "172.16.0.17", "s3": "172.16.0.14"}
 ALL_HOSTS = tuple(HOSTS)
 
 FILE_TEMPLATE = """\
@@ -26,7 +26,7 @@ ETCD_INITIAL_CLUSTER_TOKEN="etcd-token"
 ETCD_INITIAL_CLUSTER_STATE="new"
 """
 MEMBERS = ",".join(f"{name}=http://{address}:2380" for name, address in HOSTS.items())
-LAST = "etcd-0-14=http://172.16.0.14:2380"
+LAST = "s3=http://172.16.0.14:2380"
 
 
 class _Edit(NamedTuple):
@@ -48,28 +48,22 @@ def _listen_on_loopback(host: str) -> _Edit:
 
 CHANGES: dict[str, tuple[_Edit, ...]] = {
     "the original files": (),
-    "etcd-0-14 lists the members in a different order": (
-        _edit("etcd-0-14", MEMBERS, ",".join(reversed(MEMBERS.split(",")))),
+    "s3 lists the members in a different order": (
+        _edit("s3", MEMBERS, ",".join(reversed(MEMBERS.split(",")))),
     ),
-    "etcd-0-14 has a different token": (_edit("etcd-0-14", "etcd-token", "etcd-token-2"),),
+    "s3 has a different token": (_edit("s3", "etcd-token", "etcd-token-2"),),
     "each host has a different token": tuple(
         _edit(name, "etcd-token", f"token-of-{name}") for name in HOSTS
     ),
-    "etcd-0-14 does not list etcd-0-8": (
-        _edit("etcd-0-14", "etcd-0-8=http://172.16.0.8:2380,", ""),
-    ),
-    "etcd-0-14 has no ETCD_INITIAL_CLUSTER": (
-        _edit("etcd-0-14", f'ETCD_INITIAL_CLUSTER="{MEMBERS}"\n', ""),
-    ),
-    "etcd-0-14 has the name of another host": (
-        _edit("etcd-0-14", 'NAME="etcd-0-14"', 'NAME="etcd-0-17"'),
-    ),
-    "etcd-0-14 has the state 'existing'": (_edit("etcd-0-14", '"new"', '"existing"'),),
+    "s3 does not list s1": (_edit("s3", "s1=http://172.16.0.8:2380,", ""),),
+    "s3 has no ETCD_INITIAL_CLUSTER": (_edit("s3", f'ETCD_INITIAL_CLUSTER="{MEMBERS}"\n', ""),),
+    "s3 has the name of another host": (_edit("s3", 'NAME="s3"', 'NAME="s2"'),),
+    "s3 has the state 'existing'": (_edit("s3", '"new"', '"existing"'),),
     "all three have the state 'existing'": (_Edit(ALL_HOSTS, '"new"', '"existing"'),),
-    "etcd-0-14 listens for peers only on 127.0.0.1": (_listen_on_loopback("etcd-0-14"),),
-    "etcd-0-17 and etcd-0-14 listen for peers only on 127.0.0.1": (
-        _listen_on_loopback("etcd-0-17"),
-        _listen_on_loopback("etcd-0-14"),
+    "s3 listens for peers only on 127.0.0.1": (_listen_on_loopback("s3"),),
+    "s2 and s3 listen for peers only on 127.0.0.1": (
+        _listen_on_loopback("s2"),
+        _listen_on_loopback("s3"),
     ),
 }
 """The examples by title, each as the edits that produce it from the original files."""

@@ -102,18 +102,18 @@ FIVE_MEMBERS = [
     text.replace('ETCD_INITIAL_CLUSTER="', TWO_MORE) for text in example_files("the original files")
 ]
 PARTLY_STARTED = (
-    ("only etcd-0-8 is running", example_files("the original files")[:1]),
-    ("etcd-0-14 is not running yet", example_files("the original files")[:2]),
+    ("only s1 is running", example_files("the original files")[:1]),
+    ("s3 is not running yet", example_files("the original files")[:2]),
     ("two of five members are running", FIVE_MEMBERS[:2]),
     ("three of five members are running", FIVE_MEMBERS),
 )
 EXAMPLES = (
     "the original files",
-    "etcd-0-14 lists the members in a different order",
-    "etcd-0-14 has a different token",
+    "s3 lists the members in a different order",
+    "s3 has a different token",
     "each host has a different token",
-    "etcd-0-14 does not list etcd-0-8",
-    "etcd-0-14 has no ETCD_INITIAL_CLUSTER",
+    "s3 does not list s1",
+    "s3 has no ETCD_INITIAL_CLUSTER",
 )
 
 
@@ -142,7 +142,7 @@ Write `works(host, hosts)`, which returns True if `host` ends up in a cluster th
 Any such cluster counts, even one with a single member. `hosts` lists all running hosts, including
 this one. Each has these attributes:
 
-    host.name       "etcd-0-8"
+    host.name       "s1"
     host.members    its initial cluster: ["http://172.16.0.8:2380", "http://172.16.0.17:2380", ...]
     host.token      "etcd-token"
 

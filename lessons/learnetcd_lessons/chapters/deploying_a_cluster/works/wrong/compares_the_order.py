@@ -1,4 +1,4 @@
-# gets: etcd-0-14 lists the members in a different order
+# gets: s3 lists the members in a different order
 def works(host, hosts):
     same = [other for other in hosts if (other.members, other.token) == (host.members, host.token)]
     return len(same) > len(host.members) // 2

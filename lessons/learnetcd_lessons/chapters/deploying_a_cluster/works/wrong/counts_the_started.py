@@ -1,4 +1,4 @@
-# gets: only etcd-0-8 is running
+# gets: only s1 is running
 def works(host, hosts):
     expected = set(host.members), host.token
     same = [other for other in hosts if (set(other.members), other.token) == expected]

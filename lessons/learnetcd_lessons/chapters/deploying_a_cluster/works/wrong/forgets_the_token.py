@@ -1,4 +1,4 @@
-# gets: etcd-0-14 has a different token
+# gets: s3 has a different token
 def works(host, hosts):
     same = [other for other in hosts if set(other.members) == set(host.members)]
     return len(same) > len(host.members) // 2
