@@ -164,7 +164,7 @@ def draw(context: BeatContext) -> Board:
             parts += _marks(chart, row, call)
     faults = {id_: wording.describe_member_fault(world, id_) for id_ in world.member_ids}
     if notes := tuple(Text(f"S{member}: {fault}") for member, fault in faults.items() if fault):
-        parts.append(BoardRow("cluster", "cluster now", notes=notes[:MAX_NOTES]))
+        parts.append(BoardRow("cluster", "members now", notes=notes[:MAX_NOTES]))
     columns = [""] * chart.columns.now + ["now"]
     if chart.has_hidden_calls:
         columns[0] = f"{len(world.clients) - len(chart.calls)} earlier"
