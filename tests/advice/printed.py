@@ -6,6 +6,7 @@ from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.unnumbered import ERRORS
 
 BLOCK = re.compile(r"^```bash\n(.*?)^```", re.M | re.S)
+LISTING = re.compile(r"(?:^    .*\n)+", re.M)
 SPAN = re.compile(r"(?<!`)`([^`]+)`(?!`)")
 
 
@@ -23,6 +24,11 @@ def section(page: int | str, heading: str) -> str:
 def blocks(page: int | str, heading: str) -> list[str]:
     """A section's shell blocks. Unpack them all, so that a test fails if it leaves one out."""
     return BLOCK.findall(section(page, heading))
+
+
+def listings(page: int | str, heading: str) -> list[str]:
+    """A section's indented blocks, which is how a fold shows commands."""
+    return LISTING.findall(section(page, heading))
 
 
 def span(page: int | str, heading: str, start: str) -> str:

@@ -1,6 +1,9 @@
 """The mistakes that chapter 13 describes have the effects that it names."""
 
-from tests.advice.printed import span
+import re
+
+from tests.advice.printed import section, span
+from tests.advice.tls_cluster import CHECK, shows_one_cluster
 from tests.waiting import wait_until
 
 MISTAKES = "Common mistakes"
@@ -25,6 +28,7 @@ def test_a_member_that_bootstraps_wrongly_says_so_unless_it_has_no_list(cluster)
     start_empty(cluster, 3, "bash <(sed 's/--initial-cluster $PEERS//' member.sh)")
     cluster.operator.repeat("etcdctl --endpoints $S3 put x 1")
     assert cluster.value("greeting", 3) == ""
+    assert not shows_one_cluster(cluster.operator.repeat(CHECK))
 
 
 def test_no_member_starts_if_all_join_an_existing_cluster(cluster):
@@ -33,3 +37,8 @@ def test_no_member_starts_if_all_join_an_existing_cluster(cluster):
     for member in cluster.members.values():
         assert not member.succeeds(f"rm -r $NAME.etcd; bash member.sh {flag}")
         assert "cannot fetch cluster info" in member.output()
+
+
+def test_the_check_prints_the_lines_that_the_chapter_quotes(cluster):
+    quoted = re.search("```text\n(.*?)```", section(13, "The check"), re.S)[1]
+    assert re.match(".*".join(map(re.escape, quoted.split("…"))), cluster.finish())

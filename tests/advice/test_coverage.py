@@ -2,17 +2,19 @@
 
 from learnetcd_lessons.content.chapter import chapters
 from tests.advice.printed import BLOCK, blocks
-from tests.advice.tls_cluster import REPLACING, RESTORING
+from tests.advice.tls_cluster import AUTHENTICATING, BACKING_UP, CHECK, REPLACING, RESTORING
 
+DRILL = (
+    AUTHENTICATING,
+    "Defragmenting a member",
+    REPLACING,
+    BACKING_UP,
+    RESTORING,
+    "A rolling upgrade",
+)
 TESTED_SECTIONS = {
-    13: ("Securing a cluster with TLS", "The certificates", "The members"),
-    19: (
-        "Revisions after a restore",
-        "Defragmenting a member",
-        REPLACING,
-        RESTORING,
-        "A rolling upgrade",
-    ),
+    13: ("Securing a cluster with TLS", "The certificates", "The members", "The check"),
+    19: ("Revisions after a restore", *DRILL),
 }
 
 
@@ -21,3 +23,7 @@ def test_every_shell_block_is_in_a_tested_section():
         headings = TESTED_SECTIONS.get(chapter.number, ())
         tested = [block for heading in headings for block in blocks(chapter.number, heading)]
         assert BLOCK.findall(chapter.full_text()) == tested
+
+
+def test_every_procedure_of_the_drill_ends_with_the_check():
+    assert {blocks(19, heading)[-1].splitlines()[-1] for heading in DRILL} == {CHECK}

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from tests.advice.printed import blocks, span
-from tests.advice.tls_cluster import HEALTH, RESTORING
+from tests.advice.tls_cluster import HEALTH, REPLACING, RESTORING
 from tests.waiting import wait_until
 
 RECOVERING = "Recovering lost members"
@@ -44,6 +44,7 @@ def test_a_lost_member_is_removed_before_its_replacement_is_added(cluster):
 
 def test_a_survivor_starts_a_new_cluster_and_must_not_keep_the_flag(cluster):
     force = f"bash member.sh {span('errors', RECOVERING, '--force-new-cluster')}"
+    cluster.turn_on_authentication()
     cluster.stop(2, 3)
     assert '"revision":2' in cluster.operator.run(
         at(1, span("errors", RECOVERING, "etcdctl endpoint"))
@@ -51,9 +52,16 @@ def test_a_survivor_starts_a_new_cluster_and_must_not_keep_the_flag(cluster):
     cluster.stop(1)
     cluster.members[1].start(force)
     assert cluster.value("greeting") == "hello"
-    add_member(cluster, 2)
-    add_member(cluster, 3)
-    cluster.wait_until_healthy()
+    announce, join = blocks("errors", RECOVERING)
+    member_id = re.search(r"Member +(\w+) added", cluster.operator.run(announce))[1]
+    cluster.members[2].start(join)
+    cluster.wait_until_ready(2)
+    cluster.operator.run(at(1, f"etcdctl member promote {member_id}"))
+    announce, join, promote = blocks(19, REPLACING)
+    cluster.operator.run(re.sub(".*member remove.*", "", announce))
+    cluster.members[3].start(join)
+    cluster.wait_until_ready(3)
+    cluster.finish(promote)
 
     cluster.stop(2, 3, 1)
     cluster.members[1].start(force)
@@ -61,7 +69,7 @@ def test_a_survivor_starts_a_new_cluster_and_must_not_keep_the_flag(cluster):
 
 
 def test_a_survivors_database_can_be_restored_like_a_backup(cluster):
-    _, restore, check = map(cluster.for_version, blocks(19, RESTORING))
+    restore, check = map(cluster.for_version, blocks(19, RESTORING))
     cluster.stop(2, 3, 1)
     cluster.operator.run(f"cp s1.etcd/{span('errors', RECOVERING, 'member/snap/db')} backup.db")
     skip = span("errors", RECOVERING, "--skip-hash-check")
@@ -69,13 +77,13 @@ def test_a_survivors_database_can_be_restored_like_a_backup(cluster):
         member.run(restore.replace("backup.db", f"backup.db {skip}"))
     cluster.start(1, 2, 3)
     cluster.wait_until_healthy()
-    assert cluster.operator.run(check).endswith("greeting\nhello\n")
+    assert cluster.finish(check).startswith("greeting\nhello\n")
 
 
 def test_a_restore_with_the_old_token_keeps_the_cluster_id(cluster):
-    backup, restore, _ = map(cluster.for_version, blocks(19, RESTORING))
+    restore, _ = map(cluster.for_version, blocks(19, RESTORING))
     before = cluster.status(1)["header"]["cluster_id"]
-    cluster.operator.run(backup)
+    cluster.back_up()
     cluster.stop(1, 2, 3)
     for member in cluster.members.values():
         member.run(restore.replace("token second", "token first"))
@@ -86,7 +94,8 @@ def test_a_restore_with_the_old_token_keeps_the_cluster_id(cluster):
 @pytest.mark.parametrize("version", ["3.5"])
 def test_a_restore_with_a_bump_cancels_the_watch_of_an_old_revision(cluster):
     (restore,) = blocks(19, "Revisions after a restore")
-    cluster.operator.run(blocks(19, RESTORING)[0] + restore)
+    cluster.back_up()
+    cluster.operator.run(restore)
     # The other two members are made up, so this one has to do without them.
     cluster.members[1].interrupt()
     cluster.members[1].start("etcd --data-dir S1.new --force-new-cluster")
@@ -116,6 +125,7 @@ def test_writes_resume_only_after_compacting_defragmenting_and_disarming(cluster
     assert not operator.succeeds(put)
     operator.run(at(1, span(19, heading, "etcdctl alarm disarm")))
     operator.run(put)
+    cluster.finish()
 
 
 def test_only_the_leader_can_be_asked_to_hand_over(cluster):
@@ -130,7 +140,7 @@ def test_only_the_leader_can_be_asked_to_hand_over(cluster):
 
 def test_the_corruption_checks_find_a_member_whose_value_differs(cluster):
     periodic = span(19, "Corruption checks", "--experimental-corrupt").replace("1h", "1s")
-    initial = span(19, "Corruption checks", "--experimental-initial")
+    initial = span("errors", "Damaged files", "--experimental-initial")
     cluster.stop(3)
     cluster.members[3].start("bash member.sh --snapshot-count 1")
     cluster.operator.repeat(at(3, "etcdctl put another key"))
@@ -147,6 +157,20 @@ def test_the_corruption_checks_find_a_member_whose_value_differs(cluster):
     assert not cluster.operator.succeeds(at(1, "etcdctl put x 1"))
     assert span(19, "Corruption checks", "corrupt cluster") in cluster.operator.output()
     assert cluster.value("greeting", 3) == "jello"
+    hashes = [cluster.operator.run(at(n, "etcdctl endpoint hashkv")).split()[1] for n in (1, 2, 3)]
+    assert hashes[0] == hashes[1] != hashes[2]
+
+
+def test_a_member_starts_with_the_printed_timings_but_not_with_a_short_timeout_alone(cluster):
+    cluster.stop(3)
+    assert not cluster.members[3].succeeds("bash member.sh --election-timeout=150")
+    refusal = span("errors", "Startup errors with sound files", "should be")
+    assert refusal.replace("…", "5") in cluster.members[3].output()
+    for interval in (30, 200):
+        flags = span(19, "01:10: An unstable leader", f"--heartbeat-interval={interval}")
+        cluster.members[3].start(f"bash member.sh {flags}")
+        cluster.wait_until_ready(3)
+        cluster.stop(3)
 
 
 def test_peers_that_accept_no_connections_work_until_the_third_member_stops(cluster):
@@ -158,5 +182,6 @@ def test_peers_that_accept_no_connections_work_until_the_third_member_stops(clus
     cluster.wait_until_healthy()
     cluster.operator.repeat(at(2, "etcdctl put greeting again"))
     assert cluster.value("greeting", 3) == "again"
+    cluster.finish()
     cluster.stop(1)
     assert not cluster.operator.succeeds(at(2, "etcdctl put x 1"))

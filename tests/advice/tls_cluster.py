@@ -1,14 +1,29 @@
 """The TLS cluster of chapter 13, built from the chapter's text."""
 
 import json
+import re
 
 from tests.advice.machine import Machine, Terminal
 from tests.advice.printed import blocks, span
 from tests.waiting import wait_until
 
 HEALTH = "etcdctl --endpoints $S1 endpoint health --cluster"
+CHECK = "bash check.sh"
+AUTHENTICATING = "Turning on authentication"
+BACKING_UP = "Taking a backup"
 REPLACING = "Replacing a member"
 RESTORING = "Losing the quorum, and restoring"
+
+
+def shows_one_cluster(output: str) -> bool:
+    """Read the check's output as chapter 13 says: own IDs, and the same three voters everywhere."""
+    ids = re.findall(r"^https://\S+, (\w+), ", output, re.M)
+    listed = re.findall(r"^(\w+), (\w+), (\w*), (\S+), \S*, (\w+)$", output, re.M)
+    expected = [
+        (member_id, "started", f"s{number}", f"https://127.0.0.1{number}:2380", "false")
+        for number, member_id in enumerate(ids, 1)
+    ]
+    return len(set(ids)) == 3 and sorted(listed) == sorted(expected * 3)
 
 
 class TlsCluster:
@@ -22,14 +37,30 @@ class TlsCluster:
     def build(self) -> None:
         (settings,) = blocks(13, "Securing a cluster with TLS")
         (certificates,) = blocks(13, "The certificates")
-        script, _, check = blocks(13, "The members")
+        script, _ = blocks(13, "The members")
+        check, first_write = blocks(13, "The check")
+        (self.folder / "check.sh").write_text(check)
         (self.folder / "cluster.sh").write_text(settings)
         (self.folder / "member.sh").write_text(script)
         self.operator.run(certificates)
         for number in (1, 2, 3):
             self.start_in_new_terminal(number)
-        self.wait_until_healthy()
-        assert self.operator.run(check).endswith("OK\n")
+        self.wait_until_ready(1, 2, 3)
+        self.finish(first_write)
+
+    def finish(self, commands: str = CHECK) -> str:
+        """Run the end of a recipe, once. Its check must pass."""
+        output = self.operator.run(commands)
+        assert shows_one_cluster(output), output
+        return output
+
+    def turn_on_authentication(self) -> None:
+        (commands,) = blocks(19, AUTHENTICATING)
+        assert "Authentication Enabled" in self.finish(commands)
+
+    def back_up(self) -> None:
+        (commands,) = blocks(19, BACKING_UP)
+        self.finish(self.for_version(commands))
 
     def for_version(self, commands: str) -> str:
         """Change commands as the drill says for etcd 3.4.23."""
@@ -43,7 +74,7 @@ class TlsCluster:
             self.members[number].start(span(19, RESTORING, "bash"))
 
     def start_in_new_terminal(self, number: int) -> None:
-        _, start, _ = blocks(13, "The members")
+        _, start = blocks(13, "The members")
         self.members[number] = self._machine.open_terminal()
         self.members[number].start(start.replace("s1", f"s{number}").replace("IP1", f"IP{number}"))
 
@@ -51,8 +82,15 @@ class TlsCluster:
         for number in numbers:
             self.members[number].interrupt()
 
+    def wait_until_ready(self, *numbers: int) -> None:
+        """Wait for the line in the server log that the reader waits for."""
+        ready = span(13, "The check", "ready")
+        for number in numbers:
+            output = self.members[number].output
+            wait_until(lambda output=output: ready in output(), output)
+
     def wait_until_healthy(self) -> None:
-        """The check alone can pass too early, because it omits a member that has never started."""
+        """`--cluster` alone can pass too early: it omits a member that has never started."""
         wait_until(lambda: self.operator.repeat(HEALTH).count("is healthy") == 3)
 
     def status(self, number: int) -> dict:
@@ -65,6 +103,10 @@ class TlsCluster:
             return status["leader"] == status["header"]["member_id"]
 
         return sorted(self.members, key=is_leader)
+
+    def make_leader(self, number: int) -> None:
+        leader, member_id = self.leader_last()[-1], self.status(number)["header"]["member_id"]
+        self.operator.run(f"etcdctl --endpoints $S{leader} move-leader {member_id:x}")
 
     def value(self, key: str, number: int = 1) -> str:
         command = f"etcdctl --endpoints $S{number} get {key} --print-value-only"
