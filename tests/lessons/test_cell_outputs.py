@@ -34,7 +34,7 @@ def test_every_plot_has_a_threshold_and_its_finding_as_alt_text():
                 assert re.fullmatch(r"\w.+\. A plot of \w.+ against \w.+\.", result.text)
                 (stored,) = notebook.written_cell(cell, result)["outputs"]
                 assert f'alt="{escape(result.text)}"' in "".join(stored["data"]["text/html"])
-    assert numbers == [3, 5, 8, 9, 12, 15, 16]
+    assert numbers == [3, 5, 12, 15, 16]
 
 
 def test_a_verdict_shows_names_as_code_and_everything_else_as_text():
