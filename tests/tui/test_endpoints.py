@@ -69,3 +69,29 @@ def test_exported_tls_settings_neither_break_a_plain_server_nor_send_it_the_pass
 def test_an_exported_user_takes_no_line_of_a_script_as_its_password(settings):
     _, credentials = settings("127.0.0.1:1", USER="ann")
     assert (credentials.username, sys.stdin.read()) == ("", "q\n")
+
+
+def test_a_v2_user_flag_asks_for_the_password_although_one_is_exported(settings, monkeypatch):
+    monkeypatch.setattr(sys, "stdin", io.StringIO("typed\nq\n"))
+    assert settings("127.0.0.1:1 -u root", PASSWORD="exported")[1].password == "typed"
+    assert settings("127.0.0.1:1 -u root --password given")[1].password == "given"
+    assert settings("127.0.0.1:1 --user root")[1].password == "exported"
+
+
+@pytest.mark.parametrize(
+    "flags", ["--ca-file ca.pem", "--cert-file client.pem --key-file client-key.pem"]
+)
+def test_a_v2_tls_flag_ignores_the_tls_variables_of_v3(flags, settings):
+    line = f"127.0.0.1:1 {flags}"
+    expected = settings(line)
+    exported = {"CACERT": "no", "CERT": "no", "KEY": "no", "INSECURE_SKIP_TLS_VERIFY": "true"}
+    assert settings(line, **exported) == expected
+    assert not settings(f"{line} --insecure-skip-tls-verify")[1].verifies_server
+
+
+@pytest.mark.usefixtures("settings")
+def test_an_error_names_the_variable_that_a_missing_file_comes_from(monkeypatch, capsys):
+    monkeypatch.setenv("ETCDCTL_CERT", "gone.pem")
+    monkeypatch.setenv("ETCDCTL_KEY", "client-key.pem")
+    assert main(["tui", "--narrate", "--attach", "https://127.0.0.1:1"]) == 2
+    assert "gone.pem comes from ETCDCTL_CERT." in capsys.readouterr().err

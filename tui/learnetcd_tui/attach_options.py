@@ -3,7 +3,7 @@
     --ca-file   ETCDCTL_CA_FILE   --cacert   ETCDCTL_CACERT       the first that is set wins
 
 A v3 variable may have been exported for another cluster, so it is ignored if the server can be
-reached only without it.
+reached only without it. It is also ignored beside a v2 flag for the same purpose, TLS or the login.
 """
 
 from __future__ import annotations
@@ -23,6 +23,8 @@ from learnetcd_tui.options import is_server_url
 
 DEFAULT_ENDPOINT = "127.0.0.1:2379"
 V3_FILES = {"ca_file": "cacert", "cert_file": "cert", "key_file": "key"}
+V3_TLS_OPTIONS = (*V3_FILES.values(), "insecure_skip_tls_verify")
+V3_LOGIN_OPTIONS = ("user", "password")
 
 
 def connection_settings(args: Namespace) -> tuple[list[str], Credentials]:
@@ -43,7 +45,10 @@ def connection_settings(args: Namespace) -> tuple[list[str], Credentials]:
         if secure_urls and not settings[v2_name]:
             settings[v2_name] = _value(args, v3_name)
     variables = {env_var_for_flag(name): value for name, value in settings.items()}
-    credentials = credentials_from_environment(credential_env_vars(variables, {}))
+    try:
+        credentials = credentials_from_environment(credential_env_vars(variables, {}))
+    except UserError as error:
+        raise UserError(f"{error}{_name_variables(args, str(error))}") from None
     credentials = replace(credentials, verifies_server=not skips_verification)
 
     is_ca_exported = credentials.ca_file and not (_value(args, "ca_file") or args.cacert)
@@ -79,10 +84,22 @@ def _user(args: Namespace, *, is_downgraded: bool) -> str:
     return user
 
 
+def _name_variables(args: Namespace, error: str) -> str:
+    """Say where the files in an error come from, if the user did not type them."""
+    return "".join(
+        f" {path} comes from {env_var_for_flag(name)}."
+        for name in (*V3_FILES, *V3_FILES.values())
+        if not getattr(args, name) and (path := _value(args, name)) and path in error
+    )
+
+
 def _is_address(endpoint: str) -> bool:
     return re.fullmatch(r"[^/]+:\d+", endpoint) is not None
 
 
 def _value(args: Namespace, name: str) -> str:
     """The value of a flag, or else of its variable."""
+    has_v2_files = any(getattr(args, flag) for flag in V3_FILES)
+    if (has_v2_files and name in V3_TLS_OPTIONS) or (args.username and name in V3_LOGIN_OPTIONS):
+        return str(getattr(args, name) or "")
     return str(getattr(args, name) or os.environ.get(env_var_for_flag(name), ""))
