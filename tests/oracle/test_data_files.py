@@ -410,6 +410,7 @@ def test_a_restore_a_member_add_and_a_forced_cluster_are_followed(
     assert {member.id for member in read(data).members} == {m["ID"] for m in added["members"]}
     output = replay(capsys, data, "--narrate")[1]
     assert f"no sign that {added['member']['ID']:x} ever started" in output
+    assert "the database's members differ from the log's" in output  # it still has the old one
     assert PASSWORD not in output
 
     etcd = start_etcd(data, *FAST, "--force-new-cluster")

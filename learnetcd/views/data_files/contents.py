@@ -32,7 +32,13 @@ from learnetcd.views.data_files.findings import (
     ReadingProgress,
 )
 from learnetcd.views.data_files.key_index import KeyIndex, index_v2_store
-from learnetcd.views.data_files.membership import apply_changes, decode_changes, parse_member
+from learnetcd.views.data_files.membership import (
+    apply_changes,
+    decode_changes,
+    list_differences,
+    parse_member,
+    published_members,
+)
 from learnetcd.views.data_files.paths import DataPaths, read_error
 from learnetcd.views.data_files.wal_index import WalIndex
 
@@ -64,6 +70,8 @@ class DataFiles:
         self.members: list[cluster.ClusterMember] = []
         self.members_source = ""
         """Where `members` comes from, such as `the log`."""
+        self.member_differences: list[str] = []
+        """What the database says otherwise, such as `lacks 8e9e05c52164694d`."""
         self.names: dict[int, str] = {}
         """The members' names by ID, including those of former members."""
         self.is_removed = False
@@ -246,7 +254,8 @@ class DataFiles:
         stored = database.members if database else []
         changes = decode_changes(wal.membership_changes)
         added = [parse_member(change.node_id, change.context or b"") for change in changes]
-        self.names |= {member.id: member.name for member in added + stored if member.name}
+        named = [*added, *stored, *self._published_members()]
+        self.names |= {member.id: member.name for member in named if member.name}
         start = self.snapshots[0].index if self.snapshots else 0
         is_log_complete = wal.count_absent(start, self.known_commit_index) == 0
         if wal.metadata and is_log_complete:
@@ -254,11 +263,25 @@ class DataFiles:
             self.members = apply_changes(self.members, later, {member.id for member in stored})
             if later:
                 self.members_source = "the log"
+            if stored and self.members:
+                unapplied = (
+                    one for one in wal.membership_changes if one.index > self.applied_index
+                )
+                changing = {change.node_id for change in decode_changes(unapplied)}
+                if self.release >= (3, 6):  # it will also save an unapplied promotion
+                    stored = [member for member in stored if member.id not in changing]
+                self.member_differences = list_differences(self.members, stored, changing)
         elif database and stored:
             self.members = stored
             self.members_source = "the database"
             if database.cluster_version.startswith("3.4") and len(stored) > 1:
                 self.members_source += " (a restore leaves the old ones in it)"
+
+    def _published_members(self) -> list[cluster.ClusterMember]:
+        """Some releases save a published name only in the v2 store, not in the database."""
+        wal = self.wal
+        found = (wal.entry(wal.position_of(index)) for index in wal.format.cluster_v2_indexes)
+        return list(published_members(entries.decode_request(entry) for entry in found if entry))
 
     def _committed_changes(self) -> list[raftpb.Entry]:
         commit_index = self.known_commit_index

@@ -47,7 +47,8 @@ class LogFormat:
         self._cluster_release = UNKNOWN
         self._omits_type = False
         self._client_v2_indexes = array("Q")
-        self._cluster_v2_indexes = array("Q")
+        self.cluster_v2_indexes = array("Q")
+        """The v2 requests that publish a member's name or the cluster's version."""
 
     @property
     def release(self) -> Release:
@@ -63,7 +64,7 @@ class LogFormat:
         if release >= (3, 6):
             rejected.append(self._client_v2_indexes)
         if release >= (3, 7):
-            rejected.append(self._cluster_v2_indexes)
+            rejected.append(self.cluster_v2_indexes)
         return sum(len(indexes) - bisect_right(indexes, after) for indexes in rejected)
 
     def add(self, entry: raftpb.Entry, encoded: bytes) -> None:
@@ -75,7 +76,7 @@ class LogFormat:
         if prefix := V2_PREFIX.match(data):
             cluster_request = V2_CLUSTER_PATH.match(data, prefix.end())
             if cluster_request:
-                self._cluster_v2_indexes.append(entry.index)
+                self.cluster_v2_indexes.append(entry.index)
             else:
                 self._client_v2_indexes.append(entry.index)
         else:
@@ -85,5 +86,5 @@ class LogFormat:
 
     def discard_from(self, index: int) -> None:
         """Forget the entries that a later leader has replaced."""
-        for indexes in (self._client_v2_indexes, self._cluster_v2_indexes):
+        for indexes in (self._client_v2_indexes, self.cluster_v2_indexes):
             del indexes[bisect_left(indexes, index) :]

@@ -1,19 +1,23 @@
 """The cluster's members, derived as in etcd: from a snapshot and the log entries after it.
 
-The database has a list too, but after a restore by etcd 3.4, it includes the old cluster's members.
+The database has a list too, which etcd uses from 3.6 on. Earlier releases let it drift: a restore
+by 3.4 leaves the old cluster's members in it, and 3.5 before 3.5.20 does not save a promotion.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator
+import re
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
 from learnetcd.etcd.member.cluster import ClusterMember
+from learnetcd.etcd.member.request import ClusterRequest
 from learnetcd.etcd.wire import raftpb
 from learnetcd.etcd.wire.protobuf import MalformedMessageError
 from learnetcd.etcd.wire.raftpb import ConfChangeType
+from learnetcd.util.text import text_to_bytes
 
 
 def parse_member(member_id: int, text: bytes) -> ClusterMember:
@@ -25,6 +29,34 @@ def parse_member(member_id: int, text: bytes) -> ClusterMember:
     except (ValueError, AttributeError, TypeError, RecursionError):
         return ClusterMember(member_id)
     return ClusterMember(member_id, name, urls, is_learner=fields.get("isLearner") is True)
+
+
+def published_members(requests: Iterable[object]) -> Iterator[ClusterMember]:
+    """The members that publish their names in some requests, as each does when it starts."""
+    for request in requests:
+        if isinstance(request, ClusterRequest) and (
+            match := re.search(r"/members/([0-9a-f]+)/attributes$", request.path)
+        ):
+            yield parse_member(int(match[1], 16), text_to_bytes(request.value))
+
+
+def list_differences(
+    logged: Sequence[ClusterMember], stored: Sequence[ClusterMember], changing: set[int]
+) -> list[str]:
+    """How the database's list differs from the log's. It may yet add or remove `changing`."""
+    log = {member.id: member.is_learner for member in logged}
+    database = {member.id: member.is_learner for member in stored}
+    promoted = {id_ for id_, is_learner in log.items() if database.get(id_) and not is_learner}
+    differences = {
+        "also lists {}": database.keys() - log.keys() - changing,
+        "lacks {}": log.keys() - database.keys() - changing,
+        "does not have the promotion of {}": promoted,
+    }
+    return [
+        template.format(", ".join(f"{id_:x}" for id_ in sorted(ids)))
+        for template, ids in differences.items()
+        if ids
+    ]
 
 
 def decode_changes(entries: Iterable[raftpb.Entry]) -> Iterator[raftpb.ConfChange]:

@@ -158,12 +158,15 @@ def _database_facts(files: DataFiles, database: DatabaseIndex) -> Iterator[tuple
 
 
 def _describe_database(database: DatabaseIndex) -> str:
-    text = format_size(database.size)
+    pages = database.used_bytes + database.free_bytes  # the size that `endpoint status` reports
+    text = format_size(pages or database.size)
     if database.used_bytes:
         text += f" ({format_size(database.used_bytes)} in use)"
     text += f", applied up to entry {database.applied_index:,}"
     if database.cluster_version:
         text += f", cluster version {database.cluster_version}"
+    if pages and not database.has_checksum and format_size(pages) != format_size(database.size):
+        text += f"; the file has {format_size(database.size)}, because etcd extends it in advance"
     return text
 
 

@@ -27,6 +27,10 @@ BEFORE_UPGRADE = (
     "Before an upgrade to 3.6, copy the v2 keys that you need to v3, delete all v2 keys, turn "
     "--enable-v2 off, and wait for the next Raft snapshot."
 )
+COMPARE_LISTS = (
+    "Keep a copy of the files. Check that `etcdctl member list` at each endpoint has exactly the "
+    "members that you expect, before you stop or upgrade another."
+)
 
 
 class Finding(NamedTuple):
@@ -55,6 +59,8 @@ def headline(files: DataFiles) -> str:
         return "No damage found, but this member was removed from its cluster."
     if files.alarmed("NOSPACE"):
         return "No damage found, but etcd rejects writes: it ran out of space."
+    if files.member_differences:
+        return "No damage found, but the database's members differ from the log's."
     return _intact_headline(files)
 
 
@@ -93,6 +99,7 @@ def list_findings(files: DataFiles) -> Iterator[Finding]:
     elif files.is_intact:  # otherwise, the figures are incomplete
         yield from _alarms(files)
         yield from _v2_data(files)
+        yield from _member_lists(files)
         yield from _membership(files)
         yield from _wasted_space(files)
         yield from _unchecked(files)
@@ -139,9 +146,10 @@ def _v2_data(files: DataFiles) -> Iterator[Finding]:
 def _alarms(files: DataFiles) -> Iterator[Finding]:
     if names := files.alarmed("CORRUPT"):
         yield Finding(
-            f"The data of {names} differed from the other members'.",
-            f"Compare the members with `etcdctl endpoint hashkv --cluster`. On the one that "
-            f"differs: {REPLACE_MEMBER} Then run `etcdctl alarm disarm`.",
+            f"The data of {names} differed from another member's. The alarm does not tell which "
+            "of the two is right.",
+            "Compare the members with `etcdctl endpoint hashkv --cluster`. Only on one that "
+            f"differs from the majority: {REPLACE_MEMBER} Then run `etcdctl alarm disarm`.",
         )
     if names := files.alarmed("NOSPACE"):
         yield Finding(
@@ -149,6 +157,23 @@ def _alarms(files: DataFiles) -> Iterator[Finding]:
             "Delete the keys that you do not need, compact, and defragment each member, or raise "
             "--quota-backend-bytes. Then run `etcdctl alarm disarm`.",
         )
+
+
+def _member_lists(files: DataFiles) -> Iterator[Finding]:
+    """Report a list that is wrong, or that will be after an upgrade."""
+    difference = f"The database {', and '.join(files.member_differences)}."
+    urls = [url for member in files.members for url in set(member.peer_urls)]
+    if files.member_differences and files.release < (3, 6):
+        yield Finding(
+            f"{difference} {release_name(files.release)} can start, because it believes the log. "
+            "But 3.6 believes the database.",
+            "Do not upgrade to 3.6 yet. Restart each member on 3.5.26 or a later 3.5, which "
+            "corrects the database, and then run this command again.",
+        )
+    elif files.member_differences:
+        yield Finding(f"{difference} Since 3.6, etcd believes the database.", COMPARE_LISTS)
+    elif files.paths.wal and files.release >= (3, 6) and len(set(urls)) < len(urls):
+        yield Finding("Several members have the same peer URL, so not all can run.", COMPARE_LISTS)
 
 
 def _membership(files: DataFiles) -> Iterator[Finding]:
@@ -175,6 +200,8 @@ def _membership(files: DataFiles) -> Iterator[Finding]:
             "good, start a new cluster from the highest revision that you have: keep a copy and "
             "start once with --force-new-cluster, or restore a backup if that is newer.",
         )
+    elif files.paths.is_data_directory and len(files.members) == 1:
+        yield Finding("This is a cluster of one member. With these files, etcd joins no other.")
 
 
 def _wasted_space(files: DataFiles) -> Iterator[Finding]:
@@ -247,5 +274,6 @@ def _unchecked_in_data_directory(files: DataFiles) -> Iterator[Finding]:
         "flags; certificates, file permissions and free disk space"
     )
     if len(files.members) > 1:
+        unchecked += "; whether the other members have the same member list"
         unchecked += "; whether these files are an old copy, on which the leader makes etcd panic"
     yield Finding(f"Not checked: {unchecked}.")

@@ -11,6 +11,7 @@ voter       S1, after S4's promotion and S3's removal; `removed` is S3
 forced      `voter`, after --force-new-cluster
 """
 
+import json
 import shutil
 import tarfile
 from contextlib import closing
@@ -198,3 +199,28 @@ def test_serve_leaves_the_files_of_a_newer_release_alone(data):
         server.kill()
     assert "is from etcd 3.8" in server.server_log()
     assert before == {path: path.read_bytes() for path in directory.glob("member/*/*")}
+
+
+def change_stored_member(directory, member_id, **fields):
+    record = (b"members", b"%x" % member_id, json.dumps({"id": member_id, **fields}).encode())
+    with closing(RealFiles().open(str(directory / "member/snap/db"))) as file:
+        BoltFile(file).commit([record], [b"members"])
+
+
+def test_a_database_whose_members_differ_from_the_logs_must_not_be_upgraded(data, replay):
+    directory = data / "3.5.30/v2-key-in-wal"
+    (member,) = read_data_files(locate(directory)).members
+    change_stored_member(directory, member.id, isLearner=True)
+    change_stored_member(directory, 0xABC)
+    code, report = replay(directory)
+    assert code == 0
+    assert f"also lists abc, and does not have the promotion of {member.id:x}." in report
+    assert "Do not upgrade to 3.6 yet." in report
+
+
+def test_a_members_name_is_also_taken_from_the_entry_that_publishes_it(data):
+    directory = data / "3.5.30/v2-key-in-wal"
+    files = read_data_files(locate(directory))
+    (member,) = files.members
+    change_stored_member(directory, member.id, name="outdated")
+    assert read_data_files(locate(directory)).names == files.names
