@@ -13,7 +13,7 @@ from learnetcd.stepping.session.real.attached import AttachedSession
 from tests.certificates import pki
 from tests.etcd.etcdctl.running import run_program
 from tests.oracle.test_without_v2 import etcdctl, keys_in
-from tests.processes import free_ports, url_of
+from tests.processes import REAL, Process, free_ports, url_of
 from tests.stepping.session.real.test_attached import narration_text, wait
 
 pytestmark = pytest.mark.usefixtures("long_attach_timeout")
@@ -61,6 +61,31 @@ def test_an_exported_ca_does_not_keep_a_plain_etcd_from_being_observed(
     assert f"Attached to {url}." in capsys.readouterr().out
     assert main(["tui", "--narrate", "--attach", url.replace("http:", "https:")]) == 2
     assert "it does not use TLS; use http://" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("token", ["etcd-cluster", "second"])
+def test_the_keys_return_after_a_restore_with_a_new_login(token, folder, start_etcd):
+    etcd = start_etcd(folder / "etcd")
+    backup = str(folder / "backup.db")
+    for line in ("put k saved", "user add root:secret", "auth enable"):
+        etcdctl(etcd.url, *line.split())
+    etcdctl(etcd.url, "--user=root:secret", "snapshot", "save", backup)
+    etcdctl(etcd.url, "--user=root:secret", "put", "lost", "1")
+    restored = folder / "restored"
+    flags = [f"--initial-cluster=n1={etcd.peer_url}", f"--initial-cluster-token={token}"]
+    flags += ["--name=n1", f"--initial-advertise-peer-urls={etcd.peer_url}"]
+    etcdctl(etcd.url, "snapshot", "restore", backup, f"--data-dir={restored}", *flags)
+    login = Credentials(username="root", password="secret")
+    with closing(AttachedSession([etcd.url], login)) as session:
+        wait(session, lambda: "lost" in keys_in(session))
+        etcd.kill()
+        etcd = Process(REAL, restored, name="n1", ports=(etcd.port, etcd.peer_port))
+        try:
+            wait(session, lambda: set(keys_in(session)) == {"k"})
+            assert "n1 is in a new cluster" in narration_text(session)
+            assert len(session.view().members) == 1
+        finally:
+            etcd.kill()
 
 
 def denied_reads(url):

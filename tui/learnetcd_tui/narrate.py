@@ -54,7 +54,16 @@ def narrate(controller: Controller, lines: Iterable[str], emit: Callable[[str], 
         if text in QUIT_COMMANDS:
             return
         if text:
+            remark = _remark(controller)
             execute_line(controller, text, emit)
+            if _remark(controller) not in ("", remark):
+                emit(_remark(controller))
+
+
+def _remark(controller: Controller) -> str:
+    """What the screen would say about the present state of attached servers."""
+    session = controller.session
+    return session.hint if isinstance(session, ReadOnlySession) else ""
 
 
 def execute_line(controller: Controller, line: str, emit: Callable[[str], None]) -> None:

@@ -89,6 +89,8 @@ def role_label(member: MemberView) -> str:
     """The role's display name, treating "learner" as a role."""
     if member.role == "follower" and member.learner:
         return "learner"
+    if member.may_be_learner:
+        return "follower or learner"
     return "pre-vote" if member.role == "pre-candidate" else member.role
 
 

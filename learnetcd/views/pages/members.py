@@ -48,10 +48,9 @@ def build_state(subject: Subject, page: Page) -> None:
 def _knowledge(subject: Subject, member: MemberView) -> list[str]:
     if not member.alive:
         return [after_crash_text(member)]
-    texts = [
-        f"last index {member.last_index}, commit {member.commit_index}, "
-        f"applied {member.applied_index}"
-    ]
+    applied = member.applied_index if member.reports_applied_index else "unknown"
+    last = f"last index {member.last_index}, " if member.reports_log else ""
+    texts = [f"{last}commit {member.commit_index}, applied {applied}"]
     if member.votes:
         tally = (f"{subject.name_of(voter)} {VOTES[vote]}" for voter, vote in member.votes)
         texts.append(f"{votes_text(member)}: {', '.join(tally)}")

@@ -25,6 +25,8 @@ from learnetcd.etcd.net.tls_errors import NO_TLS, handshake_failure_reason
 
 MAX_LINE_BYTES = 1 << 24
 """A v3 watch response holds up to about 2 MB of events, which grow in JSON."""
+HTTP_URLS_FLAG = "--listen-client-http-urls"
+"""With this flag, etcd's client URLs serve only gRPC."""
 AUTH_ERROR_STATUSES = (401, 403)
 OBSERVATION_ERRORS = (NoResponseError, LookupError, ValueError, TypeError, RecursionError)
 """Raised if a server is unreachable, or its JSON is invalid, misshapen or too deeply nested."""
@@ -121,7 +123,8 @@ def describe_failure(problem: BaseException) -> tuple[str, bool]:
         reason = handshake_failure_reason(error)
         return f"TLS handshake failed: {reason}; {_tls_advice(error, reason)}", True
     if not isinstance(problem, NoResponseError) or "is not HTTP" in str(problem):
-        return "it does not respond like etcd; check that this is a client port", True
+        advice = f"use its {HTTP_URLS_FLAG} if it has any, or else a client port"
+        return f"it does not respond like etcd's HTTP API; {advice}", True
     if isinstance(problem.__cause__, OSError) and _is_refused(problem.__cause__):
         return "connection refused", False
     # A stream has no end, so it is no news that its response was cut short.

@@ -1,7 +1,7 @@
 """Observing a server without a trace stream, such as a real etcd, at little cost to it.
 
     /debug/vars                  Raft's state; needs neither a login nor a quorum     twice a second
-    /v3/maintenance/status       alarms, and whether it is a learner                  twice a second
+    /v3/maintenance/status       alarms, applied index, cluster ID, role              twice a second
     /v3/cluster/member/list      the members, as this one knows them                  twice a second
     /v3/watch                    each change, as soon as this member applies it       a stream
     /v2/...                      the same for the v2 store, if it is served
@@ -66,13 +66,17 @@ class EtcdObserver:
     def __init__(self, endpoint: Endpoint, on_key_change: Callable[[bytes], None]) -> None:
         self._endpoint = endpoint
         self._on_key_change = on_key_change
-        self._gateway = Gateway(endpoint)
-        self._v3_keys = V3Keys()
-        self._v2_keys = V2Keys()
+        self._forget_member()
         self._pages: dict[str, Json] = {}
         self._problems: dict[str, str] = {}
         self._tried: dict[str, trio.Event] = {}
         self._serves_v2 = False
+
+    def _forget_member(self) -> None:
+        self._gateway = Gateway(self._endpoint)
+        self._v3_keys = V3Keys()
+        self._v2_keys = V2Keys()
+        self._raft: Json = {}
 
     async def start(self, nursery: trio.Nursery) -> None:
         """Start a task for each part, and give them a moment to read it."""
@@ -117,6 +121,12 @@ class EtcdObserver:
         raft = variables["raft.status"]
         if raft["id"] == "0":  # a stopped Raft node reports an empty status
             raise NoResponseError("it is shutting down")
+        if self._raft and (raft["id"] != self._raft["id"] or raft["commit"] < self._raft["commit"]):
+            # It has been replaced or restored. A token contains an index of the old log, and etcd
+            # would not reject it, but wait for the new log to get that far.
+            self._forget_member()
+            raise NoResponseError("it is restarting")
+        self._raft = raft
         self._gateway.leadership = (raft["term"], raft["lead"]) if raft["lead"] != "0" else None
         return variables
 

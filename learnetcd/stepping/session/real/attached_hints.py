@@ -6,10 +6,12 @@ import shlex
 from collections.abc import Iterator, Sequence
 
 from learnetcd.etcd.raft.quorum import majority
+from learnetcd.etcd.server.observe.endpoint import HTTP_URLS_FLAG
 from learnetcd.etcd.server.observe.etcd_observer import PROBLEMS, VARIABLES
 from learnetcd.etcd.server.observe.gateway import IS_LEARNER, RANGE, STATUS
 from learnetcd.etcd.server.observe.known_keys import KEYS
 from learnetcd.etcd.server.observe.trace_client import WatchedServer
+from learnetcd.stepping.session.real import cluster_check
 from learnetcd.stepping.session.real.member_status import NOT_OBSERVED, REMOVED, UNREACHABLE
 from learnetcd.stepping.session.real.observed_cluster import ObservedCluster
 from learnetcd.stepping.session.real.roster import ListedMember, Roster
@@ -22,7 +24,8 @@ USUAL = "Send requests from another terminal. Press ← to step back through the
 NO_RESPONSE = "No member responds. A member that starts without a quorum serves nothing."
 ALARM_ADVICE = {
     "NOSPACE": "NOSPACE: puts fail. Use etcdctl to compact, defrag, and then alarm disarm.",
-    "CORRUPT": "CORRUPT: a member's data differs. Replace the one in etcdctl alarm list.",
+    # The alarm names nobody, or a member that differs from the leader, which may be the bad one.
+    "CORRUPT": "CORRUPT: a member's data differs. Find it with etcdctl endpoint hashkv --cluster.",
 }
 
 
@@ -30,11 +33,16 @@ def hint(
     cluster: ObservedCluster, servers: Sequence[WatchedServer], members: Sequence[MemberView]
 ) -> str:
     """The most important remarks about the present. A command follows on a line of its own."""
-    remarks = [_cluster_problem(cluster.roster, members), _observation_problem(cluster, servers)]
+    if problem := next(cluster_check.problems(cluster.responding, cluster.now_ms), ""):
+        return problem
+    remarks = [
+        _cluster_problem(cluster.roster, members) or _unknown_roles(members),
+        _observation_problem(cluster, servers),
+    ]
     if any(remarks):
         return " ".join(filter(None, remarks))
     if others := [member for member in cluster.unobserved() if member.client_urls]:
-        return _invite(others, cluster.current_urls(), _leader(members))
+        return _invite(others, cluster, _leader(members))
     if cluster.skipped:
         return f"So far, {cluster.skipped:,} events came too fast to show. The cards are current."
     untraced = [server for server in servers if server.is_etcd]
@@ -65,6 +73,13 @@ def _cluster_problem(roster: Roster, members: Sequence[MemberView]) -> str:
     return ALARM_ADVICE.get(alarms[0], "See etcdctl alarm list.") if alarms else ""
 
 
+def _unknown_roles(members: Sequence[MemberView]) -> str:
+    names = [member.name for member in members if member.may_be_learner]
+    if not names:
+        return ""
+    return f"{join_with_and(names)} may be {'a learner' if len(names) == 1 else 'learners'}."
+
+
 def _absences(members: Sequence[MemberView]) -> Iterator[str]:
     for absence in (UNREACHABLE, NOT_OBSERVED):
         if names := [member.name for member in members if member.absence == absence]:
@@ -77,14 +92,12 @@ def _observation_problem(cluster: ObservedCluster, servers: Sequence[WatchedServ
     for tracker in trackers:
         if tracker.error and tracker.view.absence not in (UNREACHABLE, REMOVED):
             return f"Cannot observe {tracker.url}: {tracker.error}."
-        if tracker.has_duplicate_id:
-            return f"{tracker.url} has another server's member ID. Give each member's URL once."
     for server, tracker in zip(servers, trackers, strict=True):
         if not tracker.error and (problem := _missing_parts(server, tracker.view)):
             return printable(problem)
     for tracker in trackers:
         if not tracker.status:
-            is_unlisted = cluster.roster.lacks_address(tracker.url)
+            is_unlisted = cluster.roster.lacks_address(tracker.url) and not _has_http_urls(cluster)
             remark = " No member lists that address." if is_unlisted else ""
             return f"Cannot observe {tracker.url}: {tracker.error}.{remark}"
     return ""
@@ -111,17 +124,24 @@ def _leader(members: Sequence[MemberView]) -> int:
     return max(((one.term, one.leader) for one in members if one.alive), default=(0, 0))[1]
 
 
-def _invite(others: Sequence[ListedMember], urls: Sequence[str], leader: int) -> str:
+def _invite(others: Sequence[ListedMember], cluster: ObservedCluster, leader: int) -> str:
     others = sorted(others, key=lambda member: member.name)
     names = join_with_and(
         [f"{one.name} (the leader)" if one.id == leader else one.name for one in others]
     )
-    addresses = [*urls, *(member.client_urls[0] for member in others)]
+    if _has_http_urls(cluster):
+        return f"To observe {names} too, add their {HTTP_URLS_FLAG} to --attach."
+    addresses = [*cluster.current_urls(), *(member.client_urls[0] for member in others)]
     if len(set(addresses)) < len(addresses):
         return f"To observe {names} too, add their client URLs to --attach."
     words = shlex.join(url.removeprefix("http://") for url in addresses)
     options = ", with the same certificates" if "https://" in words else ""
     return f"To observe {names} too{options}:\nlearnetcd tui --attach {words}"
+
+
+def _has_http_urls(cluster: ObservedCluster) -> bool:
+    """Whether HTTP has its own port, so that the URLs in the member list serve only gRPC."""
+    return any(HTTP_URLS_FLAG in one.status.get("command_line", "") for one in cluster.responding)
 
 
 def _is_learnetcd(server: WatchedServer) -> bool:

@@ -68,7 +68,11 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
     voters = [member.id for member in members if not member.is_learner]
     names = {member.id: member.published_name for member in members}
     is_rejected_as_learner = pages.get(PROBLEMS, {}).get(MEMBERS) == IS_LEARNER
+    v3_status = pages.get(STATUS, {})
+    header = (v3_status or pages.get(MEMBERS, {})).get("header", {})
     return UNKNOWN_STATUS | {
+        "cluster_id": int(header.get("cluster_id", 0)),
+        "command_line": " ".join(pages[VARIABLES].get("cmdline", ())),
         "id": member_id,
         "name": names.get(member_id) or own_name(pages),
         "role": ROLES[status["raftState"]],
@@ -86,9 +90,11 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
         "last_term": int(status["term"]),
         "durable_index": commit,
         "commit_index": commit,
-        "applied_index": int(status["applied"]),
+        # Raft's own `applied` includes the entries that are only queued for the applier.
+        "applied_index": min(commit, int(v3_status.get("raftAppliedIndex", 0))),
         "configuration": f"voters=({' '.join(map(str, voters))})",
-        "learner": bool(pages.get(STATUS, {}).get("isLearner")) or is_rejected_as_learner,
+        "learner": bool(v3_status.get("isLearner")) or is_rejected_as_learner,
+        "may_be_learner": not (v3_status or is_rejected_as_learner),
         "alarms": alarms(pages),
         "keyspace": keyspace(pages.get(KEYS, {}), pages),
         "v3_store": v3_store(pages[RANGE]) if RANGE in pages else {},

@@ -91,7 +91,7 @@ def with_contents(view: MemberView, report: MemberView) -> MemberView:
         known += tuple(_unknown_entry(index, term) for index in unreported)
         return tuple(replace(entry, mark=entry_mark(indexes, entry.index)) for entry in known)
 
-    store = report if view.applied_index >= report.applied_index else view
+    store = report if report.reports_log and view.applied_index >= report.applied_index else view
     return replace(
         view,
         entries=entries,

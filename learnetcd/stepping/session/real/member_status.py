@@ -128,6 +128,7 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
     peers = peer_views(raft, role) if isinstance(role, Leader) else ()
     return {
         "id": member.id,
+        "cluster_id": member.v3.cluster_id,
         "role": role.name,
         "term": raft.term,
         "vote": raft.vote,
@@ -287,6 +288,7 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
         **plain_fields,
         name=truncate(str(status.get("name") or member_name(status["id"]))),
         reports_log=bool(status.get("reports_log", True)),
+        may_be_learner=bool(status.get("may_be_learner")),
         alarms=None if alarms is None else tuple(map(truncate, alarms)),
         store_note=printable(status.get("store_note", "")),
         alive=status["role"] != "down",

@@ -51,14 +51,26 @@ class MemberTracker:
         self.url = url
         self._number = number
         self._roster = roster
-        self.has_duplicate_id = False
-        """Another server has its ID, as all standalone servers with default settings do."""
-        self.view = replace(placeholder_view(number), name=urlsplit(url).netloc)
-        self.status: Json = {}
-        self.listed: tuple[ListedMember, ...] = ()
         self.error = "it has not responded yet"
         self.complete_until_ms = 0
         """Everything that the member did before this time has been reported."""
+        self.reset(urlsplit(url).netloc)
+
+    def reset(self, name: str) -> None:
+        """Know nothing about the server, except what to call it."""
+        self.view = replace(placeholder_view(self._number), name=name)
+        self.status: Json = {}
+        self.listed: tuple[ListedMember, ...] = ()
+        self.listed_at_ms = 0
+        """When `listed` last changed."""
+        self.cluster_id = 0
+        """0 if it is unknown."""
+        self.member_id = self.leader = 0
+        """As reported. The view has a stand-in for an ID that another server has too."""
+        self.fingerprint = ""
+        """Differs only between different servers."""
+        self.is_outsider = False
+        """Whether it is in another cluster than the roster's."""
         self._reported = self.view
         """The view of `status`."""
 
@@ -69,10 +81,14 @@ class MemberTracker:
         earlier = self._reported
         if not report.error:
             status = report.responses.get(MEMBER) or etcd_status.parse_status(report.responses)
-            self.has_duplicate_id = status["id"] in taken_ids
-            if self.has_duplicate_id:
-                status = status | {"id": self._number}
+            self._identify(status)
+            if self.member_id in taken_ids:
+                own = [name for name in ("id", "leader", "vote") if status[name] == self.member_id]
+                status = status | dict.fromkeys(own, self._number)
+            listed = self.listed
             self._parse(self._with_name(status), committed_terms)
+            if self.listed != listed or self.error:
+                self.listed_at_ms = report.at_ms
         self.error = printable(report.error)
         self.complete_until_ms = report.asked_at_ms
         if not self.view.alive:
@@ -84,6 +100,25 @@ class MemberTracker:
             return [*events, self._lose_contact(report)]
         self.view = self._reported
         return [*events, MemberEvent(self.url, report.at_ms, {}, self.view)]
+
+    def _identify(self, status: Json) -> None:
+        member_id = int(status["id"])
+        if member_id == self.member_id or member_id in self._roster.removed:
+            self.is_outsider |= self._has_started_over(status)
+        if self.error or status.get("cluster_id"):  # a running server stays in its cluster
+            self.cluster_id = int(status.get("cluster_id", 0))
+        self.member_id = member_id
+        self.leader = int(status["leader"])
+        self.fingerprint = f"{status.get('name')} {status.get('command_line')}"
+
+    def _has_started_over(self, status: Json) -> bool:
+        """A restore with the old token keeps the IDs, but the terms and the log begin again."""
+        old = self._reported
+        # After a crash, the commit index may lag until a leader has committed an entry. An etcd
+        # does not respond before that.
+        is_current = status["leader"] and (status["term"] == old.term or not old.reports_log)
+        has_lost_entries = is_current and status["commit_index"] < old.commit_index
+        return bool(self.error and (status["term"] < old.term or has_lost_entries))
 
     def _with_name(self, status: Json) -> Json:
         """An etcd that serves no member list, as a learner, may not tell its own name."""
@@ -108,7 +143,10 @@ class MemberTracker:
     def _while_absent(self, report: Report) -> Iterator[MemberEvent]:
         if not report.error:
             view = self.view = self._reported
-            text = f"{view.name} responds now: it reports being a {view.role} in term {view.term}."
+            role = "learner" if view.learner else view.role
+            text = f"{view.name} responds now: it reports being a {role} in term {view.term}."
+            if view.may_be_learner and role == "follower":
+                text = f"{view.name} responds now, in term {view.term}."
             yield MemberEvent(self.url, report.at_ms, observation("Reachable", text), view)
         elif replacement := self._replacement():
             self.view = replace(placeholder_view(replacement.id), name=replacement.name)

@@ -4,6 +4,9 @@
 
 The history lags about one poll behind the servers, because an event becomes a step only when every
 server that responds has reported up to that time.
+
+The roster follows one cluster. A server of another is an *outsider*: it has a card, but its member
+list is ignored. Once only outsiders respond, as after a restore, the roster starts over with them.
 """
 
 from __future__ import annotations
@@ -15,6 +18,7 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.server.observe.reports import Report
 from learnetcd.stepping.session.lock import RLock, locked
 from learnetcd.stepping.session.real.causal_order import CausalOrder
+from learnetcd.stepping.session.real.cluster_check import are_separate, clusters
 from learnetcd.stepping.session.real.member_status import (
     NOT_OBSERVED,
     NOT_STARTED,
@@ -67,14 +71,7 @@ class ObservedCluster:
             if any(one.view.absence == UNREACHABLE for one in self.trackers.values()):
                 lines.append(CHECK_ADDRESS)
             raise UserError("\n".join(lines))
-        # The member that has applied the most goes first. No list is news yet.
-        for tracker in sorted(self.trackers.values(), key=lambda one: -one.view.applied_index):
-            self._update_roster(tracker, tracker.listed)
-        for tracker in self.trackers.values():
-            self.roster.set_name(tracker.view.id, tracker.view.name)
-        self._views = {url: tracker.view for url, tracker in self.trackers.items()}
-        for url, view in self._views.items():
-            self._order.add(MemberEvent(url, 0, {}, view), ())
+        self._begin_cluster()
         members = self._members()
         self._events.add_event(observation("Attached", _introduce(members)), "", 0, members)
 
@@ -111,6 +108,51 @@ class ObservedCluster:
         """The addresses that the user has given, except those of removed members."""
         return [url for url, one in self.trackers.items() if one.view.id not in self.roster.removed]
 
+    @property
+    def responding(self) -> list[MemberTracker]:
+        """The servers whose last report was a status."""
+        return [tracker for tracker in self.trackers.values() if not tracker.error]
+
+    def _begin_cluster(self) -> None:
+        """Take the roster from the largest cluster that responds. No list is news yet."""
+        insiders = clusters(self.responding)[0]
+        self.roster.clear()
+        for tracker in self.responding:
+            tracker.is_outsider = tracker not in insiders
+        for tracker in sorted(insiders, key=lambda one: -one.view.commit_index):
+            self._update_roster(tracker, tracker.listed)
+        self._views = {url: tracker.view for url, tracker in self.trackers.items()}
+        self._order = CausalOrder()
+        for url, view in self._views.items():
+            self._order.add(MemberEvent(url, 0, {}, view), ())
+
+    def _switch_cluster(self, tracker: MemberTracker) -> None:
+        """End the history of the old cluster, and go on with this server's."""
+        for event, sender in self._order.release(self.now_ms):
+            self._show(event, sender)
+        for other in self.trackers.values():
+            if other.error:
+                other.reset(other.view.name)
+        is_new_id = tracker.cluster_id not in (0, self.roster.cluster_id)
+        which = f", {tracker.cluster_id:x}" if is_new_id else ""
+        self._begin_cluster()
+        text = f"{tracker.view.name} is in a new cluster{which}, as after a restore."
+        line = observation("ClusterChanged", text)
+        self._show(MemberEvent(tracker.url, self.now_ms, line, tracker.view), sender=0)
+
+    def _is_outsider(self, tracker: MemberTracker) -> bool:
+        roster = self.roster
+        insiders = [one for one in self.responding if one is not tracker and not one.is_outsider]
+        if any(are_separate(tracker, one) for one in insiders):
+            return True
+        if tracker.leader and any(one.leader == tracker.leader for one in insiders):
+            return False
+        if tracker.cluster_id and roster.cluster_id:
+            return tracker.is_outsider or tracker.cluster_id != roster.cluster_id
+        known = roster.members.keys() | roster.removed
+        mentioned = {tracker.member_id, tracker.leader, *(one.id for one in tracker.listed)}
+        return tracker.is_outsider or bool(known and tracker.leader and not known & mentioned)
+
     def _queue(self, report: Report) -> None:
         trackers = self.trackers.values()
         terms = committed_terms([tracker.status for tracker in trackers if not tracker.error])
@@ -121,15 +163,25 @@ class ObservedCluster:
         if not self._views:
             return
         if not report.error:
+            tracker.is_outsider = self._is_outsider(tracker)
+            if all(one.is_outsider for one in self.responding):
+                self._switch_cluster(tracker)
+                return
+        if not (report.error or tracker.is_outsider):
             changes = self._update_roster(tracker, listed)
             events += (MemberEvent(report.url, report.at_ms, one, tracker.view) for one in changes)
-            self.roster.set_name(tracker.view.id, tracker.view.name)
         for event in events:
             self._order.add(event, [one.view.id for one in trackers])
 
     def _update_roster(self, tracker: MemberTracker, listed: Sequence[ListedMember]) -> list[Json]:
+        self.roster.cluster_id = tracker.cluster_id or self.roster.cluster_id
+        if tracker.view.vote:
+            self.roster.have_voted.add(tracker.view.id)
         is_leader = tracker.view.role == "leader"
-        return list(self.roster.update(listed, tracker.listed, is_leader=is_leader))
+        changes = list(self.roster.update(listed, tracker.listed, is_leader=is_leader))
+        for one in self.responding:
+            self.roster.set_name(one.view.id, one.view.name)
+        return changes
 
     def _show(self, event: MemberEvent, sender: int) -> None:
         view = event.view
@@ -152,7 +204,7 @@ class ObservedCluster:
         by_url = {url: member for member in listed.values() for url in member.client_urls}
         members: dict[int, MemberView] = {}
         has_unidentified = False
-        for url, view in self._views.items():
+        for url, view in self._labeled_views().items():
             has_responded = view.alive or view.term
             if url in by_url and not has_responded:
                 members.setdefault(by_url[url].id, replace(view, id=by_url[url].id))
@@ -161,7 +213,7 @@ class ObservedCluster:
                 has_unidentified |= not has_responded
         for member in listed.values():
             if member.id in members:
-                members[member.id] = _with_listing(members[member.id], member)
+                members[member.id] = _with_listed_name(members[member.id], member)
             # Without an address, it may be the server that already has a card under its own.
             elif member.client_urls or not has_unidentified:
                 absence = NOT_STARTED if member.is_unstarted else NOT_OBSERVED
@@ -169,20 +221,43 @@ class ObservedCluster:
                 members[member.id] = replace(view, name=member.name, absence=absence)
         for member_id in self.roster.removed & members.keys():
             members[member_id] = replace(members[member_id], absence=REMOVED)
-        return tuple(sorted(members.values(), key=lambda view: view.name))
+        return tuple(sorted(map(self._with_role, members.values()), key=lambda view: view.name))
+
+    def _labeled_views(self) -> dict[str, MemberView]:
+        """If there are several clusters, each card says which one it is in."""
+        views = dict(self._views)
+        if len(groups := clusters(self.responding)) > 1:
+            for number, group in enumerate(groups, 1):
+                for one in group:
+                    views[one.url] = replace(views[one.url], cluster_label=f"cluster {number}")
+        return views
+
+    def _with_role(self, view: MemberView) -> MemberView:
+        """Find out whether a member is a learner, if it does not say so itself."""
+        if not view.may_be_learner:
+            return view
+        member = self.roster.members.get(view.id)
+        is_voter = view.id in self.roster.have_voted or (member and member.is_learner is False)
+        if is_voter or view.vote or view.role != "follower":
+            return replace(view, may_be_learner=False)
+        # Not from the roster, which misses a promotion once the lists have only IDs.
+        listed = (one for tracker in self.responding for one in tracker.listed)
+        is_learner = any(one.id == view.id and one.is_learner for one in listed)
+        return replace(view, learner=is_learner, may_be_learner=not is_learner)
 
 
-def _with_listing(view: MemberView, member: ListedMember) -> MemberView:
-    """Add what only the other members may tell."""
-    if view.reports_log:
+def _with_listed_name(view: MemberView, member: ListedMember) -> MemberView:
+    """An etcd may not tell its own name. With several clusters, the list may mean another."""
+    if view.reports_log or view.cluster_label:
         return view
-    name = member.published_name or view.name
-    return replace(view, name=name, learner=view.learner or bool(member.is_learner))
+    return replace(view, name=member.published_name or view.name)
 
 
 def _introduce(members: Sequence[MemberView]) -> str:
     running = [member for member in members if member.alive]
     text = f"Observing {join_with_and([member.name for member in running])}."
+    if any(member.cluster_label for member in running):
+        return f"{text} They are not one cluster."
     names = {member.id: member.name for member in members}
     newest = max(running, key=lambda member: (member.term, member.leader))
     if newest.alarms:

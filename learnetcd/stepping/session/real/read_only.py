@@ -262,6 +262,10 @@ def status_line(member: MemberView) -> str:
         text = NO_OP if entry.text == "no-op" else entry.text
         labels.append(f"{text}@{entry.term}")
     log_text = f"[{' '.join(labels)}]" if log else ""
-    progress = f"t{member.term} c{member.commit_index} a{member.applied_index}"
-    words = [member.name, member.role, progress, log_text, *(member.alarms or ())]
+    applied = member.applied_index if member.reports_applied_index else "?"
+    progress = f"t{member.term} c{member.commit_index} a{applied}"
+    role = "learner" if member.learner else member.role
+    if member.may_be_learner:
+        role += "?"
+    words = [member.name, role, progress, log_text, *(member.alarms or ()), member.cluster_label]
     return " ".join(filter(None, words))

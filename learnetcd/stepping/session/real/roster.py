@@ -41,8 +41,16 @@ class Roster:
     """The present and the removed members."""
 
     def __init__(self) -> None:
+        self.clear()
+
+    def clear(self) -> None:
+        """Start over, for another cluster."""
+        self.cluster_id = 0
+        """0 if it is unknown."""
         self.members: dict[int, ListedMember] = {}
         self.removed: set[int] = set()
+        self.have_voted: set[int] = set()
+        """These are voters even if no list says so, because nobody asks a learner for its vote."""
 
     @property
     def voters(self) -> set[int] | None:

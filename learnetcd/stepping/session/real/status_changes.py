@@ -30,6 +30,7 @@ LANDMARKS = (
     "AlarmRaised",
     "AlarmCleared",
     "MembersChanged",
+    "ClusterChanged",
 )
 ALARM_EFFECTS = {"NOSPACE": "puts fail", "CORRUPT": "writes fail"}
 STATUS = "status"

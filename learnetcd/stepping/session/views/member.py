@@ -201,3 +201,12 @@ class MemberView:
     """The alarms that an attached member reports, such as "NOSPACE"; None if they are unknown."""
     store_note: str = ""
     """Why some or all of an attached member's keys are not listed."""
+    may_be_learner: bool = False
+    """True for an attached follower of which nobody reports whether it votes."""
+    cluster_label: str = ""
+    """Which cluster an attached member is in, such as "cluster 2", if there are several."""
+
+    @property
+    def reports_applied_index(self) -> bool:
+        """An attached etcd reports it only through its JSON gateway."""
+        return self.reports_log or self.applied_index > 0 or not self.commit_index

@@ -58,6 +58,8 @@ def group_steps(steps: Sequence[RemoteStep]) -> list[Group]:
     for step in steps[1:]:
         group = groups[-1]
         number = step.number
+        if step.kind == "ClusterChanged":  # its terms and revisions may be lower
+            told.clear()
         topic, level = _news(step)
         is_late = step.narration.at_ms - previous.narration.at_ms > MAX_PAUSE_MS
         is_news = level > told.get(topic, 0)
@@ -99,6 +101,8 @@ def _follows_from(step: RemoteStep, headline: RemoteStep) -> bool:
         return step.kind in ("LeaderAppended", "EntryCommitted")
     if headline.kind in ("Reachable", "MembersChanged"):  # a member publishes its address
         return step.kind == "EntryCommitted"
+    if headline.kind == "ClusterChanged":  # its other members start
+        return step.kind in ("Reachable", "MembersChanged", "EntryCommitted")
     if headline.kind in ALARM_CHANGES:  # every member reports it
         return step.kind in (headline.kind, "EntryCommitted")
     if headline.kind == "Skipped":
@@ -118,6 +122,8 @@ def timeline_label(step: RemoteStep) -> str:
             return f"{member.name} {member.absence}"
         case "Reachable":
             return f"{member.name} responds"
+        case "ClusterChanged":
+            return "new cluster"
         case "BecameLeader":
             return f"{member.name} leads"
         case "MembersChanged":

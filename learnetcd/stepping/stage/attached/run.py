@@ -34,6 +34,7 @@ REMARKS = {
     "Reachable": "What it did in the meantime was not reported.",
     "Skipped": "The cards still follow each member's status, and elections are still shown.",
     "MembersChanged": "This member was the first to list the change.",
+    "ClusterChanged": "Its members, terms and log indexes do not continue the earlier ones.",
     "AlarmRaised": "An alarm is an entry in the log, so it applies to every member.",
     "KeyChanged": "A watch on this member reported the change. The request itself is not visible.",
 }

@@ -91,6 +91,9 @@ def frame_from_view(view: ClusterView) -> Frame:
             voted_for=0 if reported.absence else member.voted_for,
             reports_log=reported.reports_log,
             alarms=reported.alarms,
+            may_be_learner=reported.may_be_learner,
+            notes=(reported.cluster_label,) if reported.cluster_label else member.notes,
+            outdated=member.outdated and not reported.cluster_label,  # each has its own terms
         )
         for member, reported in zip(frame.members, view.members, strict=True)
     )
