@@ -51,6 +51,7 @@ RECORDING = Limit("a recording", 1_200 * MB)
 """A server stops recording once it has written 1 GiB."""
 SAVED_WORK = Limit("a file of saved work", 200 * MB)
 ROSTER = Limit("a roster", 50 * MB)
+PICTURE = Limit("a picture", 10 * MB, advice="Scale it down to about 2,000 pixels across.")
 TEXT_FILE = Limit("a text file", 10 * MB)
 
 FILE_LIMITS = {
@@ -63,6 +64,7 @@ FILE_LIMITS = {
     "progress file": SAVED_WORK,
     "solution": SAVED_WORK,
     "roster": ROSTER,
+    "picture": PICTURE,
 }
 """The limit for each `kind` of `text.read_text`. Any other kind is a `TEXT_FILE`."""
 FIRST_LINES = {"recording": re.compile(r"\s*(learnetcd recording |LE\d+-)")}

@@ -15,6 +15,7 @@ watches the projector page or the TUI's screen, and students answer on their pho
 | topic | modules, in reading order |
 |---|---|
 | a lecture | `parts` `lecture_lines` `lecture` |
+| its pictures and listings | the package `figures` |
 | its rehearsal | `spoilers` `giveaways` `storyboards` `rehearsal` |
 | the room | `room` `cluster_feed` `room_files` |
 | its server | `addresses` `room_server` `qr_code` `measure` |
@@ -22,7 +23,8 @@ watches the projector page or the TUI's screen, and students answer on their pho
 | a class | `class_record` `class_recordings` `presentation` `no_op` `comparison` |
 | the lecturer | the package `lecturer`, and then `terminal` |
 | its slides | the package `slides` |
-| the command | `chapter_lecture` `catalogue` `command` |
+| a chapter's lecture | the package `draft`, and then `chapter_lecture` |
+| the command | `catalogue` `command` |
 """
 
 import learnetcd  # noqa: F401  # installs the finder for this package's old module paths

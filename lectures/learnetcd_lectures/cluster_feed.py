@@ -39,6 +39,7 @@ class ClusterFeed:
         self._stage: LectureStage | None = None
         self._history: History | None = None
         """The run that was shown last. Another one appears without the beats that led to it."""
+        self._is_detour = False
         self._view: ClusterView | None = None
         self._appearance: object = None
         """Everything besides the run that decides what the stage shows."""
@@ -52,13 +53,18 @@ class ClusterFeed:
         view = run.view()
         if view is self._view and appearance == self._appearance:
             return False
+        # The steps of a detour do not lead to another run, so a page must not play its way there.
+        is_jump = self._is_detour and run.history is not self._history
+        if self._pending is not None:  # no page will get that update
+            is_jump |= self._pending.script["is_jump"]
+        self._is_detour = spoilers.is_detour
         self._appearance = appearance
         self._stage.spoilers = spoilers
         self._stage.chosen_picture = picture
         self._view = view
         since = shown_step if run.history is self._history else view.step
         self._history = run.history
-        script = build_script_since(self._stage, since, MAX_BEATS)
+        script = build_script_since(self._stage, since, MAX_BEATS) | {"is_jump": is_jump}
         self._pending = ClusterUpdate(view, script, spoilers, self._stage.chosen_picture)
         return True
 

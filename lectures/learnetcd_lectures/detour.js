@@ -178,8 +178,9 @@ export function clickableStage(box, onRest) {
   stage.element.classList.add("bare", "clickable");
   box.prepend(stage.element);
   box.append(explanation, toolbar.element);
-  /** @param {Script} script */
+  /** @param {Script & {is_jump?: boolean}} script */
   const show = (script) => {
+    if (script.is_jump) stage.script = undefined; // or the old run's caption would stay during an animation
     if (!script.play_speed) whatIf.close(); // it is about the last picture
     stage.show({ ...script, interactive: true });
     toolbar?.followStage();

@@ -34,7 +34,8 @@ Habits from Markdown and word processors are accepted: other bullets, numbered l
 A question with conditions is a *prediction*, and `rehearsal` runs the lecture to find its answer.
 Any other question may mark its answer, as in `- two: correct`. Without a mark, it is a *poll*.
 
-Left out: slides with images. The cluster itself is the illustration.
+A card may have one `figure:` or `code:` line (see `figures.loading`). After a bare `code:`, the
+listing follows between two fences, as in Markdown. Any other fence is ignored, like a rule.
 """
 
 from __future__ import annotations
@@ -50,6 +51,8 @@ from learnetcd.stepping.simulator.setup import V3
 from learnetcd.util.input_limits import MISTAKES
 from learnetcd.util.text import normalize_newlines, shorten_message
 from learnetcd_lectures.lecture_lines import (
+    FIGURE_HINT,
+    FIGURE_KEYWORDS,
     HEADER_KEYWORDS,
     SCENE_KEYWORDS,
     is_key_line,
@@ -64,6 +67,7 @@ from learnetcd_lectures.parts import (
     AnswerPart,  # noqa: F401  # programs have imported it from here, also under its old name
     Card,
     ClusterPart,
+    FigureSource,
     Lecture,
     Part,
     QuestionPart,
@@ -74,6 +78,7 @@ V3_COMMAND = re.compile(r"(?:^|: )(?:v3|kubectl) ")
 """Matches a command that uses the v3 API, with or without a client's name before it."""
 DEFAULT_MINUTES = 10
 MAX_OPTIONS = 8
+FENCE = "```"
 
 
 class InvalidLectureError(UserError):
@@ -89,9 +94,14 @@ def parse(name: str, text: str) -> Lecture:
     lines = normalize_newlines(text).expandtabs().rstrip().split("\n")
     parser = _Parser()
     errors: list[tuple[int, str]] = []
-    for number, line in enumerate(map(normalize_line, lines), 1):
+    remaining = enumerate(lines, 1)
+    for number, written in remaining:
+        line = normalize_line(written)
         try:
-            parser.add_line(number, line)
+            if line == "code:":
+                add_figure(parser.parts, read_fenced_code(number, remaining))
+            else:
+                parser.add_line(number, line)
         except UserError as error:
             if len(errors) == MISTAKES.maximum:
                 errors.append((number, str(MISTAKES.error("This lecture"))))
@@ -129,6 +139,8 @@ class _Parser:
             self.header[keyword] = read_header(keyword, value, begun=bool(self.parts))
         elif keyword == "why":
             add_explanation(self.parts, value)
+        elif keyword in FIGURE_KEYWORDS:
+            add_figure(self.parts, FigureSource(number, value, is_code=keyword == "code"))
         elif keyword in SCENE_KEYWORDS:
             add_scene_setting(self.parts, keyword, value)
         elif symbol == scene_file.CAPTION:
@@ -189,6 +201,31 @@ def add_bullet_point(parts: list[Part], number: int, text: str) -> None:
             raise UserError("a `-` line must follow `card:` or `ask:`.")
 
 
+def read_fenced_code(number: int, remaining: Iterator[tuple[int, str]]) -> FigureSource:
+    """Consume the listing that follows a bare `code:`."""
+    opening = next((line.strip() for _, line in remaining if line.strip()), "")
+    if not opening.startswith(FENCE):
+        raise UserError(f"`code:` needs a file, or a listing below it between two {FENCE} lines.")
+    language = opening.lstrip("` ")
+    lines: list[str] = []
+    for _, line in remaining:
+        if line.strip() == FENCE:
+            return FigureSource(number, "", is_code=True, code="\n".join(lines), language=language)
+        lines.append(line)
+    raise UserError(f"the listing never ends. Add a {FENCE} line after it.")
+
+
+def add_figure(parts: list[Part], figure: FigureSource) -> None:
+    """Add a picture or a listing to the preceding card."""
+    match parts[-1:]:
+        case [Card(figure=None) as card]:
+            parts[-1] = replace(card, figure=figure)
+        case [Card()]:
+            raise UserError("a card has room for one figure or listing. Add a `card:` line above.")
+        case _:
+            raise UserError("a figure or a listing belongs on a card. Add a `card:` line above.")
+
+
 def add_explanation(parts: list[Part], reason: str) -> None:
     """Add an explanation to the preceding option or caption."""
     match parts[-1:]:
@@ -227,6 +264,8 @@ def add_scene_setting(parts: list[Part], keyword: str, value: str) -> None:
             message = f"`{keyword}:` must directly follow `scene:`."
             if keyword == "question":
                 message += " To ask the class, use `ask:`."
+            else:
+                message += f" {FIGURE_HINT}"
             raise UserError(message)
 
 

@@ -35,6 +35,11 @@ from learnetcd_tui.narrate import parse_keys
 HEADER_KEYWORDS = ("title", "minutes", "api")
 SCENE_KEYWORDS = ("picture", "question")
 PART_KEYWORDS = ("card", "scene", *SCENE_KEYWORDS, "ask", "why", "quiz")
+FIGURE_KEYWORDS = ("figure", "code")
+"""Unlike the others, these are also valid names of clients, as in `Code: put S1 x=1`."""
+KEYWORDS = (*HEADER_KEYWORDS, *PART_KEYWORDS, *FIGURE_KEYWORDS)
+FIGURE_HINT = "To put a picture on a card, use `figure:`."
+MARKDOWN_IMAGE = re.compile(r"!\[(?P<description>[^]]*)\]\((?P<path>.+)\)")
 KEYWORD_LINE = re.compile(r"(\w+):(?: (.*))?")
 LOOSE_KEYWORD = re.compile(r"([A-Za-z]{2,}) *: *(.*)")
 """Matches a keyword line before it is normalized, such as `Card :Summary`."""
@@ -54,6 +59,8 @@ def normalize_line(line: str) -> str:
     line = line.removeprefix("$ ").lstrip()  # a shell's prompt, although `$` is also a key
     if is_decoration(line):
         return ""
+    if image := MARKDOWN_IMAGE.fullmatch(line):
+        return f"figure: {image['path']} {image['description']}".rstrip()
     if all(map(key_of_label, without_comment(line).split())):  # only keys, with no arguments
         return without_comment(line)
     if is_key_line(line) or has_client_prefix(line):
@@ -138,8 +145,8 @@ def read_part(number: int, speaker_note: str, line: str) -> Part:
         check_action(line)
         return ActionPart(number, speaker_note, line=line)
     if keyword not in PART_KEYWORDS:
-        hint = did_you_mean(keyword, (*PART_KEYWORDS, *HEADER_KEYWORDS))
-        known = ", ".join(f"`{name}:`" for name in (*HEADER_KEYWORDS, *PART_KEYWORDS))
+        hint = FIGURE_HINT if keyword == "image" else did_you_mean(keyword, KEYWORDS)
+        known = ", ".join(f"`{name}:`" for name in KEYWORDS)
         message = f"unknown keyword `{keyword}:`. {hint} Keywords: {known}."
         raise UserError(message.replace("  ", " "))  # an empty hint leaves two spaces
     if not value:

@@ -6,7 +6,8 @@ import { follow } from "./news.js";
 /** @typedef {"next" | "back" | "blank" | "address" | "switch" | "advance" | "why" | "close" | "return" | PlayKey} Key */
 /** @typedef {"play" | "pause" | "faster" | "slower" | "hold" | "release"} PlayKey */
 /** @typedef {{is_playing?: boolean, is_held?: boolean, speed?: number}} Playback */
-/** @typedef {{kind: string, title?: string, points?: string[], script?: Script}} Slide */
+/** @typedef {{digest: string, description: string}} CardImage */
+/** @typedef {{kind: string, title?: string, points?: string[], image?: CardImage, has_two_columns?: boolean, script?: Script}} Slide */
 /** @typedef {{title: string, lines: string[]}} Why */
 /** @typedef {{is_detour?: boolean, can_undo?: boolean, pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */
 /** @typedef {Slide & Detour & Playback & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide, scenes?: SceneBoards[]}} Screen */
@@ -52,6 +53,11 @@ export function element(tag, className, ...children) {
   const made = Object.assign(document.createElement(tag), { className });
   made.append(...children);
   return made;
+}
+
+/** The element for a card's picture or listing. Creating it starts the download. @param {CardImage} image */
+export function imageElement({ digest, description }) {
+  return Object.assign(element("img", "figure"), { src: `images/${secret}/${digest}`, alt: description });
 }
 
 /** Reduce the type size of a box until its content fits. @param {HTMLElement} box */

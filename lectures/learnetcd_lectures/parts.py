@@ -1,6 +1,6 @@
 """The parts of a lecture. Each press of Page Down shows the next one.
 
-    Card            a title with bullet points
+    Card            a title with bullet points, and perhaps a picture or a listing
     ScenePart       a scene, at its beginning
     ActionPart      keys or commands that change the cluster
     QuestionPart    a vote
@@ -17,7 +17,11 @@ from string import ascii_uppercase
 
 from learnetcd.stepping.simulator.language import conditions, scene_file
 from learnetcd.views.controller.keys import key_of_label
+from learnetcd_lectures.figures.image import Image
 from learnetcd_lectures.room import Question
+
+MAX_POINTS_ABOVE_IMAGE = 2
+MAX_CHARACTERS_ABOVE_IMAGE = 220
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,11 +35,32 @@ class Part:
 
 
 @dataclass(frozen=True, slots=True)
+class FigureSource:
+    """A `figure:` or `code:` line."""
+
+    number: int
+    name: str
+    """A file, a chapter's figure or a symbol. It is empty if the code is in the lecture itself."""
+    is_code: bool = False
+    code: str = ""
+    language: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Card(Part):
     """A title, with some points below it."""
 
     title: str = ""
     points: tuple[str, ...] = ()
+    figure: FigureSource | None = None
+    image: Image | None = None
+    """The figure, once the rehearsal has loaded it."""
+
+    @property
+    def has_two_columns(self) -> bool:
+        """Whether its points are beside its image, because they would leave it too low."""
+        is_long = sum(map(len, self.points)) > MAX_CHARACTERS_ABOVE_IMAGE
+        return is_long or len(self.points) > MAX_POINTS_ABOVE_IMAGE
 
 
 @dataclass(frozen=True, slots=True)

@@ -59,6 +59,8 @@ class Presentation:
         self.states = rehearsed.states
         self.record = record
         self.room = room
+        images = [part.image for part in self.parts if isinstance(part, Card) and part.image]
+        room.images = {image.digest: image for image in images}
         self.controller = controller
         self.playback = Playback()
         self.open_question: QuestionPart | None = None

@@ -2,7 +2,7 @@
 
 import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
 import { askWhatIf, clickableStage, countHands, drawDetour } from "./detour.js";
-import { element, find, lead, press, shrinkToFit } from "./lecturer.js";
+import { element, find, imageElement, lead, press, shrinkToFit } from "./lecturer.js";
 
 /** @typedef {import("./lecturer.js").Slide} Slide */
 /** @typedef {{text: string, options: string[], reasons: string[], right: number | null}} Question */
@@ -17,7 +17,7 @@ next.element.tabIndex = -1;
 find("preview").prepend(next.element);
 
 /** Cover a picture with a slide, unless the slide is the stage. @type {(id: string, slide: Slide) => void} */
-function drawSlide(id, { kind, title = "", points = [] }) {
+function drawSlide(id, { kind, title = "", points = [], image }) {
   const box = /** @type {HTMLElement} */ (find(id).querySelector(".slide"));
   box.dataset.kind = kind;
   box.hidden = kind === "stage";
@@ -25,6 +25,7 @@ function drawSlide(id, { kind, title = "", points = [] }) {
     element("h3", "", title),
     element("ol", "", ...points.map((p) => element("li", "", p))),
   );
+  if (image) box.append(imageElement(image));
   shrinkToFit(box);
 }
 

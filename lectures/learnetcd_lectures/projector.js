@@ -1,7 +1,7 @@
 // The projector page: the stage, with a question beside it. A clicker drives the lecture from here.
 
 import { clickableStage, drawDetour } from "./detour.js";
-import { element, find, lead, shrinkToFit, trouble } from "./lecturer.js";
+import { element, find, imageElement, lead, shrinkToFit, trouble } from "./lecturer.js";
 
 /** @typedef {{text: string, options: string[]}} Question */
 /** @typedef {{counts: number[], right: number | null, why: string}} Result */
@@ -19,6 +19,7 @@ let result;
 let isOpen = false;
 let isPlaying = false;
 let answers = 0;
+const qrCodes = [...document.images];
 
 const { stage, show } = clickableStage(find("stage"), () => {
   isPlaying = false;
@@ -29,7 +30,7 @@ stage.element.classList.add("fills", "steady");
 /** @param {{shown?: {stage?: Script}, question?: Question, result?: Result}} news */
 function learn(news) {
   if (news.shown?.stage) {
-    [isOpen, isPlaying] = [false, true];
+    [isOpen, isPlaying] = [false, !result]; // a result that has been drawn stays, until its panel goes
     showProjected(news.shown.stage);
   } else if (news.question) [question, result, isOpen] = [news.question, undefined, true];
   else if (news.result) [result, isOpen] = [news.result, false];
@@ -56,12 +57,21 @@ function draw() {
   find("points").replaceChildren(...points.map((point) => element("li", "", point)));
   const hasRoomForKeys = isInvitation || screen.kind === "card"; // a picture has its caption there
   find("keys").hidden = !screen.is_start || !hasRoomForKeys || Boolean(document.fullscreenElement);
-  for (const image of document.images) {
+  for (const image of qrCodes) {
     image.hidden = !screen.qr_code;
     if (screen.qr_code && image.src !== screen.qr_code) image.src = screen.qr_code;
   }
   shrinkToFit(find("slide"), SMALLEST_TYPE);
   if (question) drawQuestion(question, isPlaying ? undefined : result); // the answer is played first
+}
+
+/** Put a card's image in place, and fetch the next one ahead of time. @param {Screen} data */
+function drawImage({ image, has_two_columns, next }) {
+  find("slide").classList.toggle("two-columns", Boolean(has_two_columns));
+  if (next?.image) imageElement(next.image);
+  if (image?.digest === screen.image?.digest) return;
+  find("slide").querySelector(".figure")?.remove();
+  if (image) find("slide").append(imageElement(image));
 }
 
 /** @type {(question: Question, result?: Result) => void} */
@@ -99,6 +109,7 @@ lead({
   message: learn,
   /** @param {Screen} data */
   screen(data) {
+    drawImage(data);
     screen = data;
     const { script } = stage; // a page that has just opened may get it first
     if (script && !script.scene_boards && sceneOf(script)) showProjected(script);

@@ -4,8 +4,8 @@
 
 A prediction's correct option is the one whose condition first becomes true after one of the lines
 that follow it. Any other question is answered at once. A lecture that fails in rehearsal would also
-fail in front of a class, so it cannot be opened. A reworded quote, or a question that gives itself
-away, causes only a warning.
+fail in front of a class, so it cannot be opened. A reworded quote, a figure that a chapter no longer
+has, or a question that gives itself away causes only a warning.
 """
 
 from __future__ import annotations
@@ -36,6 +36,7 @@ from learnetcd.views.controller import display
 from learnetcd.views.controller.controller import ACTIONS, Controller
 from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.lists import LISTS
+from learnetcd_lectures.figures.loading import UnknownFigureError, load_image
 from learnetcd_lectures.giveaways import find_giveaways, find_stray_marks
 from learnetcd_lectures.lecture import InvalidLectureError
 from learnetcd_lectures.lecture_lines import CORRECT_MARK, looks_like_condition
@@ -89,6 +90,13 @@ class RehearsedLecture:
     """For each part, how the stage presents its run."""
     giveaways: tuple[str, ...] = ()
     """Warnings about questions that give away their answers."""
+    unknown_figures: tuple[str, ...] = ()
+    """Warnings about figures that their chapters do not have."""
+
+    @property
+    def warnings(self) -> tuple[str, ...]:
+        """All warnings but the stale quotes, which a command can correct."""
+        return (*self.unknown_figures, *self.giveaways)
 
     @property
     def scenes(self) -> tuple[slice, ...]:
@@ -265,6 +273,7 @@ class Rehearsal:
         """The question that the run has not answered yet."""
         self.at_vote: _AtVote | None = None
         self.giveaways: list[str] = []
+        self.unknown_figures: list[str] = []
         self.errors: list[tuple[int, str]] = []
         self.stale_quotes: list[quotes.StaleQuote] = []
 
@@ -304,6 +313,7 @@ class Rehearsal:
             stale_quotes=tuple(self.stale_quotes),
             storyboards=storyboards,
             giveaways=tuple(self.giveaways),
+            unknown_figures=tuple(self.unknown_figures),
         )
 
     def play_part(self, part: Part) -> None:
@@ -327,8 +337,21 @@ class Rehearsal:
                 self.add(part.answer_part(part.number, part.marked_option))
                 for number, warning in find_stray_marks(part):
                     self.giveaways.append(f"line {number}: {warning}")
+            case Card():
+                self.add(self._with_image(part))
             case _:
                 self.add(part)
+
+    def _with_image(self, card: Card) -> Card:
+        if card.figure is None:
+            return card
+        try:
+            return replace(card, image=load_image(card.figure, self.folder))
+        except UnknownFigureError as error:
+            self.unknown_figures.append(f"line {card.figure.number}: {error}")
+        except UserError as error:
+            self.errors.append((card.figure.number, str(error)))
+        return card
 
     def _is_after_card(self) -> bool:
         """Whether the class has seen no picture since the last card, or none at all."""

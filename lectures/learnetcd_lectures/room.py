@@ -40,6 +40,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.util.input_limits import parse_nested
 from learnetcd.util.text import read_text
 from learnetcd_lectures.cluster_feed import ClusterFeed, ClusterUpdate
+from learnetcd_lectures.figures.image import Image
 from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.spoilers import NO_SPOILERS, Spoilers
 
@@ -113,6 +114,8 @@ class Room:
         self.speaker_notes: dict[str, Any] = {}
         self.screen: dict[str, Any] = {"kind": "stage"}
         """What the projector page shows, and the next picture: only for the lecturer's pages."""
+        self.images: dict[str, Image] = {}
+        """The cards' images by their digests, likewise only for those pages."""
         self.on_key: Callable[[Action], object] = lambda key: None
         """Called in the server's thread with a key that the lecturer pressed on a page."""
         self.on_command: Callable[[PageCommand], object] = lambda command: None

@@ -22,13 +22,23 @@ from learnetcd.etcd.api_v2.responses import PLAIN_TEXT
 from learnetcd.stepping.stage.palette import PALETTE, Color
 from learnetcd.views.widgets.scripts import script
 from learnetcd.views.widgets.styles import page_style_sheet
+from learnetcd_lectures.figures.image import Image
 
 SECURITY_HEADERS: Headers = (
     ("Content-Security-Policy", "default-src 'self'; style-src 'self' 'unsafe-inline'; "
-     "img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"),
+     "img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"),
     ("X-Content-Type-Options", "nosniff"),
     ("Referrer-Policy", "no-referrer"),
     ("Cache-Control", "no-store, no-transform"),
+)  # fmt: skip
+
+IMAGE_HEADERS: Headers = (
+    # An SVG image must run no script even if it is opened in a tab of its own.
+    ("Content-Security-Policy", "sandbox; default-src 'none'; style-src 'unsafe-inline'; "
+     "img-src data:; font-src data:"),
+    ("X-Content-Type-Options", "nosniff"),
+    ("Referrer-Policy", "no-referrer"),
+    ("Cache-Control", "private, max-age=86400"),
 )  # fmt: skip
 
 COLORS = PALETTE | {
@@ -77,6 +87,11 @@ def file_text(name: str) -> str:
         return page_style_sheet(COLORS)
     text = files("learnetcd_lectures").joinpath(name).read_text("utf-8")
     return STAGE.sub("./stage.js", text)
+
+
+def image_response(image: Image) -> HttpResponse:
+    """Return the response that serves a card's image."""
+    return HttpResponse(200, (("Content-Type", image.media_type), *IMAGE_HEADERS), image.data)
 
 
 def browser_id(request: HttpRequest) -> str:

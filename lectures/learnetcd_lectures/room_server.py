@@ -9,6 +9,7 @@ r"""The room server, which serves the students' pages from a separate thread.
     GET  /news?once=1&after=7     the same, but the response ends at once
     GET  /notes/SECRET            the presenter page, with notes and counts; or /presenter#SECRET
     GET  /stage#SECRET            the projector page
+    GET  /images/SECRET/DIGEST    a card's image, from memory: no request names a file
     PUT  /keys/SECRET             with the body "next": a key of the lecture, from these two pages
     PUT  /commands/SECRET         a click or some text from them (`page_commands`)
 
@@ -66,6 +67,7 @@ from learnetcd_lectures.room_files import (
     browser_id,
     error_response,
     file_response,
+    image_response,
     new_cookie,
 )
 
@@ -302,6 +304,9 @@ class RoomServer:
                 return file_response("projector.html")
             case "GET", [*_, "presenter"]:
                 return file_response("presenter.html")
+            case "GET", [*_, "images", secret, digest] if digest in self._room.images:
+                if self._matches_secret(secret):
+                    return image_response(self._room.images[digest])
             case "PUT", [*_, "keys", secret] if self._matches_secret(secret):
                 return self._press_key(request.body)
             case "PUT", [*_, "commands", secret] if self._matches_secret(secret):

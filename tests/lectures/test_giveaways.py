@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from learnetcd_lectures.catalogue import lecture_names, lecture_text
-from learnetcd_lectures.chapter_lecture import PREDICTIONS
 from learnetcd_lectures.command import create_lecture_file
+from learnetcd_lectures.draft.blocks import PREDICTIONS
 from learnetcd_lectures.giveaways import is_conspicuous
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.parts import AnswerPart, QuestionPart

@@ -7,8 +7,8 @@ import pytest
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language import scene_file
 from learnetcd.views.controller.controller import Controller
-from learnetcd_lectures.chapter_lecture import scene_lines
 from learnetcd_lectures.class_record import ClassRecord
+from learnetcd_lectures.draft.blocks import scene_lines
 from learnetcd_lectures.lecture import InvalidLectureError, parse
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.lecturer.projector import preview_next_stage
@@ -95,7 +95,7 @@ def test_one_key_switches_every_screen_to_raft_and_back(tmp_path: Path):
 
 def test_a_chapters_lecture_keeps_the_picture_names_and_captions_of_a_scene(tmp_path: Path):
     text = f'picture: store\nquestion: Who?\n{SCENE}\nAnn: v3 put S1 x=1\nsettle\n"! Ann does.\n'
-    lines = scene_lines("Writes", "", "mine.txt", scene_file.parse("mine", text))
+    lines = scene_lines("mine.txt", scene_file.parse("mine", text))
     lecture = present(tmp_path, "\n".join(["title: Mine", *lines]), text)
     assert shown(lecture)[0] == "Who?"
     lecture.go_forward()

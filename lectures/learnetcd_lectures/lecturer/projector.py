@@ -99,12 +99,20 @@ def _build_slide(presentation: Presentation) -> dict[str, Any]:
     if not presentation.is_on_script:
         return {"kind": "stage"}
     if isinstance(part, Card):
-        return {"kind": "card", "title": part.title, "points": part.points}
+        return _build_card(part)
     if presentation.is_at_quiz and isinstance(part, QuestionPart | AnswerPart):
         return {"kind": "quiz", "title": part.question.text, "points": part.question.options}
     if presentation.open_question is not None or isinstance(part, AnswerPart):
         return {"kind": "question"}
     return {"kind": "stage"}
+
+
+def _build_card(card: Card) -> dict[str, Any]:
+    slide: dict[str, Any] = {"kind": "card", "title": card.title, "points": card.points}
+    if card.image:
+        slide["image"] = {"digest": card.image.digest, "description": card.image.description}
+        slide["has_two_columns"] = card.has_two_columns
+    return slide
 
 
 def build_why(explanation: Explanation) -> dict[str, Any]:
@@ -172,8 +180,8 @@ def preview_next_screen(presentation: Presentation) -> dict[str, Any]:
     if presentation.record.is_away:
         return {"kind": "message", "title": "You have left the lecture", "points": DETOUR_ADVICE}
     match presentation.parts[presentation.position + 1 :]:
-        case [Card(title=title, points=points), *_]:
-            return {"kind": "card", "title": title, "points": points}
+        case [Card() as card, *_]:
+            return _build_card(card)
         case [QuestionPart(question=question) as part, *_]:
             title = describe_question(part)
             return {"kind": "question", "title": title, "points": question.options}

@@ -12,9 +12,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from string import ascii_uppercase
 
+from learnetcd.util.text import printable
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
 from learnetcd_lectures.qr_code import qr_code
-from learnetcd_tui.canvas import Line, item, prose, split_to_width
+from learnetcd_tui.canvas import Line, code_lines, item, prose, split_to_width
 
 MAX_BAR_WIDTH = 12
 SHARE_WIDTH = 24
@@ -22,11 +23,15 @@ SHARE_WIDTH = 24
 
 
 def card_lines(card: Card, width: int) -> list[Line]:
-    """A title, and its points."""
+    """A title, its points, and its listing or the description of its picture."""
     lines = prose(card.title, width, "key")
     lines.append(Line("━" * max((line.width for line in lines), default=0), "key"))
     for point in card.points:
         lines += [Line(), *item("• ", point, width, "strong", label_style="key")]
+    if card.image:
+        lines.append(Line())
+        for row in card.image.description.splitlines():
+            lines += map(Line, code_lines(printable(row), width))
     return lines
 
 

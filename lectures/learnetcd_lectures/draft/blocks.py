@@ -1,0 +1,278 @@
+"""Divide a chapter into blocks, which a lecture takes or leaves as a whole.
+
+A block teaches, asks, and then shows: it has a card from the paragraphs that lead up to it, then
+any quiz, and then a scene. A figure or a listing is on the card itself.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Literal
+
+from learnetcd.stepping.simulator.language.scene_file import CAPTION, Scene
+from learnetcd.stepping.simulator.language.stage_lines import parse_caption
+from learnetcd_lectures.draft import excerpts
+from learnetcd_lectures.figures.chapter_figures import chapter_figures
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import Chapter
+
+# How long each kind of part takes in class.
+CARD_S = 18
+FIGURE_S = 25
+STEP_S = 8
+QUIZ_S = 50
+
+MAX_LISTING_LINES = 15
+
+PREDICTIONS = {
+    "at_a_follower": "forwarding",
+    "guaranteed_failover": "unlucky-forever",
+}
+"""Quizzes that a scene answers. A reader sees the scene first, but a class predicts it."""
+
+PARAGRAPH = re.compile(r"^```.*?^```$|\S.*?(?=\n\n|\Z)", re.M | re.S)
+"""Matches a listing, which may contain empty lines, or any other paragraph."""
+SIDE_TOPIC = re.compile(r"Optional|What etcd adds|In etcd's source|.*\breal (?:etcd|process|one)")
+"""Matches the heading of a section that the chapter's argument does not need."""
+
+Kind = Literal["text", "diagram", "plot", "listing", "quiz", "scene"]
+
+
+@dataclass(eq=False)
+class Block:
+    """Some lines of a lecture."""
+
+    heading: str
+    kind: Kind
+    paragraphs: Sequence[str]
+    """The text that leads up to it."""
+    lines: list[str] = field(default_factory=list)
+    seconds: int = 0
+    figure: str = ""
+    scene: str = ""
+    has_quiz: bool = False
+
+    @property
+    def is_side_topic(self) -> bool:
+        """Whether the chapter's argument does not need it."""
+        return SIDE_TOPIC.match(self.heading) is not None
+
+    def add(self, lines: Sequence[str], seconds: int) -> None:
+        """Append a part."""
+        self.lines += ["", *lines]
+        self.seconds += seconds
+
+    def add_card(self, points: Sequence[str], figure: str = "") -> None:
+        """Append a card, unless it would be empty."""
+        title = excerpts.capitalized(self.heading.removeprefix("Optional: "))
+        lines = [f"card: {title}", *(f"- {point}" for point in points)]
+        if figure:
+            self.add([*lines, figure], FIGURE_S)
+        elif points:
+            self.add(lines, CARD_S)
+
+    def add_note(self, paragraphs: Sequence[str]) -> None:
+        """Append what to say while the class sees the last part."""
+        speech = excerpts.adapt_for_speech(paragraphs)
+        if speech and self.lines:
+            self.lines.append(f"# {speech}")
+
+
+def extract_blocks(chapter: Chapter) -> Iterator[Block]:
+    """The blocks of the text before the summary, in their order."""
+    section = _Section(chapter, "Introduction")
+    for item in _items(chapter):
+        if isinstance(item, str) and item.startswith("## "):
+            yield from section.finish()
+            if item == "## Summary":
+                return
+            section = _Section(chapter, excerpts.plain_text(item.removeprefix("## ")))
+        else:
+            section.add(item)
+    yield from section.finish()
+
+
+def _items(chapter: Chapter) -> Iterator[str | lesson.Part]:
+    """The chapter's parts, with prose as single paragraphs. Folded prose holds solutions."""
+    parts = list(chapter.parts())
+    for quiz_name, scene_name in PREDICTIONS.items():
+        quiz = lesson.QuizPart(quiz_name)
+        scene = lesson.ScenePart(scene_name)
+        if quiz in parts and scene in parts:
+            parts.remove(quiz)
+            parts.insert(parts.index(scene), quiz)
+    for part in parts:
+        if not isinstance(part, lesson.Prose):
+            yield part
+        elif not part.fold:
+            yield from PARAGRAPH.findall(part.text)
+
+
+class _Section:
+    """Collects the blocks below one heading."""
+
+    def __init__(self, chapter: Chapter, heading: str) -> None:
+        self._chapter = chapter
+        self._heading = heading
+        self._blocks: list[Block] = []
+        self._paragraphs: list[str] = []
+        """Those that belong to no block yet."""
+        self._previous: Literal["words", "picture", "omitted"] = "words"
+        """What the last item was. A paragraph after any other than words comments on it."""
+        self._described = ""
+        """The `figure:` line of the diagram that the waiting paragraphs describe."""
+
+    def add(self, item: str | lesson.Part) -> None:
+        match item:
+            case str() if item.startswith("```python") and item.count("\n") <= MAX_LISTING_LINES:
+                self._add_aside("listing", f"code:\n{item}")
+            case str() if not item.startswith(("```", "|")):
+                self._add_paragraph(item)
+            case lesson.Cell() if line := _figure_line(self._chapter, item):
+                self._remove_code_from_introduction()
+                if item.imports("matplotlib"):
+                    self._add_aside("plot", line)
+                else:
+                    self._begin("diagram", line)
+            case lesson.QuizPart(name):
+                block = self._begin("quiz")
+                block.add([f"quiz: {self._chapter.number} {name}"], QUIZ_S)
+                block.has_quiz = True
+                self._previous = "words"
+            case lesson.ScenePart(name) if not self._chapter.scene(name).incident:
+                self._add_scene(name)
+            case _:
+                self._omit()
+
+    def finish(self) -> list[Block]:
+        self._begin("text")
+        return [block for block in self._blocks if block.lines]
+
+    def _begin(self, kind: Kind, figure: str = "") -> Block:
+        """Start a block with the cards for the waiting paragraphs."""
+        if kind in ("quiz", "scene") and any(map(excerpts.is_rule, self._paragraphs)):
+            self._begin("text")  # a lecture may have time for the rule, but not for its scene
+        block = Block(self._heading, kind, self._paragraphs, figure=figure)
+        cards = excerpts.points_by_card(self._paragraphs)
+        for points in cards[:-1]:
+            block.add_card(points, self._described)
+        block.add_card(cards[-1] if cards else [], figure or self._described)
+        block.add_note(self._paragraphs)
+        self._blocks.append(block)
+        self._paragraphs = []
+        self._previous = "picture"
+        self._described = ""
+        return block
+
+    def _add_paragraph(self, paragraph: str) -> None:
+        if self._previous == "picture":
+            self._add_comment(paragraph, self._blocks[-1])
+        elif self._previous == "words" or self._is_needed(paragraph):
+            self._paragraphs.append(paragraph)
+        self._previous = "words"
+
+    def _add_comment(self, paragraph: str, block: Block) -> None:
+        """A comment is spoken while its picture is shown, but a new term must also be seen."""
+        if not excerpts.is_essential(paragraph):
+            block.add_note([paragraph])
+            return
+        self._paragraphs.append(paragraph)
+        if block.kind == "diagram":
+            self._described = block.figure
+
+    def _is_needed(self, paragraph: str) -> bool:
+        """Whether to keep it without the cell or table beside it. An attempt needs its outcome."""
+        return excerpts.is_essential(paragraph) or is_attempt(self._heading)
+
+    def _omit(self) -> None:
+        """Skip what a class cannot see, such as an exercise, and the words that introduce it."""
+        self._remove_code_from_introduction()
+        opens_section = not self._blocks and len(self._paragraphs) == 1
+        if not opens_section:
+            self._pop_introduction()
+        self._previous = "omitted"
+
+    def _remove_code_from_introduction(self) -> None:
+        if self._paragraphs and self._previous == "words":
+            self._paragraphs[-1] = excerpts.without_code(self._paragraphs[-1])
+
+    def _pop_introduction(self) -> list[str]:
+        has_one = self._paragraphs and self._previous == "words"
+        if has_one and not self._is_needed(self._paragraphs[-1]):
+            return [self._paragraphs.pop()]
+        return []
+
+    def _add_aside(self, kind: Kind, figure: str) -> None:
+        """Add a listing or a plot, which a lecture can leave out without the text before it."""
+        introduction = self._pop_introduction()
+        self._begin("text")
+        self._paragraphs = introduction
+        self._begin(kind, figure)
+
+    def _add_scene(self, name: str) -> None:
+        scene = self._chapter.scene(name)
+        if self._paragraphs:  # what introduces the scene is still true without its colon
+            self._paragraphs[-1] = re.sub(":$", ".", self._paragraphs[-1])
+        follows_quiz = bool(self._blocks) and self._blocks[-1].kind == "quiz"
+        if follows_quiz and len(self._paragraphs) <= 1:
+            block = self._blocks[-1]
+            block.kind = "scene"
+            block.add_note(self._paragraphs)
+            self._paragraphs = []
+            self._previous = "picture"
+        else:
+            block = self._begin("scene")
+        block.scene = name
+        prefix = f"{self._chapter.number} " if name in self._chapter.scene_names() else ""
+        lines = scene_lines(prefix + name, scene, is_answered=block.has_quiz)
+        block.add(lines, STEP_S * (1 + count_key_presses(scene)))
+
+
+def is_attempt(heading: str) -> bool:
+    """Whether a section tries an obvious solution, which fails."""
+    return "attempt" in heading
+
+
+def _figure_line(chapter: Chapter, cell: lesson.Cell) -> str:
+    figure = chapter_figures(chapter).get(cell)
+    # A still of a cluster, which has only a caption, means little without its cell's code.
+    if figure is None or cell.runs_my_etcd or figure.image.description == figure.caption:
+        return ""
+    return f"figure: {chapter.number} {figure.caption}"
+
+
+def scene_lines(name: str, scene: Scene, *, is_answered: bool = False) -> list[str]:
+    """Return a scene's notes, commands and captions. After a quiz, it does not ask again."""
+    lines = [f"scene: {name}"]
+    if is_answered:
+        sentences = excerpts.SENTENCE_GAP.split(scene.question)
+        situation = [sentence for sentence in sentences if sentence.endswith(".")]
+        opening = " ".join(situation) or f"{scene.title or 'Here is a run'}."
+        lines.append(f"question: {opening} Watch what happens.")
+    for line in scene.body:
+        if line.symbol == "#":
+            lines.append(f"# {line.text}")
+        elif line.symbol == CAPTION:
+            caption = line.text.removeprefix("!").strip()  # "!" marks a scene's decisive beat
+            lines.append(f"{CAPTION} {caption}".rstrip())
+        elif line.command is not None:
+            lines.append(line.text)
+    return lines
+
+
+def count_key_presses(scene: Scene) -> int:
+    """Count one press for each caption, and one for each command that no caption covers."""
+    presses = 0
+    commands = 0
+    for line in scene.body:
+        if line.command is not None:
+            commands += 1
+        if line.symbol == CAPTION:
+            if parse_caption(line.text).text:
+                presses += 1
+            else:
+                presses += commands
+            commands = 0
+    return presses + commands

@@ -1,0 +1,160 @@
+"""Take a card's points and the speaker's notes from a chapter's paragraphs.
+
+A point is a rule, a definition, or the beginning of a paragraph, because these depend least on the
+sentences around them. Nothing is reworded, so a card says only what the chapter says.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
+
+from learnetcd_lessons.content import lesson
+
+MAX_POINTS = 4
+MAX_CARD_LENGTH = 430
+MAX_POINT_LENGTH = 200
+MIN_POINT_LENGTH = 70
+MAX_NOTE_LENGTH = 520
+"""All lengths are in characters."""
+
+ASIDE = re.compile(r"\s+\((?:[^()]{25,}|[^()]*[Cc]hapters? \d[^()]*)\)")
+"""Matches a long remark in parentheses, or a reference to a chapter."""
+DEFINITION = re.compile(r"\{term\}|\b(?:[Aa]n?|[Tt]he|called)\s\*[^*]+\*")
+CONNECTIVE = re.compile(r"(?:So(?! far| does| is)|But|Yet|Instead,) ")
+LINK = re.compile(r"\[([^\]]+)\]\([^)]+\)")
+SENTENCE_GAP = re.compile(r"(?:(?<=[.?!])|(?<=[.?!][\"*])|(?<=[.?!]\*\*))\s+(?=[\w\"`*{])")
+READER_ONLY = re.compile(
+    r"`learnetcd|`[^\w`]`|`lesson\.|\b[Ww]e `|^Let's|\b(press|type|click|pane|screen|terminals?|"
+    r"notebook|this page|yourself|your own|your etcd|your `\w+|simulator|go on|go through|play with|chapters?|sections?|"
+    r"exercises?|cells?|build-along|TUI|player|prompt|you'll|try to)\b",
+    re.I,
+)
+"""Matches sentences that address a reader at a computer, and so do not suit a class."""
+REFERS_BACK = re.compile(
+    r"(It|Its|They|Their|Th(?:is|at|ese|ose)|Such|Both|So|But|Yet|Then|Instead|Otherwise|She|He)\b"
+)
+"""Matches the start of a sentence that needs the one before it."""
+POINTS_AT_PAGE = re.compile(r"Here(?: is| are|'s| it is)|.*\b(above|below)[.,:]")
+
+
+def is_rule(paragraph: str) -> bool:
+    """Whether a paragraph is a quotation or a list of steps, as a chapter's rules are."""
+    return paragraph.startswith((">", "1. "))
+
+
+def defines_term(text: str) -> bool:
+    """Whether a text introduces a term, from the glossary or in italics."""
+    return DEFINITION.search(text) is not None
+
+
+def is_essential(paragraph: str) -> bool:
+    """Whether a paragraph has a rule or a definition."""
+    return is_rule(paragraph) or defines_term(paragraph)
+
+
+def points_by_card(paragraphs: Sequence[str]) -> list[list[str]]:
+    """The points of each card, in the text's order. Only essential ones get further cards."""
+    points = {paragraph: _points_of(paragraph) for paragraph in paragraphs}
+    selected = {paragraph for paragraph in points if is_essential(paragraph)}
+    for paragraph in points:  # stop at the first that is too long, so as to leave no gap
+        if selected and not _fits(chain(*(points[one] for one in {*selected, paragraph}))):
+            break
+        selected.add(paragraph)
+    cards: list[list[str]] = [[]]
+    for paragraph in filter(selected.__contains__, points):
+        if not _fits([*cards[-1], *points[paragraph]]):
+            cards.append([])
+        cards[-1] += points[paragraph]
+    return [card for card in cards if card]
+
+
+def _fits(points: Iterable[str]) -> bool:
+    lengths = [len(point) for point in points]
+    return len(lengths) <= MAX_POINTS and sum(lengths) <= MAX_CARD_LENGTH
+
+
+def _points_of(paragraph: str) -> list[str]:
+    text = re.sub("^> ?", "", paragraph, flags=re.M)
+    items = [item for item in lesson.ITEM.split(text) if item.strip()]
+    if is_rule(paragraph):
+        return [plain_text(ASIDE.sub("", item)) for item in items]
+    return [point for item in items for point in _excerpts(_sentences(item))]
+
+
+def _excerpts(sentences: Sequence[str]) -> Iterator[str]:
+    """A paragraph's beginning, and then each of its definitions, as points."""
+    passages = _passages(sentences)
+    if not passages:
+        return
+    first, *others = passages
+    while others and len(plain_text(first)) < MIN_POINT_LENGTH:
+        first += f" {others.pop(0)}"
+    opening = plain_text(first)
+    if connective := CONNECTIVE.match(opening):
+        opening = capitalized(opening[connective.end() :])
+    yield opening
+    for passage in others:
+        if defines_term(passage):
+            yield plain_text(passage)
+
+
+def _passages(sentences: Sequence[str]) -> list[str]:
+    """Join the sentences that need each other, such as a question and its answer."""
+    passages: list[str] = []
+    for sentence in sentences:
+        last = passages[-1] if passages else ""
+        continues = last.endswith("?") or REFERS_BACK.match(sentence)
+        has_room = len(plain_text(last + sentence)) <= MAX_POINT_LENGTH
+        if last and continues and (has_room or defines_term(sentence)):
+            passages[-1] += f" {sentence}"
+        else:
+            passages.append(sentence)
+    return passages
+
+
+def without_code(paragraph: str) -> str:
+    """Leave out the sentences that explain the names in a cell or a command."""
+    if is_rule(paragraph):
+        return paragraph
+    return " ".join(one for one in _sentences(paragraph) if "`" not in one or defines_term(one))
+
+
+def adapt_for_speech(paragraphs: Sequence[str]) -> str:
+    """As many of the paragraphs' first sentences as fit in a speaker's note."""
+    speech = ""
+    for paragraph in paragraphs:
+        for sentence in map(plain_text, _sentences(paragraph)):
+            if len(speech) + len(sentence) > MAX_NOTE_LENGTH:
+                return speech
+            speech = f"{speech} {sentence}".lstrip()
+    return speech
+
+
+def _sentences(paragraph: str) -> list[str]:
+    """The sentences that make sense in a lecture hall, with their markup."""
+    if paragraph.startswith(("#", ">", "|", "```")) or lesson.ITEM.match(paragraph):
+        return []
+    text = ASIDE.sub("", " ".join(lesson.without_claims(paragraph).split()))
+    sentences = []
+    is_omitted = False
+    for sentence in SENTENCE_GAP.split(text):
+        lacks_context = is_omitted and REFERS_BACK.match(sentence)
+        introduces_block = sentence.endswith(":") and not defines_term(sentence)
+        needs_page = introduces_block or POINTS_AT_PAGE.match(sentence)
+        is_omitted = bool(lacks_context or needs_page or READER_ONLY.search(sentence))
+        if not is_omitted:
+            sentences.append(re.sub(":$", ".", sentence))
+    return sentences
+
+
+def plain_text(markdown: str) -> str:
+    """One line, without markup."""
+    text = LINK.sub(r"\1", " ".join(markdown.split()))
+    return lesson.format_for_terminal(text).replace("`", "")
+
+
+def capitalized(text: str) -> str:
+    """Begin with a capital letter, unless the first word is a name that has none."""
+    return text if text.startswith(("etcd", "bbolt")) else text[:1].upper() + text[1:]

@@ -1,0 +1,66 @@
+"""Select the blocks that fit in a lecture's time, beginning with those that it needs most."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+
+from learnetcd_lectures.draft.blocks import Block, is_attempt
+from learnetcd_lectures.draft.excerpts import defines_term, is_rule
+
+
+def select_blocks(
+    blocks: Sequence[Block], key_scenes: Collection[str], seconds: int
+) -> list[Block]:
+    """Return blocks in their order. `key_scenes` are those on which the summary rests."""
+    selected: set[Block] = set()
+    for block in _by_priority(blocks, key_scenes):
+        larger = selected | {block, *_context(block, blocks)}
+        if sum(one.seconds for one in larger) <= seconds:
+            selected = larger
+    return [block for block in blocks if block in selected]
+
+
+def _by_priority(blocks: Sequence[Block], key_scenes: Collection[str]) -> Iterator[Block]:
+    """Yield the candidates, some of them more than once."""
+    main = [block for block in blocks if not block.is_side_topic]
+    scenes = [block for block in main if block.scene]
+    # A quiz is best if a scene then shows its answer.
+    quizzes = [block for block in (*scenes, *main, *blocks) if block.has_quiz]
+    quizzes = list(dict.fromkeys(quizzes))
+    texts = [block for block in main if block.kind == "text"]
+
+    yield from blocks[:1]
+    yield from quizzes[:1]
+    yield from scenes[:1]
+    yield from (block for block in main if block.kind == "diagram")
+    yield from (block for block in scenes if block.scene in key_scenes)
+    yield from (block for block in main if is_attempt(block.heading) and _opens(block, main))
+    yield from (block for block in texts if _opens(block, main) and _has_definition(block))
+    yield from (block for block in main if _has_rule(block))
+    yield from (block for block in blocks if block.kind == "plot")
+    yield from quizzes[:2]
+    yield from (block for block in texts if _has_definition(block))
+    yield from [block for block in main if block.kind == "listing"][:1]
+    yield from scenes
+    yield from quizzes[:3]
+    yield from (block for block in texts if _opens(block, main))
+
+
+def _context(block: Block, blocks: Sequence[Block]) -> Iterator[Block]:
+    """The blocks that one depends on: the start of its section, and any rule before it there."""
+    for earlier in blocks[: blocks.index(block)]:
+        if earlier.heading == block.heading and (_opens(earlier, blocks) or _has_rule(earlier)):
+            yield earlier
+
+
+def _opens(block: Block, blocks: Sequence[Block]) -> bool:
+    """Whether it is the first of its section."""
+    return block is next(one for one in blocks if one.heading == block.heading)
+
+
+def _has_rule(block: Block) -> bool:
+    return any(map(is_rule, block.paragraphs))
+
+
+def _has_definition(block: Block) -> bool:
+    return any(map(defines_term, block.paragraphs))

@@ -1,0 +1,63 @@
+"""Draw code as an image, so that it fills a card on the projector and on a slide alike."""
+
+from __future__ import annotations
+
+from textwrap import dedent
+
+from rich.cells import cell_len
+from rich.console import Console
+from rich.syntax import Syntax
+from rich.text import Text
+
+from learnetcd.errors import UserError
+from learnetcd.util.text import count, printable
+from learnetcd.views.figures.stage.colors import INK
+from learnetcd.views.figures.stage.stage_sprites import MONO
+from learnetcd.views.figures.svg import Markup, element
+from learnetcd_lectures.figures.image import SVG, SVG_NAMESPACE, Image
+
+MAX_LINES = 40
+MAX_COLUMNS = 160
+MIN_COLUMNS = 56
+"""A narrower listing is padded, or its type would be larger than the card's title."""
+
+FONT_SIZE = 20
+COLUMN_WIDTH = 12.1
+LINE_HEIGHT = 28
+PADDING = 20
+
+
+def draw_listing(code: str, language: str) -> Image:
+    """Draw code. It is highlighted if Pygments knows the language."""
+    lines = [printable(line) for line in dedent(code.expandtabs(4)).strip("\n").splitlines()]
+    if not lines:
+        raise UserError("the listing is empty. Add some code, or remove `code:`.")
+    columns = max(map(cell_len, lines))
+    if len(lines) > MAX_LINES or columns > MAX_COLUMNS:
+        raise UserError(
+            f"the listing has {count(len(lines), 'line')} of up to {columns} characters, but a "
+            f"card has room for {MAX_LINES} lines of {MAX_COLUMNS}. Show an excerpt."
+        )
+    code = "\n".join(lines)
+    highlighted = Syntax(code, language or "text", theme="xcode").highlight(code)
+    width = max(columns, MIN_COLUMNS) * COLUMN_WIDTH + 2 * PADDING
+    height = len(lines) * LINE_HEIGHT + 2 * PADDING
+    svg = element(
+        "svg",
+        element("rect", width=width, height=height, rx=10, fill="white"),
+        *(_draw_line(line, row) for row, line in enumerate(highlighted.split())),
+        xmlns=SVG_NAMESPACE,
+        viewBox=f"0 0 {width:.0f} {height}",
+        font_family=MONO,
+        font_size=FONT_SIZE,
+    )
+    return Image(SVG, svg.encode(), code)
+
+
+def _draw_line(line: Text, row: int) -> Markup:
+    spans = []
+    for text, style, _ in line.render(Console()):
+        color = style.color.get_truecolor().hex if style and style.color else INK
+        # SVG collapses ordinary spaces.
+        spans.append(element("tspan", text.replace(" ", "\N{NO-BREAK SPACE}"), fill=color))
+    return element("text", *spans, x=PADDING, y=PADDING + FONT_SIZE + row * LINE_HEIGHT)
