@@ -4,8 +4,8 @@
 
 A prediction's correct option is the one whose condition first becomes true after one of the lines
 that follow it. Any other question is answered at once. A lecture that fails in rehearsal would also
-fail in front of a class, so it cannot be opened. A reworded quote, a figure that a chapter no longer
-has, or a question that gives itself away causes only a warning.
+fail in front of a class, so it cannot be opened. A reworded quote, a figure that a chapter no
+longer has, or a question that gives itself away causes only a warning.
 """
 
 from __future__ import annotations

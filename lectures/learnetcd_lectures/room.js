@@ -128,6 +128,7 @@ function draw() {
   if (state.shown?.stage) {
     find("stage").classList.toggle("with-logs", state.shown.stage.layers.includes("logs"));
     find("stage").style.setProperty("--members", state.shown.stage.beats.at(-1).after.members.length);
+    if (state.shown.stage.is_jump) stage.script = undefined; // as on the projector
     stage.show(behind ? { ...state.shown.stage, race_speed: null } : state.shown.stage);
   }
   drawReason();

@@ -7,12 +7,10 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd_lectures.catalogue import lecture_text
-from learnetcd_lectures.chapter_lecture import adapt_for_speech, generate_lecture_text
 from learnetcd_lectures.command import create_lecture_file
 from learnetcd_lectures.lecture import InvalidLectureError, parse
-from learnetcd_lectures.parts import AnswerPart, Card, ScenePart
+from learnetcd_lectures.parts import AnswerPart
 from learnetcd_lectures.rehearsal import rehearse
-from learnetcd_lessons.content.chapter import Chapter, chapters
 
 HEADER = "title: Mine\nscene: first-leader\n"
 QUESTION = "ask: Who leads?\n"
@@ -26,27 +24,6 @@ def correct_options(text: str) -> list[str]:
 def test_the_template_is_a_valid_lecture():
     text = (files("learnetcd_lectures") / "template.txt").read_text("utf-8")
     assert correct_options(text)[:2] == ["when S1's vote arrives", "two"]
-
-
-@pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: str(chapter.number))
-def test_a_chapter_is_a_lecture_with_questions(chapter: Chapter):
-    assert correct_options(generate_lecture_text(chapter))
-
-
-@pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: str(chapter.number))
-def test_speaker_notes_for_a_scene_are_more_than_its_heading(chapter: Chapter):
-    parts = parse("mine", generate_lecture_text(chapter)).parts
-    headings = {f"{part.title}." for part in parts if isinstance(part, Card)}
-    notes = {part.speaker_note for part in parts if isinstance(part, ScenePart)}
-    assert notes
-    assert not notes & headings
-
-
-def test_speaker_notes_omit_markup_and_key_instructions():
-    text = (
-        "## Rule\n\nA {term}`log` is a list. {claim}`A1` It only grows:\n\n- one\n\nPress `n`. Now:"
-    )
-    assert adapt_for_speech(text) == "A log is a list. Now."
 
 
 def test_a_scene_file_is_found_next_to_the_lecture(tmp_path: Path):

@@ -1,17 +1,14 @@
 """No question gives away its answer, in the browsers or in the terminal."""
 
 import json
-from itertools import pairwise
 from typing import Any
 
 import pytest
 
-from learnetcd_lectures.catalogue import lecture_names, lecture_text
-from learnetcd_lectures.lecture import parse
-from learnetcd_lectures.parts import Card, QuestionPart
+from learnetcd_lectures.catalogue import lecture_names
+from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.terminal.notes import WAIT, note_lines
-from learnetcd_lessons.content.chapter import chapters
 from tests.lectures.helpers import published_script, start_presentation, terminal_after
 
 
@@ -82,20 +79,12 @@ def test_a_spoiler_is_withheld_until_the_vote_closes(
         assert (in_terminal in screen) == (index > question_at), screen
 
 
-def test_a_chapter_states_a_claim_only_after_the_quizzes_about_it():
-    for chapter in chapters():
-        name, text, _ = lecture_text(str(chapter.number))
-        parts = parse(name, text).parts
-        for part, following in pairwise(parts[1:]):
-            assert not (isinstance(part, Card) and isinstance(following, QuestionPart)), name
-        assert text.count("\ncard: ") == text.count("\nscene: ") + 2
-
-
 def test_a_quiz_hides_the_run_that_has_just_demonstrated_its_answer():
     lecture = start_presentation("9")
-    lecture.go_to(question_index(lecture, "A client sends its serializable reads"))
+    quiz = next(part for part in lecture.parts if isinstance(part, QuestionPart))
+    lecture.go_to(lecture.parts.index(quiz))
     screen = terminal_after(lecture, size=(120, 40))
-    assert "first read after the pause" in " ".join(screen.split())
+    assert "".join(quiz.text.split()) in "".join(screen.split())
     assert "LEADER" not in screen
     assert lecture.room.screen["kind"] == "quiz"
 

@@ -15,6 +15,7 @@ from learnetcd.stepping.simulator.language.scene_file import CAPTION, Scene
 from learnetcd.stepping.simulator.language.stage_lines import parse_caption
 from learnetcd_lectures.draft import excerpts
 from learnetcd_lectures.figures.chapter_figures import chapter_figures
+from learnetcd_lessons.checks.exercise import Wrong
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter
 
@@ -25,6 +26,7 @@ STEP_S = 8
 QUIZ_S = 50
 
 MAX_LISTING_LINES = 15
+TABLE_COLUMNS = 90
 
 PREDICTIONS = {
     "at_a_follower": "forwarding",
@@ -34,10 +36,12 @@ PREDICTIONS = {
 
 PARAGRAPH = re.compile(r"^```.*?^```$|\S.*?(?=\n\n|\Z)", re.M | re.S)
 """Matches a listing, which may contain empty lines, or any other paragraph."""
-SIDE_TOPIC = re.compile(r"Optional|What etcd adds|In etcd's source|.*\breal (?:etcd|process|one)")
+SIDE_TOPIC = re.compile(
+    r"Optional|Your |The code|What etcd adds|In etcd's source|.*\breal (?:etcd|process|one)"
+)
 """Matches the heading of a section that the chapter's argument does not need."""
 
-Kind = Literal["text", "diagram", "plot", "listing", "quiz", "scene"]
+Kind = Literal["text", "diagram", "plot", "listing", "table", "quiz", "scene"]
 
 
 @dataclass(eq=False)
@@ -52,7 +56,7 @@ class Block:
     seconds: int = 0
     figure: str = ""
     scene: str = ""
-    has_quiz: bool = False
+    quiz: str = ""
 
     @property
     def is_side_topic(self) -> bool:
@@ -128,6 +132,8 @@ class _Section:
         match item:
             case str() if item.startswith("```python") and item.count("\n") <= MAX_LISTING_LINES:
                 self._add_aside("listing", f"code:\n{item}")
+            case str() if item.startswith("|") and (table := _table_listing(item)):
+                self._add_aside("table", table)
             case str() if not item.startswith(("```", "|")):
                 self._add_paragraph(item)
             case lesson.Cell() if line := _figure_line(self._chapter, item):
@@ -139,7 +145,7 @@ class _Section:
             case lesson.QuizPart(name):
                 block = self._begin("quiz")
                 block.add([f"quiz: {self._chapter.number} {name}"], QUIZ_S)
-                block.has_quiz = True
+                block.quiz = name
                 self._previous = "words"
             case lesson.ScenePart(name) if not self._chapter.scene(name).incident:
                 self._add_scene(name)
@@ -155,7 +161,7 @@ class _Section:
         if kind in ("quiz", "scene") and any(map(excerpts.is_rule, self._paragraphs)):
             self._begin("text")  # a lecture may have time for the rule, but not for its scene
         block = Block(self._heading, kind, self._paragraphs, figure=figure)
-        cards = excerpts.points_by_card(self._paragraphs)
+        cards = excerpts.points_by_card(self._paragraphs, is_brief=bool(figure or self._described))
         for points in cards[:-1]:
             block.add_card(points, self._described)
         block.add_card(cards[-1] if cards else [], figure or self._described)
@@ -169,8 +175,10 @@ class _Section:
     def _add_paragraph(self, paragraph: str) -> None:
         if self._previous == "picture":
             self._add_comment(paragraph, self._blocks[-1])
-        elif self._previous == "words" or self._is_needed(paragraph):
+        elif self._previous == "words" or is_attempt(self._heading):
             self._paragraphs.append(paragraph)
+        else:
+            self._paragraphs.append(excerpts.only_definitions(paragraph))
         self._previous = "words"
 
     def _add_comment(self, paragraph: str, block: Block) -> None:
@@ -205,18 +213,18 @@ class _Section:
         return []
 
     def _add_aside(self, kind: Kind, figure: str) -> None:
-        """Add a listing or a plot, which a lecture can leave out without the text before it."""
+        """Add a listing, a table or a plot. A lecture can take the text before it alone."""
         introduction = self._pop_introduction()
-        self._begin("text")
-        self._paragraphs = introduction
+        if self._blocks or kind != "plot":  # an experiment's question belongs with its plot
+            self._begin("text")
+            self._paragraphs = introduction
         self._begin(kind, figure)
 
     def _add_scene(self, name: str) -> None:
         scene = self._chapter.scene(name)
         if self._paragraphs:  # what introduces the scene is still true without its colon
             self._paragraphs[-1] = re.sub(":$", ".", self._paragraphs[-1])
-        follows_quiz = bool(self._blocks) and self._blocks[-1].kind == "quiz"
-        if follows_quiz and len(self._paragraphs) <= 1:
+        if self._answers_last_quiz(name):
             block = self._blocks[-1]
             block.kind = "scene"
             block.add_note(self._paragraphs)
@@ -226,13 +234,28 @@ class _Section:
             block = self._begin("scene")
         block.scene = name
         prefix = f"{self._chapter.number} " if name in self._chapter.scene_names() else ""
-        lines = scene_lines(prefix + name, scene, is_answered=block.has_quiz)
+        lines = scene_lines(prefix + name, scene, is_answered=bool(block.quiz))
         block.add(lines, STEP_S * (1 + count_key_presses(scene)))
+
+    def _answers_last_quiz(self, scene: str) -> bool:
+        if not self._blocks or self._blocks[-1].kind != "quiz":
+            return False
+        options = self._chapter.quiz(self._blocks[-1].quiz).options
+        refutes = any(isinstance(one, Wrong) and one.refuted_by == scene for one in options)
+        return refutes or not self._paragraphs
 
 
 def is_attempt(heading: str) -> bool:
     """Whether a section tries an obvious solution, which fails."""
     return "attempt" in heading
+
+
+def _table_listing(table: str) -> str:
+    """A table in aligned columns, or "" if it is too long for a card."""
+    text = lesson.format_for_terminal(
+        lesson.strip_markup_roles(table).replace("`", ""), TABLE_COLUMNS
+    )
+    return f"code:\n```\n{text}\n```" if text.count("\n") < MAX_LISTING_LINES else ""
 
 
 def _figure_line(chapter: Chapter, cell: lesson.Cell) -> str:

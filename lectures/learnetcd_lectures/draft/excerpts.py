@@ -8,16 +8,17 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain
+from itertools import chain, pairwise
 
 from learnetcd_lessons.content import lesson
 
 MAX_POINTS = 4
 MAX_CARD_LENGTH = 430
 MAX_POINT_LENGTH = 200
-MIN_POINT_LENGTH = 70
 MAX_NOTE_LENGTH = 520
 """All lengths are in characters."""
+OPENING_LENGTHS = (200, 130, 70)
+"""How much of each paragraph to quote. The first of these with which a card is not overfull."""
 
 ASIDE = re.compile(r"\s+\((?:[^()]{25,}|[^()]*[Cc]hapters? \d[^()]*)\)")
 """Matches a long remark in parentheses, or a reference to a chapter."""
@@ -26,16 +27,20 @@ CONNECTIVE = re.compile(r"(?:So(?! far| does| is)|But|Yet|Instead,) ")
 LINK = re.compile(r"\[([^\]]+)\]\([^)]+\)")
 SENTENCE_GAP = re.compile(r"(?:(?<=[.?!])|(?<=[.?!][\"*])|(?<=[.?!]\*\*))\s+(?=[\w\"`*{])")
 READER_ONLY = re.compile(
-    r"`learnetcd|`[^\w`]`|`lesson\.|\b[Ww]e `|^Let's|\b(press|type|click|pane|screen|terminals?|"
-    r"notebook|this page|yourself|your own|your etcd|your `\w+|simulator|go on|go through|play with|chapters?|sections?|"
-    r"exercises?|cells?|build-along|TUI|player|prompt|you'll|try to)\b",
+    r"`learnetcd|`[^\w`]`|`lesson\.|\bwe `|^let's|\b(press|type|click|pane|screen|terminals?|"
+    r"notebook|browser|this page|yourself|your own|your etcd|your `\w+|simulator|go on|go through|"
+    r"play with|chapters?|sections?|exercises?|cells?|build-along|TUI|player|prompt|skip to|"
+    r"you'll|you have (?:read|written)|try to|look at the|pictures?|we draw|card shows|predict)\b",
     re.I,
 )
 """Matches sentences that address a reader at a computer, and so do not suit a class."""
 REFERS_BACK = re.compile(
-    r"(It|Its|They|Their|Th(?:is|at|ese|ose)|Such|Both|So|But|Yet|Then|Instead|Otherwise|She|He)\b"
+    r"(It|Its|They|Their|Th(?:is|at|ese|ose)|Such|Both|So|But|Yet|Then|Instead|Otherwise|She|He|Nor)\b"
+    r"|.*\bsuch an? "
 )
 """Matches the start of a sentence that needs the one before it."""
+ANNOUNCES = re.compile(r"\b(here|th[ie]se?|we|now|following|two|three|four|five|six)\b|`", re.I)
+"""Matches a sentence that, before a colon, only announces a cell, a list or a table."""
 POINTS_AT_PAGE = re.compile(r"Here(?: is| are|'s| it is)|.*\b(above|below)[.,:]")
 
 
@@ -54,10 +59,18 @@ def is_essential(paragraph: str) -> bool:
     return is_rule(paragraph) or defines_term(paragraph)
 
 
-def points_by_card(paragraphs: Sequence[str]) -> list[list[str]]:
+def points_by_card(paragraphs: Sequence[str], *, is_brief: bool) -> list[list[str]]:
     """The points of each card, in the text's order. Only essential ones get further cards."""
-    points = {paragraph: _points_of(paragraph) for paragraph in paragraphs}
+    lengths = OPENING_LENGTHS[-1:] if is_brief else OPENING_LENGTHS
+    for length in lengths:
+        points = {paragraph: _points_of(paragraph, length) for paragraph in paragraphs}
+        if _fits(chain(*points.values())):
+            break
     selected = {paragraph for paragraph in points if is_essential(paragraph)}
+    for before, after in pairwise(paragraphs):
+        if after.startswith("1. "):  # the steps need their introduction
+            points[before] = _points_of(before, OPENING_LENGTHS[0])
+            selected.add(before)
     for paragraph in points:  # stop at the first that is too long, so as to leave no gap
         if selected and not _fits(chain(*(points[one] for one in {*selected, paragraph}))):
             break
@@ -75,21 +88,24 @@ def _fits(points: Iterable[str]) -> bool:
     return len(lengths) <= MAX_POINTS and sum(lengths) <= MAX_CARD_LENGTH
 
 
-def _points_of(paragraph: str) -> list[str]:
+def _points_of(paragraph: str, opening_length: int) -> list[str]:
     text = re.sub("^> ?", "", paragraph, flags=re.M)
     items = [item for item in lesson.ITEM.split(text) if item.strip()]
     if is_rule(paragraph):
-        return [plain_text(ASIDE.sub("", item)) for item in items]
-    return [point for item in items for point in _excerpts(_sentences(item))]
+        points = [plain_text(ASIDE.sub("", item)) for item in items]
+        if text.startswith("1. "):
+            return [f"{number}. {point}" for number, point in enumerate(points, 1)]
+        return points
+    return [point for item in items for point in _excerpts(_sentences(item), opening_length)]
 
 
-def _excerpts(sentences: Sequence[str]) -> Iterator[str]:
+def _excerpts(sentences: Sequence[str], opening_length: int) -> Iterator[str]:
     """A paragraph's beginning, and then each of its definitions, as points."""
     passages = _passages(sentences)
     if not passages:
         return
     first, *others = passages
-    while others and len(plain_text(first)) < MIN_POINT_LENGTH:
+    while others and len(plain_text(first)) < opening_length:
         first += f" {others.pop(0)}"
     opening = plain_text(first)
     if connective := CONNECTIVE.match(opening):
@@ -112,6 +128,14 @@ def _passages(sentences: Sequence[str]) -> list[str]:
         else:
             passages.append(sentence)
     return passages
+
+
+def only_definitions(paragraph: str) -> str:
+    """Leave out what comments on something that the class does not see."""
+    if is_rule(paragraph):
+        return paragraph
+    passages = _passages(_sentences(paragraph))
+    return " ".join(one for one in passages if defines_term(one) and not REFERS_BACK.match(one))
 
 
 def without_code(paragraph: str) -> str:
@@ -141,8 +165,10 @@ def _sentences(paragraph: str) -> list[str]:
     is_omitted = False
     for sentence in SENTENCE_GAP.split(text):
         lacks_context = is_omitted and REFERS_BACK.match(sentence)
-        introduces_block = sentence.endswith(":") and not defines_term(sentence)
-        needs_page = introduces_block or POINTS_AT_PAGE.match(sentence)
+        introduces_block = sentence.endswith(":") and ANNOUNCES.search(sentence)
+        needs_page = (introduces_block and not defines_term(sentence)) or POINTS_AT_PAGE.match(
+            sentence
+        )
         is_omitted = bool(lacks_context or needs_page or READER_ONLY.search(sentence))
         if not is_omitted:
             sentences.append(re.sub(":$", ".", sentence))

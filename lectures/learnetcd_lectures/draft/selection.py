@@ -25,12 +25,12 @@ def _by_priority(blocks: Sequence[Block], key_scenes: Collection[str]) -> Iterat
     main = [block for block in blocks if not block.is_side_topic]
     scenes = [block for block in main if block.scene]
     # A quiz is best if a scene then shows its answer.
-    quizzes = [block for block in (*scenes, *main, *blocks) if block.has_quiz]
-    quizzes = list(dict.fromkeys(quizzes))
-    texts = [block for block in main if block.kind == "text"]
+    quizzes = [block for block in dict.fromkeys((*scenes, *main)) if block.quiz]
+    listings = [block for block in main if block.kind == "listing" and any(block.paragraphs)]
+    texts = [block for block in main if block.kind == "text" and _leads_on(block, main)]
 
     yield from blocks[:1]
-    yield from quizzes[:1]
+    yield from quizzes[:1] or [block for block in blocks if block.quiz][:1]
     yield from scenes[:1]
     yield from (block for block in main if block.kind == "diagram")
     yield from (block for block in scenes if block.scene in key_scenes)
@@ -40,7 +40,8 @@ def _by_priority(blocks: Sequence[Block], key_scenes: Collection[str]) -> Iterat
     yield from (block for block in blocks if block.kind == "plot")
     yield from quizzes[:2]
     yield from (block for block in texts if _has_definition(block))
-    yield from [block for block in main if block.kind == "listing"][:1]
+    yield from [block for block in main if block.kind == "table"][:2]
+    yield from listings[:1]
     yield from scenes
     yield from quizzes[:3]
     yield from (block for block in texts if _opens(block, main))
@@ -51,6 +52,11 @@ def _context(block: Block, blocks: Sequence[Block]) -> Iterator[Block]:
     for earlier in blocks[: blocks.index(block)]:
         if earlier.heading == block.heading and (_opens(earlier, blocks) or _has_rule(earlier)):
             yield earlier
+
+
+def _leads_on(block: Block, blocks: Sequence[Block]) -> bool:
+    """Whether more than words follow it. A lecture should not trail off in a list of details."""
+    return any(later.kind != "text" for later in blocks[blocks.index(block) :])
 
 
 def _opens(block: Block, blocks: Sequence[Block]) -> bool:

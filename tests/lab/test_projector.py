@@ -1,0 +1,81 @@
+"""The projector page: a card's picture, and what it shows between two screens."""
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from learnetcd_lectures.parts import ActionPart
+from learnetcd_lectures.room_server import projector_address, serve_room
+from tests.lab.running_lecture import running_lecture
+from tests.lectures.helpers import start_presentation
+
+TALL_DRAWING = """<svg xmlns="http://www.w3.org/2000/svg" width="300" height="4000">
+<rect width="300" height="4000"/><script>top.hasRun = true</script></svg>"""
+
+RECORD_TEXTS = """(selector) => {
+  window.texts = [];
+  const record = () => texts.push(document.querySelector(selector).innerText);
+  new MutationObserver(record).observe(document.body, { subtree: true, childList: true });
+}"""
+
+
+@pytest.fixture(autouse=True)
+def state_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+
+
+def test_a_picture_fits_on_its_card_and_runs_no_script(page: Page, tmp_path: Path):
+    (tmp_path / "tall.svg").write_text(TALL_DRAWING)
+    text = f"title: Mine\ncard: One\nfigure: {tmp_path / 'tall.svg'} A tower\ncard: Two"
+    (tmp_path / "mine.txt").write_text(text)
+    with running_lecture(str(tmp_path / "mine.txt")) as app:
+        page.goto(app.window.address)
+        expect(page.locator("#slide .qr-code")).to_be_visible()
+        page.keyboard.press("PageDown")
+        picture = page.get_by_alt_text("A tower")
+        expect(picture).to_have_js_property("naturalHeight", 4000)
+        expect(picture).to_be_in_viewport(ratio=1)
+        address = picture.evaluate("image => image.src")
+        page.keyboard.press("PageDown")
+        expect(picture).to_have_count(0)
+        assert page.evaluate("window.hasRun") is None
+        tab = page.context.browser.new_page()
+        tab.goto(address)
+        assert tab.evaluate("window.hasRun") is None
+        tab.close()
+
+
+def test_a_result_stays_until_the_next_screen(page: Page):
+    lecture = start_presentation("election")
+    room = lecture.room
+    while room.answer is None or not isinstance(lecture.parts[lecture.position + 1], ActionPart):
+        lecture.go_forward()
+    room.set_screen({"kind": "question"})
+    with serve_room(room, port=0) as address:
+        page.goto(projector_address(room, address))
+        expect(page.locator("#options .right")).to_be_visible()
+        page.evaluate(RECORD_TEXTS, "#options")
+        lecture.go_forward()  # the page gets the next step before it gets the next screen
+        expect(page.locator(".sentence > p").first).to_have_text(lecture.part.caption)
+        assert {"✓" in text for text in page.evaluate("texts")} == {True}
+
+
+def test_the_lectures_caption_returns_with_its_picture(page: Page):
+    with running_lecture("election") as app:
+        lecture = app.presentation
+        page.goto(app.window.address)
+        expect(page.locator("#slide .qr-code")).to_be_visible()
+        steps = [at for at, part in enumerate(lecture.parts) if isinstance(part, ActionPart)]
+        for _ in range(steps[2] + 1):
+            page.keyboard.press("PageDown")
+        caption = page.locator(".sentence > p").first
+        expected = lecture.parts[steps[2]].caption
+        expect(caption).to_have_text(expected)
+        page.keyboard.press("w")
+        page.get_by_label("Size").select_option("4")
+        page.get_by_role("button", name="New cluster").click()
+        expect(page.locator(".member")).to_have_count(4)
+        page.keyboard.press("Backspace")
+        expect(page.locator(".member")).to_have_count(3)
+        assert caption.text_content().split() == expected.split()  # without waiting

@@ -1,0 +1,120 @@
+"""A card's picture or listing: its line, its errors, and where it appears."""
+
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+from learnetcd.util.input_limits import PICTURE
+from learnetcd_lectures.figures.chapter_figures import ChapterFigure, find_figure
+from learnetcd_lectures.figures.image import SVG, Image
+from learnetcd_lectures.lecture import InvalidLectureError, parse
+from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
+from learnetcd_lectures.room_server import serve_room
+from learnetcd_lectures.slides.deck import draw_slides
+from tests.lectures.helpers import start_presentation, terminal_after
+from tests.lectures.test_room_server import port_of, send_request
+from tests.paths import ROOT
+
+PNG = ROOT / "docs/lecture.png"
+JPEG = ROOT / "book/learnetcd_book/theme/previews/index.jpg"
+DRAWING = '<svg xmlns="http://www.w3.org/2000/svg"><title>A disk</title><script>x</script></svg>'
+
+
+@pytest.fixture
+def folder(tmp_path: Path) -> Path:
+    (tmp_path / "my disk.PNG").write_bytes(PNG.read_bytes())
+    (tmp_path / "photo.jpeg").write_bytes(JPEG.read_bytes())
+    (tmp_path / "half.png").write_bytes(PNG.read_bytes()[:2000])
+    (tmp_path / "disk.svg").write_text(DRAWING)
+    (tmp_path / "open.svg").write_text(DRAWING.removesuffix("</svg>"))
+    (tmp_path / "bare.svg").write_text("<svg/>")
+    (tmp_path / "words.png").write_text("not a picture")
+    (tmp_path / "retry.go").write_text("for {\n\tput()\n}\n")
+    (tmp_path / "long.py").write_text("pass\n" * 41)
+    with (tmp_path / "huge.jpg").open("wb") as file:
+        file.truncate(PICTURE.maximum + 1)
+    return tmp_path
+
+
+def with_card(lines: str, folder: Path) -> RehearsedLecture:
+    return rehearse(parse("mine", f"title: Mine\ncard: Disks\n{lines}"), folder)
+
+
+@pytest.mark.parametrize(
+    ("lines", "media_type", "description"),
+    [
+        ("figure: my disk.PNG Eight sectors", "image/png", "Picture: Eight sectors"),
+        ('Figure: "my disk.PNG"', "image/png", "Picture: my disk.PNG"),
+        ("![A rack](photo.jpeg)\n- a\n- b\n- c", "image/jpeg", "Picture: A rack"),
+        ("- a point\nfigure: disk.svg", SVG, "A disk"),
+        ("code: retry.go", SVG, "for {\n    put()\n}"),
+        ("code: learnetcd.tiny.raft:Raft.tick", SVG, "def tick("),
+        ("code:\n```nolang\n# a < b\n\n  - card: x\n```\n- a", SVG, "# a < b\n\n  - card: x"),
+    ],
+)
+def test_a_card_has_its_image_on_its_slide(folder: Path, lines, media_type, description):
+    rehearsed = with_card(lines, folder)
+    (card,) = rehearsed.parts
+    assert card.image.media_type == media_type
+    assert card.image.description.startswith(description)
+    (slide,) = draw_slides(rehearsed, folder)
+    assert ElementTree.fromstring(slide.svg).find("{*}image").get("href") == card.image.data_url
+    assert "<script" not in slide.svg
+
+
+@pytest.mark.parametrize(
+    ("lines", "message"),
+    [
+        ("figure: gone.png", "line 3: .*gone.png cannot be read"),
+        ("figure: huge.jpg", "over the limit of 10 MB"),
+        ("figure: half.png", "incomplete"),
+        ("figure: words.png", "not a PNG, JPEG or SVG"),
+        ("figure: open.svg", "not valid SVG"),
+        ("figure: bare.svg", "Add xmlns"),
+        ("figure: slides.pdf", "expected a PNG, JPEG or SVG"),
+        ("figure: disk.svg\ncode: retry.go", "line 4: a card has room for one"),
+        ("scene: split\nfigure: disk.svg", "belongs on a card"),
+        ("picture: disk.svg", "use `figure:`"),
+        ("image: disk.svg", "use `figure:`"),
+        ("code: long.py", "41 lines"),
+        ("code:\n- a point", "needs a file"),
+        ("code:\n```\npass", "never ends"),
+        ("code:\n```\n```", "empty"),
+    ],
+)
+def test_a_bad_figure_is_reported_before_the_class(folder: Path, lines: str, message: str):
+    with pytest.raises(InvalidLectureError, match=message):
+        with_card(lines, folder)
+
+
+def test_clients_and_fences_keep_their_meaning(tmp_path: Path):
+    parts = with_card("```\nscene: first-leader\nCode: put S1 x=1\n```", tmp_path).parts
+    assert parts[-1].line == "Code: put S1 x=1"
+
+
+def test_a_figure_is_found_after_its_chapter_has_moved_and_reworded_it():
+    captions = ["The key index", "The second sync switches trees", "The first sync saves a copy"]
+    figures = [ChapterFigure(caption, Image(SVG, b"", "")) for caption in captions]
+    assert find_figure(figures, "First sync: the copies are on disk") is figures[2]
+    assert find_figure(figures, "third sync") is None
+
+
+def test_a_lecture_still_opens_if_a_chapter_has_lost_its_figure(tmp_path: Path):
+    rehearsed = with_card("figure: 23 a flying elephant", tmp_path)
+    assert rehearsed.parts[0].image is None
+    (warning,) = rehearsed.warnings
+    assert with_card(warning.splitlines()[-1], tmp_path).parts[0].image
+
+
+def test_the_terminal_describes_a_picture_that_only_the_lecturer_can_fetch(folder: Path):
+    (folder / "mine.txt").write_text(f"title: Mine\ncard: Disks\nfigure: {folder / 'disk.svg'}")
+    lecture = start_presentation(str(folder / "mine.txt"))
+    assert "A disk" in terminal_after(lecture)
+    room = lecture.room
+    digest = room.screen["image"]["digest"]
+    with serve_room(room, port=0) as address:
+        port = port_of(address)
+        assert send_request(port, "GET", f"/images/{room.secret}/{digest}") == (200, DRAWING)
+        for path in (f"/images/guess/{digest}", f"/images/{room.secret}/mine.txt", "/disk.svg"):
+            assert send_request(port, "GET", path)[0] == 404
