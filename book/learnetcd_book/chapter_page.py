@@ -49,11 +49,15 @@ from learnetcd_lessons.terminal.output import Output, answer_with_output, output
 
 EXAMPLE = re.compile(r"`examples/\w+\.py`")
 """The name of an example, which becomes a link to the manual."""
+PROGRESS = re.compile(r"^(?:Your etcd has none of your|\S+ +ours, until you solve).*\n?", re.M)
+"""Lines of output that report which exercises the reader has solved. Stored ones cannot know."""
 
 
-def chapter_page(chapter: Chapter) -> str:
+def chapter_page(chapter: Chapter, *, has_lab: bool = False) -> str:
     """Return a chapter's page, as the JSON of a notebook."""
     page_cells = [part_cell(chapter, part) for part in chapter.body()]
+    if has_lab:
+        _link_to_notebook(page_cells, notebook.file_name(chapter))
     if chapter.appendix_text():
         page_cells.append(notebook.markdown_cell(v2_appendix.link()))
     return notebook.serialize_notebook(page_cells + notebook.next_step_cells(chapter))
@@ -68,10 +72,19 @@ def unnumbered_page(page: unnumbered.UnnumberedPage) -> str:
     return notebook.serialize_notebook(page_cells + notebook.next_step_cells(page))
 
 
+def _link_to_notebook(page_cells: list[dict[str, Any]], file_name: str) -> None:
+    """Put the link below the title, which is the first line of the first cell."""
+    title, _, text = "".join(page_cells[0]["source"]).partition("\n")
+    link = f'<a href="lab/lab/index.html?path={file_name}">Open this chapter as a notebook</a>'
+    paragraph = raw_html(f"<p><small>{link}</small></p>")
+    page_cells[0] = notebook.markdown_cell(f"{title}\n\n{paragraph}\n{text}")
+
+
 def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
     """Convert a part of a lesson to a notebook cell."""
     if isinstance(part, lesson.Cell):
         output = render_graphs_as_images(outputs(chapter)[part])
+        output = replace(output, printed=PROGRESS.sub("", output.printed))
         page_cell = notebook.code_cell(part.code, *notebook.cell_outputs(output))
         if part.is_collapsed:
             page_cell["metadata"]["tags"] = ["remove-input"]
@@ -97,7 +110,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.Cell():
             raise AssertionError("a cell is more than text")
         case lesson.Suggestion():
-            answer = spoiler("Answer", answer_with_output(chapter, part))
+            answer = spoiler("Answer", PROGRESS.sub("", answer_with_output(chapter, part)))
             return f"{part.prompt}\n\n```python\n{part.cell.code}\n```\n\n{answer}"
         case lesson.TerminalPart():
             return terminal_block(chapter, part)

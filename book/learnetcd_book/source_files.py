@@ -130,7 +130,7 @@ def library_scenes_in_book() -> list[str]:
 def build_chapter(number: int, has_python: bool) -> Texts:
     """Make a chapter's page, the runs of its own scenes, and its notebook for the site."""
     chapter = chapter_by_number(number)
-    texts = {f"source/{chapter.slug}.ipynb": chapter_page(chapter)}
+    texts = {f"source/{chapter.slug}.ipynb": chapter_page(chapter, has_lab=has_python)}
     for name in set(chapter.referenced_scenes()) - set(LIBRARY):
         stage = Stage(played(chapter.scene(name)))
         texts[frames.run_path(name)] = frames.run_script(
@@ -181,7 +181,7 @@ def bundle_script(*, has_python: bool) -> str:
     exports = "widget, Predictions, Stage, makeTextArea, openWalk, stillGrid, element, action"
     names = ["notices.js", "book.js"]
     if has_python:
-        exports += ", Sandbox, drawClientGraph, duration"
+        exports += ", Sandbox, drawClientGraph, duration, withCode"
         names = ["notices.js", "python.js", "work.js", "book.js", "playground.js"]
     widget = f"const {{ {exports} }} = {scripts.script('stage/page.js')}.default;"
     flag = f"const HAS_PYTHON = {json.dumps(has_python)};"

@@ -61,17 +61,31 @@ async function unfold(details) {
   details.removeAttribute("tabindex");
 }
 
-// The questions of a prediction exercise. With Python, their answers are saved.
+// The questions of a prediction exercise. A reload resumes at the first open one.
+// With Python, the answers also go into the reader's folder.
 async function predict(place) {
   const questions = await unpack(place.dataset.questions);
+  const keyOf = (number) => `learnetcd-predicted:${place.dataset.exercise}:${number}`;
+  const results = new Map();
+  try {
+    for (const { number } of questions) {
+      const stored = localStorage.getItem(keyOf(number));
+      if (stored) results.set(number, stored === "true");
+    }
+  } catch {} // without localStorage, each visit starts over
   const predictions = new Predictions({
     open: (number) => predictions.ask(questions[number - 1]),
     answer(question, letter) {
+      try {
+        localStorage.setItem(keyOf(question), letter === "ABCDEFGH"[questions[question - 1].right]);
+      } catch {}
       if (HAS_PYTHON) saveAnswer(place.dataset.exercise, question, letter);
     },
-  });
+  }, [...results]);
   place.replaceChildren(predictions.element);
-  predictions.ask(questions[0]);
+  const unanswered = questions.find(({ number }) => !results.has(number));
+  const missed = questions.find(({ number }) => !results.get(number));
+  predictions.ask(unanswered ?? missed ?? { ...questions[0], earlier: "You have answered every question correctly." });
 }
 
 for (const place of document.querySelectorAll(".predictions")) predict(place);

@@ -11,8 +11,10 @@ const STOP_WORDS = new Set(SEARCH_INDEX.stopWords);
 const ENDINGS = SEARCH_INDEX.endings.map(([pattern, replacement]) => [new RegExp(pattern), replacement]);
 const SHOWN_RESULTS = 6;
 const EXCERPT_LENGTH = 240;
-/** The manual is listed before the course only if its best match is this much better. */
-const MANUAL_LEAD = 1.3;
+const COMMAND = /^(\$ )?(learnetcd|etcdctl|etcdutl)\b/;
+const FLAG = /^(\S+ )?--?[a-z]/;
+/** Such as `run_until`, `Cluster.put`, `put()` or `LiveCluster`. */
+const PYTHON_NAME = /^(?=.*(\w[._]\w|\(|[a-z][A-Z]))[\w.]+(\(\))?$/;
 
 const knownStems = new Map();
 
@@ -180,6 +182,21 @@ class Index {
   }
 }
 
+/** The course is listed first, unless the query is a command, a flag or a Python name. @param {string} query */
+function isForManual(query) {
+  if (COMMAND.test(query) || FLAG.test(query)) return true;
+  const name = query.replace("()", "").toLowerCase();
+  /** @param {SearchEntry} entry */
+  const isTerm = ({ kind, title }) => kind === "glossary" && title.toLowerCase() === name;
+  if (SEARCH_INDEX.course.some(isTerm)) return false; // such as ReadIndex
+  if (PYTHON_NAME.test(query)) {
+    const ending = `.${name.split(".").at(-1)}`;
+    return SEARCH_INDEX.manual.some(({ kind, text }) => kind === "api" && text.toLowerCase().endsWith(ending));
+  }
+  // A subcommand of several words, such as `lesson check`. A single one, such as `watch`, is also a topic.
+  return name.includes(" ") && SEARCH_INDEX.manual.some(({ title }) => title.replace(COMMAND, "") === ` ${name}`);
+}
+
 // --- the page -----------------------------------------------------------------------------------
 
 /** @param {string} tag @param {object} properties @param {...(Node | string)} children */
@@ -255,8 +272,7 @@ function startPage() {
         terms: index.terms(query),
       }))
       .filter(({ results }) => results.length);
-    const [course, manual] = groups.map(({ results }) => results[0].score);
-    if (manual > course * MANUAL_LEAD) groups.reverse();
+    if (isForManual(query)) groups.reverse();
     document.getElementById("search-results")?.replaceChildren(...groups.map(resultGroup));
     const [inCourse, inManual] = Object.values(indexes).map((index) => index.unknownWords(query));
     const unknown = inCourse.filter((word) => inManual.includes(word));

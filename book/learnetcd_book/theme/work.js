@@ -92,7 +92,7 @@ async function writeHere(details) {
     if (text !== draft) {
       const saved = await ask({ exercise, draft: text, base });
       [base, draft] = [saved.text, text];
-      if (saved.said) conflict.textContent = saved.said;
+      if (saved.said) conflict.replaceChildren(...withCode(saved.said));
     }
     if (editor.get() === draft) unsaved.delete(details);
   };
@@ -110,7 +110,7 @@ async function writeHere(details) {
   };
   const say = ({ done, said, printed, run, contrast, film }) => {
     const text = done === undefined ? said : `${done ? "Done" : "Not yet"}: ${said}`;
-    reply.replaceChildren(element("p", { className: "verdict" }, text));
+    reply.replaceChildren(element("p", { className: "verdict" }, ...withCode(text)));
     if (printed) reply.append(element("pre", {}, printed));
     failure.replaceChildren();
     if (film) {
@@ -211,7 +211,7 @@ for (const place of document.querySelectorAll(".own-files")) {
       const [, letters] = reader.result.split(",");
       pick.value = ""; // so that the same file can be chosen again
       if (!letters) reply.textContent = "This file is empty. Choose a zip file of your lessons folder.";
-      else reply.textContent = await ask({ folder: letters }).then(({ said }) => said, ({ message }) => message);
+      else reply.replaceChildren(...withCode(await ask({ folder: letters }).then(({ said }) => said, ({ message }) => message)));
     };
     reader.readAsDataURL(pick.files[0]);
   });

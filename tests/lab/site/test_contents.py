@@ -9,8 +9,9 @@ from urllib.parse import urlsplit
 import pytest
 
 from learnetcd.cli.commands import COMMANDS
+from learnetcd_book.chapter_page import chapter_page
 from learnetcd_lessons.checks.beliefs import BELIEFS
-from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.unnumbered import PAGES
 from learnetcd_lessons.search.entries import course_index
@@ -44,7 +45,7 @@ def test_no_picture_or_script_is_missing(published: Path, pages: dict[str, Page]
 
 
 def test_no_internal_link_is_broken(published: Path, pages: dict[str, Page]):
-    assert {target for _, target in broken_links(pages)} == {"lab/lab/index.html"}
+    assert {urlsplit(link).path for _, link in broken_links(pages)} == {"lab/lab/index.html"}
     assert (published / "lab/lab/index.html").is_file()
 
 
@@ -55,6 +56,7 @@ def test_no_chapter_or_manual_page_links_to_a_page_that_the_book_lacks(pages: di
         for name, page in pages.items()
         if name.startswith(prefixes)
         for link in page.links_in_text
+        if not link.startswith("lab/lab/index.html?path=")  # only the site adds this link
     }
     assert "glossary.html" in targets
     assert [target for target in targets if target.startswith(ONLY_ON_THE_SITE)] == []
@@ -148,6 +150,24 @@ def test_the_search_page_finds_the_manual_the_commands_and_the_api(published: Pa
         "manual/commands/etcdctl.html",
         "learnetcd.stepping.session.session.html",
     ]
+
+
+def test_the_manual_leads_only_for_a_command_a_flag_or_a_python_name(published: Path):
+    topics = ["what happens when the leader dies", "term", "commit vs apply", "watch", "ReadIndex"]
+    names = ["etcdctl put", "lesson check", "--snapshot-count", "cluster.put()", "LiveCluster"]
+    assert search_in_javascript(published, f"{topics + names}.filter(isForManual)") == names
+
+
+def test_a_chapter_links_to_its_notebook(published: Path):
+    text = (published / "03_leader_election.html").read_text()
+    (name,) = re.findall(r'href="lab/lab/index.html\?path=([^"]+)"', text)
+    assert (published / "lab" / "files" / name).is_file()
+    assert "lab/lab" not in chapter_page(chapter_by_number(3))  # as in the book
+
+
+def test_no_stored_output_reports_the_readers_progress(published: Path):
+    for page in published.glob("*.html"):
+        assert not re.search("none of your methods|ours, until you solve", page.read_text()), page
 
 
 def test_every_search_result_leads_to_an_existing_anchor(published: Path, pages: dict[str, Page]):

@@ -5,7 +5,7 @@ import { stillGrid } from "./log_grid.js";
 import { Predictions } from "./prediction.js";
 import { openWalk } from "./raft_editor.js";
 import { Sandbox } from "./sandbox.js";
-import { button, html } from "./shapes.js";
+import { button, html, withCode } from "./shapes.js";
 import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
 import widget from "./widget.js";
@@ -20,6 +20,7 @@ export default {
   Sandbox,
   drawClientGraph,
   duration,
+  withCode,
   element: html,
   action: button,
 };
