@@ -1,0 +1,371 @@
+"""Finds the stages that a request has reached, by reading the members' state.
+
+A linearizable read passes through Raft but not the WAL, and a local read through neither. Each
+function below takes the path so far, and returns a longer one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from dataclasses import replace
+
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.raft.config import ReadOption
+from learnetcd.etcd.raft.entry import Entry
+from learnetcd.etcd.raft.replication import collect_commit_facts
+from learnetcd.etcd.tracing import TraceEvent, member_name
+from learnetcd.etcd.tracing.membership import ReadIndexGiven
+from learnetcd.etcd.tracing.replication import EntryCommitted
+from learnetcd.stepping.labels import width_in_cells
+from learnetcd.stepping.session.ground_truth import EntryStatus, GroundTruth
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.board import Text, Tile, Tone
+from learnetcd.stepping.stage.captions.phrases import describe_entry
+from learnetcd.stepping.stage.captions.requests import (
+    describe_absence,
+    describe_request,
+    describe_response,
+)
+from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.contents import entry_tile_text
+from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.stepping.stage.pictures.request_path import (
+    ACK,
+    APPLIED,
+    APPLY,
+    COMMIT,
+    COMMITTED,
+    DISPATCH,
+    HTTP,
+    MISSING,
+    RAFT,
+    RECEIVE,
+    REPLICATE,
+    RESULT,
+    SNAPSHOT,
+    STORE,
+    SYNCED,
+    WAL,
+    PathStage,
+    RequestPath,
+    acknowledging_members,
+    entry_state,
+    find_entry,
+    gives_read_index,
+    is_on_disk,
+    is_stale_read,
+    leads_in_term,
+    stage_id,
+    uses_read_index,
+)
+from learnetcd.stepping.stage.reasons import disks, replication, safety
+from learnetcd.stepping.stage.reasons.requests import request_kind
+from learnetcd.stepping.stage.sentence import Actor, Noun, compose
+
+SHORT_RESULT = 7
+"""The characters of a result that fit in one column, at 80 columns."""
+
+NOT_INVOLVED = Text("not involved", "muted")
+
+
+def trace(context: BeatContext) -> RequestPath:
+    """Choose the request and the member, and follow the request."""
+    world = context.world
+    records = contents.recent_requests(world)
+    if context.member:
+        records = [record for record in records if record.member == context.member]
+    record = contents.current_request(context, records)
+    leader = world_queries.leader_of_latest_term(world)
+    member = contents.shown_member(context, record.member if record else leader)
+    path = RequestPath(context, member, record, leader)
+    return _trace_request(path, record) if record else path
+
+
+def _trace_request(path: RequestPath, record: ClientRecord) -> RequestPath:
+    request = describe_request(record, path.world)
+    if record.is_connection_refused:
+        absence = describe_absence(path.world, record.member)
+        template = "{member} {absence}, so the connection for {request} is refused."
+        return path.saying(compose(template, member=path.name, absence=absence, request=request))
+    row = contents.client_row(path.context, record, contents.response_label(record)).id
+    path = path.then(HTTP, RECEIVE, "receive", after=[row])
+    noun = Noun(request, "entry", (path.head,))
+    path = path.saying(compose("{member} receives {request}.", member=path.name, request=noun))
+    is_answered = record.outcome in ("done", "refused")
+    if entry := find_entry(path.world, record):
+        leader = _leader_of_term(path.context, entry.term) or path.id
+        path = _trace_entry(replace(path, entry=entry, leader=leader), record, entry)
+    elif is_answered and request_kind(record.request) == "local-read":
+        return _trace_local_read(path, record, row)
+    elif uses_read_index(record):
+        path = _trace_linearizable_read(path, record)
+    elif not is_answered and path.world.alive(path.id):
+        path = path.then(RAFT, RECEIVE, "forward" if path.leader else "wait", is_done=False)
+    if is_answered:
+        return _respond(path, record, row).saying(_describe_response(path, record, row))
+    if record.outcome == "unknown":
+        return path.saying(compose("The client gets no response to {request}.", request=request))
+    return path
+
+
+def _respond(path: RequestPath, record: ClientRecord, row: str) -> RequestPath:
+    """Take the response to the client's row."""
+    response = contents.response_label(record)
+    column = max(tile.first for tile in path.tiles) + 1
+    path = path.then(HTTP, column, "respond")
+    tone: Tone = "bad" if is_stale_read(path.world, record) else response.tone
+    first = column - 1 if width_in_cells(response.text) > SHORT_RESULT else column
+    result = Tile(RESULT, row, first, column, response.text, tone, "outline")
+    return path.with_stage(PathStage(result, (path.head,)))
+
+
+def _describe_response(path: RequestPath, record: ClientRecord, row: str) -> str:
+    response = contents.response_label(record)
+    client = Actor(path.context.client_names.get(record.request_id, "the client"), (row,))
+    template = "{member} responds to {client}: {response}."
+    if response.style == "refusal":
+        template = "{member} rejects {client:'s} request: {response}."
+    result = response.text
+    if isinstance(record.request, V3Request) or response.style == "refusal":
+        result = describe_response(record)
+    return compose(template, member=path.name, client=client, response=result)
+
+
+# -- writes ---------------------------------------------------------------------------------------
+
+
+def _trace_entry(path: RequestPath, record: ClientRecord, entry: Entry) -> RequestPath:
+    if path.leader == path.id:
+        path = path.then(RAFT, DISPATCH, "append")
+    else:
+        path = path.then(RAFT, RECEIVE, "forward").then(member_name(path.leader), RECEIVE, "append")
+    write = Noun(describe_entry(entry, path.world), "entry", (path.head,))
+    template = "{leader} appends {write} to its log and replicates it."
+    caption = compose(template, leader=member_name(path.leader), write=write)
+    path = _replicate(path.saying(caption, replication.APPEND), entry)
+    commit = _commit_of(path.context, entry)
+    state = entry_state(path.world, path.id, entry)
+    if record.outcome == "done":
+        state = APPLIED  # even if the member has crashed since
+    if state < COMMITTED:
+        if commit and commit.verdict.facts.entry_term == entry.term:
+            path = _commit_at_leader(path, commit, is_branch=True)
+        return _explain_missing_commit(path, entry, write)
+    path = _explain_commit(_commit_at_leader(path, commit), entry, commit)
+    if path.leader != path.id:
+        path = path.then(RAFT, COMMIT, "commit")
+    if state < APPLIED:
+        return path
+    path = path.then(STORE, APPLY, "apply")
+    member = path.world.machine(path.id).member
+    if member and member.snapshot_index >= entry.index:
+        return path.then(SNAPSHOT, APPLY, "save", is_branch=True)
+    return path
+
+
+def _leader_column(path: RequestPath, column: int) -> int:
+    """At a follower, the leader's work starts a column earlier, to leave one for its news."""
+    return column if path.leader == path.id else column - 1
+
+
+def _wal_row(path: RequestPath, member: int) -> str:
+    return WAL if member == path.id else member_name(member)
+
+
+def _replicate(path: RequestPath, entry: Entry) -> RequestPath:
+    """Add the members' fsyncs, and the acknowledgments that are on their way."""
+    column = _leader_column(path, REPLICATE)
+    is_committed = GroundTruth(path.world).commit_index >= entry.index
+    acknowledging = () if is_committed else acknowledging_members(path.world, entry)
+    for member in (path.id, *path.peers):
+        row = _wal_row(path, member)
+        state = entry_state(path.world, member, entry)
+        is_remote_leader = member == path.leader and member != path.id
+        if state == MISSING or is_remote_leader:
+            continue
+        path = path.then(row, column, "fsync", is_done=state >= SYNCED, is_branch=True)
+        if member in acknowledging:
+            ack = Tile(stage_id(row, ACK), row, column + 1, column + 1, ACK, "active", "dashed")
+            path = path.with_stage(PathStage(ack, is_branch=True))
+    return path
+
+
+def _commit_at_leader(
+    path: RequestPath, commit: EntryCommitted | None, *, is_branch: bool = False
+) -> RequestPath:
+    """Add the leader's commit, with an arrow from each fsync that it has counted."""
+    quorum = commit.verdict.facts.copies if commit else path.world.member_ids
+    fsyncs = {stage_id(_wal_row(path, member), "fsync") for member in quorum}
+    counted = [tile.id for tile in path.tiles if tile.id in fsyncs and tile.style == "filled"]
+    row = RAFT if path.leader == path.id else member_name(path.leader)
+    column = _leader_column(path, COMMIT)
+    return path.then(row, column, "commit", after=counted, is_branch=is_branch)
+
+
+def _explain_commit(path: RequestPath, entry: Entry, commit: EntryCommitted | None) -> RequestPath:
+    world = path.world
+    reason = replication.COMMIT
+    template = "A majority has acknowledged {write}, so it is committed."
+    if commit and commit.verdict.facts.entry_term != entry.term:
+        reason = replication.INDIRECT_COMMIT
+        template = "A majority has acknowledged a later entry, which commits {write} too."
+    if liars := [member for member in world.member_ids if disks.is_lying(world, member)]:
+        reason = disks.lying_disk(liars[0])
+    write = Noun(describe_entry(entry, world), "committed", (path.head,))
+    return path.saying(compose(template, write=write), reason)
+
+
+def _explain_missing_commit(path: RequestPath, entry: Entry, write: Noun) -> RequestPath:
+    """Say what has become of an entry that this member has not committed."""
+    world = path.world
+    members = world_queries.remaining_ids(world)
+    saved = sum(is_on_disk(world, member, entry) for member in members)
+    status = GroundTruth(world).status(entry, path.id)
+    note = Text(_describe_count(world, path.leader, entry), "active")
+    if status is EntryStatus.COMMITTED and not world.alive(path.id):
+        note = Text("survives", "good")
+        template = "{member} is down, but {write} is committed."
+        reason = replication.COMMIT
+    elif status is EntryStatus.COMMITTED:
+        note = Text(f"committed; {path.name} is unaware", "active")
+        template = "{member} does not know yet that {write} is committed."
+        reason = replication.COMMIT_LEARNED
+    elif status is EntryStatus.LOST:
+        note = Text("committed, but lost", "bad")
+        template = "Although {write} was committed, the leader lacks it."
+        reason = safety.lost_commit(world)
+    elif _is_replaced(world, path.id, entry) and (status is EntryStatus.RULED_OUT or not saved):
+        path = _as_overwritten(path, entry)
+        note = Text("overwritten, and never applied", "bad")
+        template = "Another entry replaces {write} before it is applied."
+        reason = replication.OVERWRITE
+    elif status is EntryStatus.RULED_OUT:
+        template = "A committed entry conflicts with {write}."
+        reason = replication.RULED_OUT
+    elif saved:
+        template = "So far, {write} is {copies}, but no leader has committed it."
+        if leads_in_term(world, path.leader, entry.term):
+            template = "Now {write} is {copies}, but the leader awaits acknowledgments."
+        reason = replication.uncommitted(world, path.leader, entry.index)
+    else:
+        return path.noting(note, RAFT)
+    copies = f"on {saved} of {len(members)} disks"
+    caption = compose(template, write=write, member=path.name, copies=copies)
+    return path.noting(note, RAFT).saying(caption, reason)
+
+
+def _as_overwritten(path: RequestPath, entry: Entry) -> RequestPath:
+    """Show the lost entry in the place where this member's Raft took it."""
+    id_ = stage_id(RAFT, "append" if path.leader == path.id else "forward")
+    text = entry_tile_text(entry, path.world, path.id)
+
+    def marked(stage: PathStage) -> PathStage:
+        if stage.tile is None or stage.tile.id != id_:
+            return stage
+        return stage._replace(tile=replace(stage.tile, text=text, tone="bad", style="dashed"))
+
+    return replace(path, stages=tuple(map(marked, path.stages)))
+
+
+def _describe_count(world: World, leader: int, entry: Entry) -> str:
+    """The note on an uncommitted entry: what its leader has counted."""
+    if not leads_in_term(world, leader, entry.term):
+        return "not committed"
+    facts = collect_commit_facts(world.member(leader).raft, entry.index)
+    return f"not committed: {len(facts.copies)} counted, {facts.needed} needed"
+
+
+def _is_replaced(world: World, member: int, entry: Entry) -> bool:
+    if not world.alive(member):
+        return False
+    term = world.member(member).raft.log.term_at(entry.index)
+    return term is not None and term > entry.term
+
+
+# -- reads ----------------------------------------------------------------------------------------
+
+
+def _trace_local_read(path: RequestPath, record: ClientRecord, row: str) -> RequestPath:
+    path = path.noting(NOT_INVOLVED, RAFT, WAL, *map(member_name, path.peers))
+    path = _respond(path.then(STORE, APPLY, "read"), record, row)
+    return path.saying(f"{path.name} reads its own store, without Raft or the WAL.")
+
+
+def _trace_linearizable_read(path: RequestPath, record: ClientRecord) -> RequestPath:
+    member = path.world.machine(path.id).member
+    is_answered = record.outcome in ("done", "refused")
+    is_confirmed = is_answered or bool(member and record.request_id in member.fresh_reads)
+    path = path.noting(NOT_INVOLVED, WAL).then(RAFT, DISPATCH, "ask", is_done=is_confirmed)
+    peers = _confirming_peers(path, record, is_confirmed=is_confirmed)
+    rows = [member_name(peer) for peer in peers]
+    for row in rows:
+        path = path.then(row, REPLICATE, "confirm", is_done=is_confirmed, is_branch=True)
+    if not is_confirmed:
+        return path.saying(f"Before it reads, {path.name} asks which entries are committed.")
+    replies = [stage_id(row, "confirm") for row in rows]
+    path = path.then(RAFT, COMMIT, "catch up", after=replies or None, is_done=is_answered)
+    if is_answered:
+        return path.then(STORE, APPLY, "read")
+    return path.saying(f"{path.name} waits until its store has every committed entry.")
+
+
+def _confirming_peers(path: RequestPath, record: ClientRecord, *, is_confirmed: bool) -> list[int]:
+    """The peers that confirm a read. A follower asks the leader, which asks its followers."""
+    if path.leader != path.id:
+        return [peer for peer in path.peers if peer == path.leader]
+    if path.world.config(path.id).read_option is ReadOption.LEASE:
+        return []
+    asked: Collection[int] = world_queries.reachable_voters(path.world, path.id)
+    if is_confirmed:
+        event = _find_event(
+            path.context,
+            lambda world: world.step < record.asked_in,
+            lambda world, event: gives_read_index(world, event, record),
+        )
+        if isinstance(event, ReadIndexGiven):
+            asked = event.verdict.facts.answered
+    return [peer for peer in path.peers if peer in asked]
+
+
+# -- the past -------------------------------------------------------------------------------------
+
+
+def _commit_of(context: BeatContext, entry: Entry) -> EntryCommitted | None:
+    """The event in which a leader committed an entry, if that was recent."""
+    event = _find_event(
+        context,
+        lambda world: GroundTruth(world).commit_index < entry.index,
+        lambda _, event: isinstance(event, EntryCommitted) and event.last >= entry.index,
+    )
+    return event if isinstance(event, EntryCommitted) else None
+
+
+def _find_event(
+    context: BeatContext,
+    is_earlier: Callable[[World], bool],
+    is_wanted: Callable[[World, TraceEvent], bool],
+) -> TraceEvent | None:
+    """Replay the run from the latest recent world that is earlier than an event."""
+    start = next(filter(is_earlier, reversed((*context.earlier, context.before))), None)
+    if start is None or context.decision_at is None:
+        return None
+    events: list[TraceEvent] = []
+    world = start.fork(tracer=lambda _, event: events.append(event))
+    for step in range(start.step + 1, context.world.step + 1):
+        world.decide(context.decision_at(step))
+        for event in events:
+            if is_wanted(world, event):
+                return event
+        events.clear()
+    return None
+
+
+def _leader_of_term(context: BeatContext, term: int) -> int | None:
+    """The leader of a term, if any member of a recent world knows it."""
+    for world in (context.world, *reversed(context.earlier)):
+        for member in world_queries.running_members(world):
+            if member.raft.term == term and member.raft.leader in context.world.member_ids:
+                return member.raft.leader
+    return None
