@@ -116,7 +116,7 @@ def test_only_the_sentence_for_a_screen_is_left_out():
         (3, "vote-memory", [2, 7], 7),
         (3, "first-leader", [3, 9], 9),  # the restart after it is left out
         (7, "possible-logs", [0, 2], 2),  # the logs before and after their repair
-        (6, "crash-durability", [2, 3, 6], 6),
+        (6, "crash-durability", [2, 3, 7], 7),
     ],
 )
 def test_a_scene_has_its_panels_and_each_step_once(number, scene, shown, last):

@@ -127,7 +127,7 @@ def test_a_crash_names_the_lost_entry_and_a_restart_what_it_loads():
     assert controller.stage.view().beat.caption == "S2 crashes before its fsync, and loses y=2."
     controller.session.restart(2)
     assert controller.stage.view().beat.caption.endswith("loads entry 1 from its WAL.")
-    assert code_of(controller).function == "__init__"
+    assert code_of(controller).function == "recover"
 
 
 @pytest.mark.parametrize("picture", ["raft", "member", "disk", "logs", "store"])

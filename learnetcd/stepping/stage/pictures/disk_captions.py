@@ -111,6 +111,11 @@ def _describe_progress(
     if boxes := recovery.shown_boxes(context):
         story = recovery_story.tell(boxes[-1], context)
         return Caption(story.caption, story.reason)
+    queue = context.world.member(member).apply_queue
+    if len(queue) and kinds & {replication.CommitLearned, replication.EntryCommitted}:
+        entry = _entries(queue.end - 1, queue.end - 1, "committed")
+        template = "{member} knows that {entry} is committed, but has not applied it yet."
+        return say(template, disks.APPLY_QUEUE, member=name, entry=entry)
     if new.synced_index > old.synced_index:
         entries = _entries(old.synced_index + 1, new.synced_index, "entry")
         return say("{member} syncs {entries} to its WAL.", disks.SYNC, member=name, entries=entries)

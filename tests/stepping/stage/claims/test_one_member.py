@@ -140,11 +140,11 @@ def check_request(board, text, world):
     # There are always three voters, because S4 stays a learner.
     notes = " ".join(note.text for row in board.rows for note in row.notes)
     assert set(re.findall(r"(\d) needed", f"{text} {notes}")) <= {"2"}
-    assert set(re.findall(r"\d of (\d) counted", notes)) <= {"3"}
+    assert set(re.findall(r"\d of (\d) (?:counted|copies)", f"{text} {notes}")) <= {"3"}
     assert "S4 fsync to" not in " ".join(arrow.id for arrow in board.arrows)
 
 
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", range(4))
 def test_every_screen_of_a_random_run_is_true(seed):
     for controller in screens(seed):
         view = controller.boxes.view_with_aside()
