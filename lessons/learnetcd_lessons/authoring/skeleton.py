@@ -1,8 +1,8 @@
 """Create a new chapter from `chapter_template` for its author to fill in.
 
-    $ learnetcd lesson new 25 my_chapter
+    $ learnetcd lesson new 51 my_chapter
 
-The template is a valid chapter, so `learnetcd lesson lint 25` passes from the start. Placeholder
+The template is a valid chapter, so `learnetcd lesson lint 51` passes from the start. Placeholder
 sentences begin with TODO.
 """
 

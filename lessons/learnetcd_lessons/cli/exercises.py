@@ -7,8 +7,10 @@ import sys
 from pathlib import Path
 
 from learnetcd.errors import UserError
+from learnetcd.util.input_limits import SAVED_WORK, TEXT_FILE, Limit
 from learnetcd.util.platforms import shell_command
 from learnetcd.util.text import count
+from learnetcd_lessons.assignments.handout import file_of, is_sheet
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.student_check import (
     assigned_ids,
@@ -60,6 +62,8 @@ def run_check(args: argparse.Namespace) -> int:
     lessons_dir = folder.find(Path())
     progress = Progress.read(lessons_dir)
     if assigned := assigned_ids(lessons_dir, args.id):
+        for id_ in assigned:
+            _check_size(file_of(lessons_dir, id_), TEXT_FILE if is_sheet(id_) else SAVED_WORK)
         if len(assigned) == 1:
             debug_in_terminal(lessons_dir, assigned[0])
         run_checks = watch_assignment if args.watch else check_assignment
@@ -72,11 +76,19 @@ def run_check(args: argparse.Namespace) -> int:
         ids = progress.gradable_ids(chapter_by_number(int(args.id)))
     else:
         ids = [resolve_id(args.id, progress)]
+    for id_ in ids:
+        _check_size(folder.path_of(lessons_dir, id_), SAVED_WORK)
     failed = [id_ for id_ in ids if not check(lessons_dir, progress, id_, is_alone=len(ids) == 1)]
     if len(ids) > 1:  # an optional exercise affects the exit code only when it is checked alone
         failed = [id_ for id_ in failed if id_ in progress.required_ids(chapter_by_id(id_))]
         print(f"\n{wrap_feedback(summarize_checks(failed))}")
     return 1 if failed else 0
+
+
+def _check_size(path: Path, limit: Limit) -> None:
+    """An oversized file is bad input rather than a wrong answer, and has that exit code."""
+    if path.is_file():
+        limit.check(path.stat().st_size, path)
 
 
 def summarize_checks(failed: list[str]) -> str:

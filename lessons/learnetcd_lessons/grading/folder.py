@@ -106,14 +106,34 @@ def validate(folder: Path) -> Path:
     return folder
 
 
+def require_unmoved(folder: Path) -> None:
+    """Raise `UserError` if a lessons folder was renamed or deleted while it was in use."""
+    if not os.path.isdir(folder):
+        raise UserError(
+            f"Your lessons folder is no longer at {folder}. Move it back, or open the lesson "
+            "again from where it is now."
+        )
+
+
 def chapter_dir(folder: Path, chapter: Chapter) -> Path:
-    """The folder of a chapter, under whichever of its two names exists."""
+    """The folder of a chapter, under either of its two names, or as the learner has renamed it."""
     titled = folder / chapter.slug
     old = folder / chapter.old_slug
     existing = [path for path in (titled, old) if os.path.isdir(path)]
     if len(existing) == 1:
         return existing[0]
+    if not existing and (renamed := _renamed_chapter_dir(folder, chapter)):
+        return renamed
     return titled if uses_title_folder_names(folder) else old
+
+
+def _renamed_chapter_dir(folder: Path, chapter: Chapter) -> Path | None:
+    # The number alone is not enough: `03_notes` may be a folder of the learner's own.
+    for path in sorted(filter(os.path.isdir, folder.glob(f"{chapter.number:02}[!0-9a-z]*"))):
+        has_exercise = any(any(path.glob(f"*_{each.name}.*")) for each in chapter.exercises)
+        if has_exercise or path.name.startswith((chapter.slug, chapter.old_slug)):
+            return path
+    return None
 
 
 def uses_title_folder_names(folder: Path) -> bool:
@@ -249,6 +269,7 @@ def initial_text(id_: str) -> str:
 
 def reset(folder: Path, id_: str) -> Path | None:
     """Restore a file to its initial contents. Return the copy of the learner's version, if any."""
+    require_unmoved(folder)  # or this would create it again
     path = path_of(folder, id_)
     copy = None if is_untouched(folder, id_) else back_up(path)
     write(path, initial_text(id_))

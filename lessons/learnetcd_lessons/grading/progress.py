@@ -36,7 +36,7 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.content.chapter.ids import predecessor_of
 from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, PATHS
 from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
-from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, path_of, write
+from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, path_of, require_unmoved, write
 
 
 @dataclass(slots=True)
@@ -89,6 +89,7 @@ class Progress:
 
     def refresh(self) -> None:
         """Read the file again: a command in another terminal may have changed it meanwhile."""
+        require_unmoved(self.folder)
         path = self.folder / PROGRESS_FILE
         try:
             stored = parse_nested(json.loads, read_text(path, "progress file"), path)

@@ -15,13 +15,14 @@ from __future__ import annotations
 import os
 import re
 from pathlib import Path
+from urllib.parse import quote
 
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.unnumbered import PAGES, TUTORIALS, UnnumberedPage
 from learnetcd_lessons.grading import folder
 
 CONTENTS_FILE = "00_contents.ipynb"
-LINK_TARGET = re.compile(r"(?<=\]\()(?:\.\./)?(?:\w+/)?(?P<name>\w+\.ipynb)(?=[)#])")
+LINK_TARGET = re.compile(r"(?<=\]\()(?:\.\./)?(?:[\w%-]+/)?(?P<name>\w+\.ipynb)(?=[)#])")
 
 
 def file_name(page: Chapter | UnnumberedPage) -> str:
@@ -38,6 +39,9 @@ def notebook_path(lessons_dir: Path, page: Chapter | UnnumberedPage) -> Path:
         return folder.chapter_dir(lessons_dir, page) / file_name(page)
     at_top = lessons_dir / page.file_name
     in_folder = lessons_dir / page.slug / page.file_name
+    if page in TUTORIALS and not in_folder.exists():  # the learner may have renamed its folder
+        number, _, _ = page.slug.partition("_")
+        in_folder = min(lessons_dir.glob(f"{number}*/{page.file_name}"), default=in_folder)
     if page not in TUTORIALS or (at_top.exists() and not in_folder.exists()):
         return at_top
     return in_folder
@@ -52,6 +56,6 @@ def resolve_links(text: str, lessons_dir: Path, start: Path) -> str:
     def resolve(link: re.Match[str]) -> str:
         if link["name"] not in paths:
             return link[0]
-        return Path(os.path.relpath(paths[link["name"]], start)).as_posix()
+        return quote(Path(os.path.relpath(paths[link["name"]], start)).as_posix())
 
     return LINK_TARGET.sub(resolve, text)

@@ -33,7 +33,10 @@ class ProgressView:
 
     def __repr__(self) -> str:
         """The Markdown."""
-        return self._render(Progress.read(self._lessons_dir) if self._lessons_dir else None)
+        try:
+            return self._render(Progress.read(self._lessons_dir) if self._lessons_dir else None)
+        except UserError as error:  # IPython would print a traceback for each format
+            return str(error)
 
     def _repr_markdown_(self) -> str:
         """What a notebook without IPython displays."""

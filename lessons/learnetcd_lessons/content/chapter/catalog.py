@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cache
 from importlib import import_module
 from importlib.resources import files
+from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
@@ -21,7 +22,22 @@ def chapters() -> tuple[Chapter, ...]:
         for entry in (files("learnetcd_lessons") / "chapters").iterdir()
         if entry.joinpath("exercises.py").is_file()
     ]
-    return tuple(sorted(loaded, key=lambda chapter: chapter.number))
+    return in_order(loaded)
+
+
+def in_order(loaded: list[Chapter]) -> tuple[Chapter, ...]:
+    """Sort chapters. Progress is stored by number, so two of them must never share one."""
+    ordered = sorted(loaded, key=lambda chapter: (chapter.number, chapter.folder))
+    for first, second in pairwise(ordered):
+        if (number := first.number) == second.number:
+            raise UserError(
+                f"chapters/{first.folder} and chapters/{second.folder} both have the number "
+                f"{number}. In the heading of your own lesson.md, choose an unused number from 51 "
+                "to 99, which the course will never use. To keep your work and its ticks, also "
+                f"renumber that chapter's subfolder of each lessons folder, and keys such as "
+                f'"{number}.1" in its learnetcd-lessons.json.'
+            )
+    return tuple(ordered)
 
 
 def chapter_by_number(number: int) -> Chapter:
