@@ -140,6 +140,10 @@ def find_long_tests(items: list[pytest.Item]) -> set[pytest.Item]:
     for prefix, interval in tiers.SAMPLED.items():
         cases = [item for item in items if names[item].startswith(prefix)]
         found |= set(cases) - set(cases[::interval])
+    for prefix, interval in tiers.SAMPLED_BY_NAME.items():
+        cases = [item for item in items if names[item].startswith(prefix)]
+        chosen = tiers.sample_by_name((item.name for item in cases), interval)
+        found |= {item for item in cases if item.name not in chosen}
     return found
 
 

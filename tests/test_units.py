@@ -38,7 +38,15 @@ def test_a_quick_test_runs_no_program_from_a_system_package():
 
 
 @pytest.mark.parametrize(
-    "entry", [*tiers.QUICK, *tiers.NOT_QUICK, *tiers.LONG, *tiers.SAMPLED, *tiers.UNITS]
+    "entry",
+    [
+        *tiers.QUICK,
+        *tiers.NOT_QUICK,
+        *tiers.LONG,
+        *tiers.SAMPLED,
+        *tiers.SAMPLED_BY_NAME,
+        *tiers.UNITS,
+    ],
 )
 def test_each_tier_entry_matches_a_test(entry: str):
     """An entry that a rename left behind would silently move its tests to another tier."""

@@ -12,6 +12,7 @@ Each entry below is a prefix of `path::name`, relative to this folder.
 
 import os
 from pathlib import Path
+from zlib import crc32
 
 IS_LONG = bool(os.environ.get("LEARNETCD_EVERY_RUN"))
 """Whether to run every case, as `make long` does."""
@@ -179,9 +180,6 @@ SAMPLED = {
     "lessons/test_pages.py::test_every_page_of_every_chapter_opens": 4,
     "recipes/test_plays.py::test_a_naive_recipe_breaks_under_exactly_the_listed_faults": 3,
     "stepping/cluster/test_events.py::test_a_hook_sees_what_the_trace_lists": 3,
-    "stepping/simulator/disks/test_file_disk.py::test_a_scene_is_the_same": 8,
-    "stepping/stage/test_disk_and_member_pictures.py::test_a_scene_of_any_kind_can_be_drawn": 3,
-    "stepping/stage/test_stage.py::test_the_beats_of_a_scene_cover_its_run": 3,
     "stepping/tiny_cluster/test_projects.py::test_a_correct_design": 2,
     "stepping/tiny_cluster/test_projects.py::test_a_wrong_design": 5,
     "stepping/tiny_cluster/test_scenarios.py::test_another_correct_wal": 6,
@@ -190,9 +188,21 @@ SAMPLED = {
 }
 """CI runs every nth case of these tests, and `make long` runs all."""
 
+SAMPLED_BY_NAME = {
+    "stepping/simulator/disks/test_file_disk.py::test_a_scene_is_the_same": 8,
+    "stepping/stage/test_disk_and_member_pictures.py::test_a_scene_of_any_kind_can_be_drawn": 3,
+    "stepping/stage/test_stage.py::test_the_beats_of_a_scene_cover_its_run": 3,
+}
+"""The same for tests of scenes, where a new scene must not change which others CI runs."""
+
 PERIODIC_LINES = Path(__file__).with_name("periodic.txt").read_text(encoding="utf-8").splitlines()
 PERIODIC = tuple(line for line in PERIODIC_LINES if line and not line.startswith(("#", "!")))
 NOT_PERIODIC = tuple(line.removeprefix("!") for line in PERIODIC_LINES if line.startswith("!"))
+
+
+def sample_by_name(names, interval: int) -> list[str]:
+    """About one name in `interval`. Whether a name is chosen does not depend on the others."""
+    return [name for name in names if crc32(name.encode()) % interval == 0]
 
 
 def is_periodic(name: str) -> bool:

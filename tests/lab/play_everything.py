@@ -15,7 +15,7 @@ from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played
 from tests.shipped import RUNS, drawn_names
-from tests.tiers import IS_LONG
+from tests.tiers import IS_LONG, sample_by_name
 
 PLAY = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 
@@ -48,7 +48,7 @@ settle
 def runs() -> Iterator[tuple[str, Session]]:
     yield "large numbers", played(parse("large-numbers", LARGE_NUMBERS))
     # `test_overlaps.py` draws all of them in a browser, with this machine's faster Python.
-    for name in drawn_names() if IS_LONG else drawn_names()[::3]:
+    for name in drawn_names() if IS_LONG else sample_by_name(drawn_names(), 3):
         for session in RUNS[name]():
             yield name, session
 

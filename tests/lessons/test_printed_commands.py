@@ -102,15 +102,20 @@ def test_the_last_hint_and_one_more_command_solve_the_exercise(name):
     assert result.passed, result.sentence
 
 
-@pytest.mark.parametrize(
-    "name", [name for name, (_, each) in EXERCISES.items() if isinstance(each, Commands)]
-)
-def test_the_commands_for_real_servers_are_accepted_in_the_exercises_file(name):
-    for text in texts_of(name):
-        with_arguments = [span for span in spans(text) if PROGRAM.match(span) and "-" in span]
-        for commands in (*blocks(text), *with_arguments):
-            if "peer URL" not in commands:  # a table of addresses
-                assert parse_commands(PortMapping(), commands) != [[]]
+def commands_for_real_servers():
+    for name, (_, exercise) in EXERCISES.items():
+        if isinstance(exercise, Commands):
+            for text in texts_of(name):
+                yield from (span for span in spans(text) if PROGRAM.match(span) and "-" in span)
+                # The other blocks are tables of addresses.
+                yield from (block for block in blocks(text) if "peer URL" not in block)
+
+
+def test_the_commands_for_real_servers_are_accepted_in_the_exercises_file():
+    printed = list(commands_for_real_servers())
+    assert len(printed) >= 5
+    for commands in printed:
+        assert parse_commands(PortMapping(), commands) != [[]], commands
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3])

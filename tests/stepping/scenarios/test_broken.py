@@ -12,7 +12,7 @@ from learnetcd.checks.mutation.mutants import MUTANTS
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.stepping.simulator.language.library import load_scene, scene_names
 from learnetcd.stepping.simulator.language.scene_runner import play, with_broken_rule
-from tests.tiers import IS_LONG
+from tests.tiers import IS_LONG, sample_by_name
 
 SCRIPT = Path(__file__).parent / "broken_members.py"
 PAIRS = [(name, broken) for name in scene_names() for broken in load_scene(name).fails_under]
@@ -59,7 +59,9 @@ def test_every_scene_fails_with_the_mutants_that_it_names():
         if not broken.startswith("rule "):
             scenes_by_mutant[broken].append(name)
     if not IS_LONG:
-        scenes_by_mutant = dict(list(scenes_by_mutant.items())[::4])
+        scenes_by_mutant = {
+            name: scenes_by_mutant[name] for name in sample_by_name(scenes_by_mutant, 4)
+        }
     done = subprocess.run(
         [sys.executable, str(SCRIPT)],
         input=json.dumps(scenes_by_mutant),

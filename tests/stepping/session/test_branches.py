@@ -8,6 +8,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator.language import scene_runner
 from learnetcd.stepping.simulator.language.library import load_scene
+from tests.tiers import sample_by_name
 
 
 def test_an_action_in_the_past_starts_a_branch_named_after_it(elected: Session):
@@ -157,15 +158,16 @@ def test_an_unknown_scene_or_profile_gets_a_suggestion():
 
 
 def test_scenes_can_be_opened_and_drawn():
-    for name, claim in Session.scenes()[::3]:
+    claims = dict(Session.scenes())
+    for name in sample_by_name(claims, 3):
         session = Session.open(name)
-        assert claim
+        assert claims[name]
         assert session.view().scene == name
         assert not session.unsaved
 
 
 def test_the_script_of_a_scene_can_be_played_and_gives_the_same_run():
-    for name, _ in Session.scenes()[::5]:
+    for name in sample_by_name(dict(Session.scenes()), 5):
         session = Session.open(name, api="scene")
         for line in session.script():
             session.act(line)

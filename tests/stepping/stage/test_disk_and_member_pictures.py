@@ -170,7 +170,7 @@ def test_a_watcher_that_has_seen_revisions_beyond_a_restored_store_turns_red():
 
 def test_compaction_leaves_free_space_in_a_file_that_is_still_over_its_quota():
     board = chapter_board(19, "out-of-space")
-    assert tiles(board, "file") == [("x deleted", "outline")] + [("free", "dashed")] * 3
+    assert tiles(board, "file") == [("free", "dashed")] * 3 + [("x deleted", "outline")]
     assert notes(board, "size") == ["1,131 bytes: over the quota"]
 
 

@@ -17,6 +17,7 @@ from learnetcd.stepping.stage import CLIENT, Beat, Frame, Stage, scripts, to_jso
 from learnetcd.stepping.stage.frames import VIOLATIONS
 from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from tests.paths import ROOT
+from tests.tiers import sample_by_name
 
 
 def step_until(stage: Stage, kind: str, presses: int = 10) -> list[Beat]:
@@ -40,7 +41,9 @@ def elected(members: int = 3) -> tuple[Stage, int]:
     return stage, step_until(stage, "elected")[-1].focus[0]
 
 
-@pytest.mark.parametrize("scene", sorted({*scripts.STARTER_SCENES, *library.scene_names()[::4]}))
+@pytest.mark.parametrize(
+    "scene", sorted({*scripts.STARTER_SCENES, *sample_by_name(library.scene_names(), 4)})
+)
 def test_the_beats_of_a_scene_cover_its_run(scene: str) -> None:
     stage = Stage.open(scene, api="scene")
     stage.show("raft")
