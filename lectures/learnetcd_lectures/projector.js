@@ -9,6 +9,8 @@ import { element, find, imageElement, lead, shrinkToFit, trouble } from "./lectu
 
 /** Nobody can scroll a projector, so small type is better than text that is cut off. */
 const SMALLEST_TYPE = 0.25;
+/** A card with more characters gets a smaller title, and wider lines. */
+const WORDY_CARD = 260;
 
 /** @type {Screen} */
 let screen = { kind: "stage" };
@@ -55,6 +57,7 @@ function draw() {
   find("title").textContent = isInvitation ? "Answer with your phone" : (screen.title ?? "");
   const points = isInvitation ? [screen.address ?? ""] : (screen.points ?? []);
   find("points").replaceChildren(...points.map((point) => element("li", "", point)));
+  find("slide").classList.toggle("wordy", points.join("").length > WORDY_CARD);
   const hasRoomForKeys = isInvitation || screen.kind === "card"; // a picture has its caption there
   find("keys").hidden = !screen.is_start || !hasRoomForKeys || Boolean(document.fullscreenElement);
   for (const image of qrCodes) {

@@ -112,6 +112,16 @@ def test_a_second_visit_shows_what_was_finished_without_python(browser, address,
         expect(page.locator(".sidebar-tree .ticked")).to_contain_text(CHAPTER.title)
 
 
+def test_predictions_resume_at_the_first_open_question(browser, address, tmp_path):
+    with visit(browser, tmp_path, address) as page:
+        page.goto(f"{CHAPTER.slug}.html")
+        exercise = page.locator('[data-exercise-id="3.1"]')
+        exercise.locator(".options button").first.click()
+        page.on("dialog", lambda dialog: dialog.accept())  # Python may still be saving the answer
+        page.reload()
+        expect(exercise.locator(".question strong")).to_contain_text("2 of")
+
+
 def test_the_picture_the_goal_and_the_prompt_stay_on_screen_together(page, address):
     page.emulate_media(reduced_motion="reduce")
     page.goto(f"{address}/evening/too-old.html")

@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd_lectures.command import create_lecture_file
 from learnetcd_lectures.draft.blocks import Block, extract_blocks
-from learnetcd_lectures.draft.excerpts import adapt_for_speech, points_by_card
+from learnetcd_lectures.draft.excerpts import adapt_for_speech, fill_cards
 from learnetcd_lectures.draft.selection import select_blocks
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart, ScenePart
@@ -72,8 +72,8 @@ def test_a_scene_comes_with_the_rule_before_it_and_within_the_time():
 def test_a_card_keeps_rules_and_definitions_when_other_text_does_not_fit():
     filler = [f"Remark {number} is {'very ' * 50}long." for number in range(3)]
     paragraphs = [*filler, "So we keep a {term}`log` (chapter 5).", "> Only *append*\n> to it."]
-    (points,) = points_by_card(paragraphs, is_brief=False)
-    assert points == [filler[0], "We keep a log.", "Only append to it."]
+    (card,) = fill_cards(paragraphs, "normal")
+    assert card.points == [filler[0], "We keep a log.", "Only append to it."]
 
 
 def test_speaker_notes_omit_markup_and_key_instructions():

@@ -223,7 +223,7 @@ function logsView({ code, step }, onChange) {
     holder.replaceChildren(started.place);
     model.started.catch(({ message, cause }) => {
       if (stage !== started) return;
-      verdict.textContent = message;
+      verdict.replaceChildren(...withCode(message));
       holder.replaceChildren();
       if (cause?.grid) holder.append(stillGrid(cause.grid, holder.clientWidth));
       onChange(LOGS);

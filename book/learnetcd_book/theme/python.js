@@ -197,7 +197,7 @@ async function live(details) {
       if (!model.shareLink || model.get("shown").stage?.incident) details.append(link);
     },
     ({ message }) => {
-      verdict.textContent = message;
+      verdict.replaceChildren(...withCode(message));
       if (details.closest(".transcript")) details.querySelector(".le-stage").hidden = true;
     },
   );

@@ -194,7 +194,8 @@ function isForManual(query) {
     return SEARCH_INDEX.manual.some(({ kind, text }) => kind === "api" && text.toLowerCase().endsWith(ending));
   }
   // A subcommand of several words, such as `lesson check`. A single one, such as `watch`, is also a topic.
-  return name.includes(" ") && SEARCH_INDEX.manual.some(({ title }) => title.replace(COMMAND, "") === ` ${name}`);
+  const commands = SEARCH_INDEX.manual.filter(({ address }) => address.startsWith("manual/commands/"));
+  return name.includes(" ") && commands.some(({ title }) => title.replace(COMMAND, "").trim() === name);
 }
 
 // --- the page -----------------------------------------------------------------------------------

@@ -92,3 +92,4 @@ declare const SEARCH_INDEX: {
   course: SearchEntry[];
   manual: SearchEntry[];
 };
+declare function withCode(words: string): (Node | string)[];

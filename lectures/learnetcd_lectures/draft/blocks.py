@@ -21,7 +21,7 @@ from learnetcd_lessons.content.chapter import Chapter
 
 # How long each kind of part takes in class.
 CARD_S = 18
-FIGURE_S = 25
+FIGURE_S = 20
 STEP_S = 8
 QUIZ_S = 50
 
@@ -68,14 +68,18 @@ class Block:
         self.lines += ["", *lines]
         self.seconds += seconds
 
-    def add_card(self, points: Sequence[str], figure: str = "") -> None:
-        """Append a card, unless it would be empty."""
-        title = excerpts.capitalized(self.heading.removeprefix("Optional: "))
-        lines = [f"card: {title}", *(f"- {point}" for point in points)]
+    def add_cards(self, text: excerpts.CardText, figure: str) -> None:
+        """Append a card with its note. To stay large, a figure gets its points one at a time."""
+        title = f"card: {excerpts.capitalized(self.heading.removeprefix('Optional: '))}"
+        points = [f"- {point}" for point in text.points]
         if figure:
-            self.add([*lines, figure], FIGURE_S)
+            self.add([title, *points[:1], figure], FIGURE_S)
         elif points:
-            self.add(lines, CARD_S)
+            self.add([title, *points], CARD_S)
+        self.add_note(text.paragraphs)
+        if figure:
+            for point in points[1:]:
+                self.add([title, point, figure], STEP_S)
 
     def add_note(self, paragraphs: Sequence[str]) -> None:
         """Append what to say while the class sees the last part."""
@@ -161,11 +165,18 @@ class _Section:
         if kind in ("quiz", "scene") and any(map(excerpts.is_rule, self._paragraphs)):
             self._begin("text")  # a lecture may have time for the rule, but not for its scene
         block = Block(self._heading, kind, self._paragraphs, figure=figure)
-        cards = excerpts.points_by_card(self._paragraphs, is_brief=bool(figure or self._described))
-        for points in cards[:-1]:
-            block.add_card(points, self._described)
-        block.add_card(cards[-1] if cards else [], figure or self._described)
-        block.add_note(self._paragraphs)
+        detail: excerpts.Detail = "normal"
+        if figure or self._described:
+            detail = "brief"
+        elif is_attempt(self._heading):  # its argument fails without any of its steps
+            detail = "full"
+        *earlier, last = excerpts.fill_cards(self._paragraphs, detail)
+        for text in earlier:
+            block.add_cards(text, self._described)
+        if figure and len(last.points) > 1:  # the last point is the one that leads to the figure
+            block.add_cards(last._replace(points=last.points[:-1]), self._described)
+            last = excerpts.CardText(last.points[-1:], [])
+        block.add_cards(last, figure or self._described)
         self._blocks.append(block)
         self._paragraphs = []
         self._previous = "picture"

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, pairwise
+from typing import Literal, NamedTuple
 
 from learnetcd_lessons.content import lesson
 
@@ -43,6 +44,15 @@ ANNOUNCES = re.compile(r"\b(here|th[ie]se?|we|now|following|two|three|four|five|
 """Matches a sentence that, before a colon, only announces a cell, a list or a table."""
 POINTS_AT_PAGE = re.compile(r"Here(?: is| are|'s| it is)|.*\b(above|below)[.,:]")
 
+Detail = Literal["brief", "normal", "full"]
+
+
+class CardText(NamedTuple):
+    """A card's points, and the paragraphs that the lecturer covers while it is shown."""
+
+    points: list[str]
+    paragraphs: list[str]
+
 
 def is_rule(paragraph: str) -> bool:
     """Whether a paragraph is a quotation or a list of steps, as a chapter's rules are."""
@@ -59,14 +69,16 @@ def is_essential(paragraph: str) -> bool:
     return is_rule(paragraph) or defines_term(paragraph)
 
 
-def points_by_card(paragraphs: Sequence[str], *, is_brief: bool) -> list[list[str]]:
-    """The points of each card, in the text's order. Only essential ones get further cards."""
-    lengths = OPENING_LENGTHS[-1:] if is_brief else OPENING_LENGTHS
+def select_points(paragraphs: Sequence[str], detail: Detail) -> dict[str, list[str]]:
+    """The points of each paragraph. Only the essential ones may need more than one card."""
+    if detail == "full":
+        return {paragraph: _points_of(paragraph, OPENING_LENGTHS[0]) for paragraph in paragraphs}
+    lengths = OPENING_LENGTHS[-1:] if detail == "brief" else OPENING_LENGTHS
     for length in lengths:
         points = {paragraph: _points_of(paragraph, length) for paragraph in paragraphs}
         if _fits(chain(*points.values())):
             break
-    selected = {paragraph for paragraph in points if is_essential(paragraph)}
+    selected = set(filter(is_essential, paragraphs))
     for before, after in pairwise(paragraphs):
         if after.startswith("1. "):  # the steps need their introduction
             points[before] = _points_of(before, OPENING_LENGTHS[0])
@@ -75,12 +87,18 @@ def points_by_card(paragraphs: Sequence[str], *, is_brief: bool) -> list[list[st
         if selected and not _fits(chain(*(points[one] for one in {*selected, paragraph}))):
             break
         selected.add(paragraph)
-    cards: list[list[str]] = [[]]
-    for paragraph in filter(selected.__contains__, points):
-        if not _fits([*cards[-1], *points[paragraph]]):
-            cards.append([])
-        cards[-1] += points[paragraph]
-    return [card for card in cards if card]
+    return {paragraph: points[paragraph] if paragraph in selected else [] for paragraph in points}
+
+
+def fill_cards(paragraphs: Sequence[str], detail: Detail) -> list[CardText]:
+    """Distribute the paragraphs' points over cards. There is at least one, which may be empty."""
+    cards = [CardText([], [])]
+    for paragraph, points in select_points(paragraphs, detail).items():
+        if points and cards[-1].points and not _fits([*cards[-1].points, *points]):
+            cards.append(CardText([], []))
+        cards[-1].points.extend(points)
+        cards[-1].paragraphs.append(paragraph)
+    return cards
 
 
 def _fits(points: Iterable[str]) -> bool:

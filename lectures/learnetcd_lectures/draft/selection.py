@@ -27,6 +27,7 @@ def _by_priority(blocks: Sequence[Block], key_scenes: Collection[str]) -> Iterat
     # A quiz is best if a scene then shows its answer.
     quizzes = [block for block in dict.fromkeys((*scenes, *main)) if block.quiz]
     listings = [block for block in main if block.kind == "listing" and any(block.paragraphs)]
+    tables = [block for block in main if block.kind == "table" and _leads_on(block, main)]
     texts = [block for block in main if block.kind == "text" and _leads_on(block, main)]
 
     yield from blocks[:1]
@@ -40,7 +41,7 @@ def _by_priority(blocks: Sequence[Block], key_scenes: Collection[str]) -> Iterat
     yield from (block for block in blocks if block.kind == "plot")
     yield from quizzes[:2]
     yield from (block for block in texts if _has_definition(block))
-    yield from [block for block in main if block.kind == "table"][:2]
+    yield from tables[:2]
     yield from listings[:1]
     yield from scenes
     yield from quizzes[:3]
@@ -56,7 +57,7 @@ def _context(block: Block, blocks: Sequence[Block]) -> Iterator[Block]:
 
 def _leads_on(block: Block, blocks: Sequence[Block]) -> bool:
     """Whether more than words follow it. A lecture should not trail off in a list of details."""
-    return any(later.kind != "text" for later in blocks[blocks.index(block) :])
+    return any(later.kind not in ("text", "table") for later in blocks[blocks.index(block) :])
 
 
 def _opens(block: Block, blocks: Sequence[Block]) -> bool:
