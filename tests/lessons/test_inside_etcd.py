@@ -5,8 +5,9 @@ from pathlib import Path
 import pytest
 
 from learnetcd_lessons.chapters.the_backend.exercises import SKIPPED_ENTRY
-from learnetcd_lessons.content.chapter import all_ids, chapter_by_id
+from learnetcd_lessons.content.chapter import all_ids, chapter_by_id, chapter_by_number
 from learnetcd_lessons.content.course import INSIDE_ROUTE
+from learnetcd_lessons.content.lesson import scenes_that_answer_a_quiz
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import messages, placement
 from tests.lessons.test_typed_exercises import Learner
@@ -55,3 +56,8 @@ def test_a_missed_window_is_explained(lines, feedback):
     learner = Learner(f"22.{SKIPPED_ENTRY.name}")
     learner.type(lines)
     assert feedback in str(learner.goal)
+
+
+def test_a_scene_opens_at_its_start_even_if_prose_separates_it_from_its_quiz():
+    scenes = scenes_that_answer_a_quiz(chapter_by_number(22).body())
+    assert scenes == {"applied-twice", "bug-13766"}

@@ -208,7 +208,7 @@ def test_the_command_list_is_shown_once_for_repeated_errors():
     with pytest.raises(InvalidSceneError) as raised:
         parse("mine", "claim: It is so.\n\nstep\njump\nsettl\nfly S1\n")
     message = str(raised.value)
-    assert message.count("Choose from: apiserver, apply") == 1
+    assert message.count("Choose from: apiserver, applier") == 1
     assert "found 'settl', expected 'settle'." in message
     assert message.endswith("line 6: 'fly S1' is not a valid command: unknown word 'fly'.")
 

@@ -43,7 +43,7 @@ def test_a_request_waits_only_at_the_locked_member(world, command):
     act(world, LOCK)
     assert act(world, command.format("S3"), "run 200 ms").outcome == "done"
     assert act(world, command.format("S2"), "run 1700 ms").outcome == "pending"
-    assert act(world, "settle").outcome == "done"
+    assert act(world, "run 200 ms").outcome == "done"
     assert world.member(2).raft.term == 1
     assert not world.judge.violations
 

@@ -16,6 +16,7 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.decisions import ApplyCommitted
 from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures import contents
@@ -114,6 +115,12 @@ def pending_at(world: World, member: int) -> list[ClientRecord]:
     return [one for one in records if one.member == member and contents.is_plain_request(one)]
 
 
+def has_slow_apply(span: Span) -> bool:
+    """Whether a slow applier finishes a batch in a span."""
+    applies = (step.decision for step in span.steps if isinstance(step.decision, ApplyCommitted))
+    return any(span.after.machine(one.member).has_slow_applier for one in applies)
+
+
 def ends_beat(span: Span, picture: str, shown: int) -> bool | None:
     """Whether a span changes the waits in Inside or Memory; None leaves it to the picture.
 
@@ -122,6 +129,9 @@ def ends_beat(span: Span, picture: str, shown: int) -> bool | None:
     if picture not in ("member", "disk"):
         return None
     before, after = span.before, span.after
+    has_request = before.clients.last_id != after.clients.last_id
+    if picture == "member" and has_request:
+        return None
     has_only_cards = []
     for member in {*before.alive_ids} & {*after.alive_ids}:
         pending = pending_at(after, member)
@@ -136,8 +146,5 @@ def ends_beat(span: Span, picture: str, shown: int) -> bool | None:
             return True
         has_only_cards.append(has_cards)
     if has_only_cards and all(has_only_cards):  # a peer's fsync would show nothing new
-        return (
-            any(step.client_updates for step in span.steps)
-            or before.clients.last_id != after.clients.last_id
-        )
+        return any(step.client_updates for step in span.steps)
     return None

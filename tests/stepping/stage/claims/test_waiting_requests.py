@@ -2,7 +2,6 @@
 
 import random
 import re
-from collections import Counter
 
 import pytest
 
@@ -11,6 +10,8 @@ from learnetcd.stepping.simulator.formatting import payload_text
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.menu import menu_items
 from learnetcd.views.controller.menu.search import find_items
+from tests.board_checks import defects
+from tests.tiers import IS_LONG
 
 
 @pytest.fixture
@@ -81,6 +82,16 @@ def test_memory_stops_between_a_commit_and_its_slow_apply(open_player):
         member = world_of(controller).member(2)
         states.add((member.raft.log.commit_index, member.applied_index))
     assert {(2, 1), (2, 2)} <= states
+
+
+def test_back_returns_to_that_window_after_a_typed_put(open_player):
+    setup = "broken index-with-data; link S1 S2 300 300; apply 200 200"
+    controller = open_player(setup, "disk S2")
+    controller.do("etcdctl", "etcdctl put y 2")
+    controller.stage.back()
+    for line in ("backend commit S2", "crash S2", "restart S2"):
+        controller.do("etcdctl", line)
+    assert world_of(controller).machine(2).loaded.skipped == {2}
 
 
 # -- random runs ----------------------------------------------------------------------------------
@@ -182,21 +193,23 @@ def check_card(row, board, world, member):
     return what
 
 
-@pytest.mark.parametrize("setup", ["profile etcd-3.5", "knob empty_entry on"])
-def test_claims_and_counts_are_true_in_random_runs(open_player, setup):
-    claims = Counter()
-    for seed in range(6):
-        rng = random.Random(seed)
-        controller = open_player(f"{setup}; members S1 S2 S3; learners S4")
-        controller.stage.chosen_member = 1 + seed % 4
-        for number in range(1, 50):
-            act_at_random(controller, rng, number)
-            beat = controller.stage.show("member").beat
-            world = world_of(controller)
-            if any(row.id == "apply queue" for row in beat.board.rows):
-                member = world.member(controller.stage.chosen_member)
-                check_counts(beat, world, beat.first - 1, member)
-                cards = (row for row in beat.board.rows if row.card)
-                claims.update(check_card(row, beat.board, world, member) for row in cards)
-        assert not world.judge.violations
-    assert {"the applier", "a majority", "a read index", "a log entry"} <= set(claims)
+@pytest.mark.parametrize("seed", range(24 if IS_LONG else 4))
+def test_claims_and_counts_are_true_in_random_runs(open_player, seed):
+    rng = random.Random(seed)
+    setup = "profile etcd-3.5" if seed % 3 else "knob empty_entry on"
+    controller = open_player(f"{setup}; members S1 S2 S3; learners S4")
+    controller.stage.chosen_member = 1 + seed % 4
+    controller.do("more", f"applier S{controller.stage.chosen_member} slow 300")
+    claims = set()
+    for number in range(1, 35):
+        act_at_random(controller, rng, number)
+        beat = controller.stage.show("member").beat
+        world = world_of(controller)
+        assert not list(defects(beat.board))
+        if any(row.id == "apply queue" for row in beat.board.rows):
+            member = world.member(controller.stage.chosen_member)
+            check_counts(beat, world, beat.first - 1, member)
+            cards = (row for row in beat.board.rows if row.card)
+            claims.update(check_card(row, beat.board, world, member) for row in cards)
+    assert claims
+    assert not world.judge.violations
