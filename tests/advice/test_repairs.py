@@ -160,6 +160,14 @@ def test_the_corruption_checks_find_a_member_whose_value_differs(cluster):
     hashes = [cluster.operator.run(at(n, "etcdctl endpoint hashkv")).split()[1] for n in (1, 2, 3)]
     assert hashes[0] == hashes[1] != hashes[2]
 
+    damaged = cluster.status(3)["header"]["member_id"]
+    cluster.stop(3)
+    cluster.operator.repeat(at(1, f"etcdctl member remove {damaged:x}"))
+    add_member(cluster, 3)
+    cluster.operator.run(at(1, "etcdctl alarm disarm"))
+    cluster.finish()
+    assert cluster.value("greeting", 3) == "hello"
+
 
 def test_a_member_starts_with_the_printed_timings_but_not_with_a_short_timeout_alone(cluster):
     cluster.stop(3)
