@@ -29,7 +29,7 @@ belongs to, and adds the `watch_id` to each response.
 been written to. Before the snapshot is considered saved, the driver commits
 `buckets.changes(snapshot.v3, since=saved)` and keeps the fork as `saved`. A member starts from the
 result of `buckets.load`, passed in `StoredState.snapshot.v3`, which may be ahead of the snapshot.
-`DatabaseMeasured` reports the file's size, for the quota.
+`DatabaseMeasured` reports the file's size, for the quota. `BackendLocked` holds up reads.
 
 To inspect the store, for example to hash its keys, use `member.v3.store`.
 

@@ -43,6 +43,8 @@ QUICK_COMMAND = re.compile(
 )
 """The scene commands that are cheap enough to try on a copy of the world after each letter."""
 
+SLOW_STORE = re.compile(r"(applier|backend commit) \S+ slow \d{3,}")
+
 SIMULATED_VERBS = ("prevote", "quota", "timeouts", "take", "send", "defrag", "applier")
 PLANNED_FORMS = ("reboot", "power", "take", "send")
 CHANGE_KINDS = {
@@ -88,6 +90,8 @@ def more(controller: Controller, text: str) -> None:
     if is_scene_command(text):
         controller.session.full().act(text)
         controller.notice = settle_remark(text, controller.session.full().history.timeline.world)
+        if SLOW_STORE.fullmatch(text) and controller.stage.view().picture != "member":
+            controller.notice = "The picture Inside shows what each request waits for."
         return
     action, rest = parse_extra_action(text)
     match action:

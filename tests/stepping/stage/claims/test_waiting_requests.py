@@ -133,6 +133,12 @@ def act_at_random(controller, rng, number):
             stage.chosen_member = rng.choice(world_of(controller).member_ids)
 
 
+def entries_on(tile):
+    if match := re.fullmatch(r"all (\d+)|(\d+) more", tile.text):
+        return int(match[1] or match[2])
+    return 2 if tile.text == "both" else 1
+
+
 def check_counts(beat, world, before, member):
     board = beat.board
     labels = {row.id: row.label for row in board.rows}
@@ -143,11 +149,13 @@ def check_counts(beat, world, before, member):
 
     own = [one for one in world.clients.values() if one.member == member.id]
     cards = sum(row.card.lines[0].text.startswith("waits") for row in board.rows if row.card)
-    assert cards + number(r"\d+", labels.get("more", "")) == sum(not one.answer for one in own)
+    assert cards + number(r"(\d+) more waiting", board.description) == sum(
+        not one.answer for one in own
+    )
     total = 0
     for row in ("apply queue", "Raft", "WAL"):
         tiles = [one for one in board.tiles if one.row == row and one.id.startswith("entry ")]
-        drawn = sum(1 + number(r" \+(\d+)$", tile.text) for tile in tiles)
+        drawn = sum(map(entries_on, tiles))
         assert drawn == number(r"(\d+) entr", labels[row])
         total += drawn
     assert total == log.last_index - max(member.applied_index, log.first_index - 1)
