@@ -43,7 +43,9 @@ def test_keys_and_clicks_move_between_the_named_pictures():
         await user.type("escape")
         assert user.screen.startswith(" [Cluster] Inside  Logs  Data")
         await user.type("K", "U")
-        assert user.screen.startswith(" [Cluster] Inside  Logs  Data  Memory")
+        assert "Memory" not in user.screen.splitlines()[0]
+        await user.type("shift+tab")
+        assert user.screen.startswith("  Cluster  Inside  Logs  Data [Memory]")
 
     use(app_after(), scenario, SMALL)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.simulator.decisions import CommitBackend, Crash
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.pictures import contents, recovery, recovery_story
+from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.wal import WalContents, has_torn_record, read_wal
 from learnetcd.stepping.stage.reasons import disks, faults, snapshots
@@ -108,9 +108,6 @@ def _describe_progress(
         entries = _entries(handled[0].index, handled[-1].index, "committed")
         template = "{member} skips {entries}, up to its consistent index."
         return say(template, disks.CONSISTENT_INDEX, member=name, entries=entries)
-    if boxes := recovery.shown_boxes(context):
-        story = recovery_story.tell(boxes[-1], context)
-        return Caption(story.caption, story.reason)
     queue = context.world.member(member).apply_queue
     if len(queue) and kinds & {replication.CommitLearned, replication.EntryCommitted}:
         entry = _entries(queue.end - 1, queue.end - 1, "committed")

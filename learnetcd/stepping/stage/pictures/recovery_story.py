@@ -17,12 +17,19 @@ from learnetcd.stepping.stage.pictures.recovery import latest_recovery
 from learnetcd.stepping.stage.pictures.request_stages import TracedStage
 from learnetcd.stepping.stage.pictures.request_story import Story
 from learnetcd.stepping.stage.pictures.wal import has_torn_record
-from learnetcd.stepping.stage.reasons import disks
+from learnetcd.stepping.stage.reasons import Reason, disks
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.stepping.stage.sentence import compose
 
 KEYS_LENGTH = 20
 """The characters that a caption has for the keys of a store."""
+
+CATCH_UP = Reason(
+    "resend",
+    "The leader keeps sending a follower entries until their logs match, so a restarted member "
+    "gets whatever it has missed or lost.",
+    "Raft §5.3",
+)
 
 
 def tell(box: TracedStage, context: BeatContext) -> Story:
@@ -119,7 +126,7 @@ def _fetch(member: Member, box: TracedStage, leader: int) -> Story:
     aside = f"{name} adds new entries to its log and its WAL, as every follower does."
     if (known := member.raft.log.commit_index) > member.applied_index:
         aside = f"{name} also knows now that the entries up to {known} are committed (✓)."
-    return Story(caption, reasons.RECEIVED, f"send {_entries(box)}", aside)
+    return Story(caption, CATCH_UP, f"send {_entries(box)}", aside)
 
 
 def _apply(world: World, member: Member, box: TracedStage) -> Story:
