@@ -12,6 +12,7 @@ from learnetcd.stepping.stage.nouns import names_in_frame, names_on_board
 from learnetcd.views.figures.exports import ExportRequest, export
 from learnetcd.views.figures.stage.stage_animation import MAX_BEATS, animate_beats
 from learnetcd.views.figures.stage.stage_still import film_strip, thumbnail
+from learnetcd.views.figures.whole_scene.scene import is_about_messages, whole_scene
 from learnetcd.views.widgets.stage_page import render_beats_page
 from learnetcd_tui.stage.board import draw_board
 from tests.board_checks import defects_of_run
@@ -22,6 +23,7 @@ from tests.sample_logs import shown_indexes
 from tests.shipped import COVERING, RUNS, drawn_names, drawn_scenes, elements
 from tests.stepping.stage.claims.frames import check_animations
 from tests.stepping.stage.claims.reasons import check_reasons, unexplained_captions
+from tests.views.figures.event_order import assert_diagram_keeps_the_order
 
 TOO_LONG = ("the-quick-brown-fox", "/scheduler/leader is missing (it exists)")
 """A label with one of these does not fit a small terminal, so its key or value is shortened."""
@@ -55,6 +57,8 @@ def test_a_run_has_consistent_pictures(name: str):
         assert defects_of_run(stage) == []
         assert_listed_subjects_exist(stage, beats)
         assert unexplained_captions(stage.session.history, beats) == []
+        if is_about_messages(stage.view().picture, beats):
+            assert_diagram_keeps_the_order(stage)
         check_reasons(stage.session.history, beats)
         check_animations(stage.session.history.timeline, beats)
         assert elements(stage) - covered_elements() == set(), "add it to COVERING in shipped.py"
@@ -122,6 +126,7 @@ def assert_can_be_exported(stage: Stage) -> None:
     images += [
         animate_beats(beats[at : at + MAX_BEATS + 1]) for at in range(0, len(beats), MAX_BEATS)
     ]
+    images += [figure.svg for figure in whole_scene(stage)]
     if length := session.view().length:  # a diagram has room for only part of a long run
         request = ExportRequest("svg", "space-time", first=max(1, length - 50))
         images.append(export(session, request))

@@ -11,18 +11,15 @@ import typst
 from pypdf import PdfReader
 
 from learnetcd.cli import main
-from learnetcd.stepping.stage import Stage
 from learnetcd_book.printed import chapter as printed_chapter
 from learnetcd_book.printed import document, markup
 from learnetcd_book.printed.command import output_file
-from learnetcd_book.printed.panels import story_of
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.course import ROUTES
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.unnumbered import TUTORIALS, folders_with_cells
 from learnetcd_lessons.jupyter import lab
-from learnetcd_lessons.terminal.pages import played
 from tests.paths import ROOT
 
 PRINTED = (3, 11)
@@ -110,21 +107,6 @@ def test_only_the_sentence_for_a_screen_is_left_out():
     assert markup.blocks("Try it: press Enter for each\ncommand.") == markup.blocks("Try it.")
 
 
-@pytest.mark.parametrize(
-    ("number", "scene", "shown", "last"),
-    [
-        (3, "vote-memory", [2, 7], 7),
-        (3, "first-leader", [3, 9], 9),  # the restart after it is left out
-        (7, "possible-logs", [0, 2], 2),  # the logs before and after their repair
-        (6, "crash-durability", [2, 3, 7], 7),
-    ],
-)
-def test_a_scene_has_its_panels_and_each_step_once(number, scene, shown, last):
-    story = story_of(Stage(played(chapter_by_number(number).scene(scene))))
-    assert [panel.number for panel in story.panels] == shown
-    assert [step for panel in story.panels for step in panel.steps] == [*range(1, last + 1)]
-
-
 def test_a_build_along_has_its_solved_output_in_the_answers_and_reports_no_progress():
     text, answers = printed_chapter.tutorial_files("member").values()
     assert text.count("Key not found") == 1
@@ -163,7 +145,7 @@ def test_a_scene_that_an_earlier_printed_chapter_shows_is_not_drawn_again():
     assert repeats[strip] == 8
     text = printed_chapter.ChapterPrinter(chapter, repeats).part(strip)
     assert '#page-of("figure-8-fig8-True")' in text
-    assert "#picture" not in text
+    assert "#sheet" not in text
 
 
 def test_a_claim_keeps_the_transcript_that_it_announces():

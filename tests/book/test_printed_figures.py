@@ -8,29 +8,16 @@ import pytest
 import typst
 from pypdf import PdfReader
 
-from learnetcd.stepping.stage import Stage
+from learnetcd import Cluster
 from learnetcd.views.figures.figure import Figure
-from learnetcd_book.printed import document, figures, markup, panels
+from learnetcd_book.printed import document, figures, markup
 from learnetcd_book.printed.alternative_text import describe_figure
 from learnetcd_book.printed.placement import FLOATING_FILE, place_figures
 from learnetcd_book.workspace import Workspace
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.lesson import ScenePart
 from learnetcd_lessons.terminal.output import stored_outputs
-from learnetcd_lessons.terminal.pages import played
 
-SCENES = {
-    "store-last": 2,
-    "unknown-lost": 5,
-    "late-copy": 7,
-    "joint-commit": 14,
-    "registry-full": 20,
-    "replace-member": 14,
-    "v3-watch-resumes": 11,
-    "shrinking-log": 12,
-    "one-answers-for-all": 13,
-    "update-conflict": 20,
-}
 PAGE_HEIGHT = 711
 """The room for text, in points."""
 
@@ -137,23 +124,36 @@ def test_a_short_list_stays_on_one_page(typeset):
     assert order(reader, "first", "last") == [[], ["first", "last"]]
 
 
-def test_a_panel_leaves_out_a_request_that_only_set_the_scene_up():
-    story = panels.story_of(Stage(played(chapter_by_number(24).scene("one-loop"))))
-    assert not any("put x=1" in panel.svg + panel.description for panel in story.panels)
+def test_a_figure_does_not_float_past_the_end_of_a_chapters_main_part(typeset):
+    end = markup.blocks("You're ready for chapter 2.")
+    reader, _ = typeset(filler("before", 500) + figure("alpha", 300) + end)
+    assert order(reader, "alpha", "ready") == [[], ["alpha", "ready"]]
 
 
-def test_the_reader_is_asked_to_answer_a_quiz_before_its_figure():
-    body = "#choices([yes], [no])\n\n" + figure("alpha", 10)
-    assert 'Before you look at "#next-figure' in figures.with_references(body)
+def test_a_page_does_not_end_with_a_listings_comments(typeset):
+    code = markup.listing("first\n" * 4 + "# comment\n" * 8 + "last\n" * 4)
+    reader, _ = typeset(filler("before", PAGE_HEIGHT - 100) + code)
+    assert [{*page} for page in order(reader, "first", "comment")] == [{"first"}, {"comment"}]
 
 
-def test_the_text_names_each_figure_once(typeset):
-    for lead_in in ("", markup.blocks("Look:")):
-        body = filler("before", 500) + lead_in + figure("alpha", 300) + figure("beta", 50)
-        reader, _ = typeset(figures.with_references(body))
-        text = " ".join(" ".join(page.extract_text() for page in reader.pages).split())
-        assert (text.count("Figure 1.1"), text.count("Figure 1.2")) == (2, 2)  # with its caption
-        assert ("Figure 1.1 illustrates this" in text) == (not lead_in)
+@pytest.mark.parametrize(("text_height", "has_pointer"), [(100, False), (500, True)])
+def test_a_figure_without_a_lead_in_gets_a_pointer_if_it_floats(typeset, text_height, has_pointer):
+    reader, _ = typeset(figures.with_references(filler("before", text_height) + figure("a", 300)))
+    text = " ".join(reader.pages[0].extract_text().split())
+    assert ("Figure 1.1 is on page 2" in text) == has_pointer
+
+
+def test_a_listings_picture_stays_with_it_and_has_a_number_and_one_caption(typeset):
+    cluster = Cluster(3)
+    cluster.put("x", "1")
+    picture = cluster.draw()
+    reader, _ = typeset(
+        filler("before", 600) + figures.output_figure(markup.listing("draw()"), picture)
+    )
+    text, caption = ("".join(one.split()) for one in (reader.pages[1].extract_text(), picture.text))
+    text = text.replace("\N{RIGHT SINGLE QUOTATION MARK}", "'")
+    assert ("draw()" in text, text.count(caption)) == (True, 1)
+    assert f"Figure1.1.{caption}" in text
 
 
 def test_a_plot_has_its_title_as_its_caption_and_not_in_its_picture():
@@ -164,14 +164,6 @@ def test_a_plot_has_its_title_as_its_caption_and_not_in_its_picture():
     baseline = re.search(rf"<!-- {title} -->\s*<g transform=.translate\(\S+ ([\d.]+)", plot.svg)
     top = re.search(r'viewBox=\\"0 (\d+)', printed)
     assert float(baseline[1]) + 3 < int(top[1])  # 3 points are for the descenders
-
-
-def test_a_disabled_rule_is_explained_instead_of_named():
-    legend = panels.story_of(Stage(played(chapter_by_number(7).scene("late-copy")))).legend
-    assert "\nThis run has a safety rule turned off. Every AppendEntries truncates" in legend
-    strip = figures.scene_figure(chapter_by_number(8), ScenePart("fig8", in_strip=True), '"key"')
-    assert re.search("With our candidate rule<.*>step 5<.*With the corrected rule<", strip)
-    assert "own-term" not in strip
 
 
 def test_an_exercise_does_not_overflow_the_room_below_a_floating_figure(typeset):
@@ -187,11 +179,11 @@ def test_an_exercise_does_not_overflow_the_room_below_a_floating_figure(typeset)
     ("text", "ending"),
     [
         ("Here is a run:", 'a run ("#next-figure#")."])'),
-        ("It restarts (chapter 6).", '6). "#next-figure#" illustrates this."])'),
+        ("It restarts (chapter 6).", '6; see "#next-figure#")."])'),
         ("The plot shows more:", '"#next-figure#" shows more."])'),
         ("Who wins?", 'wins? "#next-figure#" shows the answer."])'),
         ("Call `a_function_with_a_long_name` twice:", 'twice ("#next-figure#")."])])'),
-        ("> A rule.", 'A rule."])\n\n#lead-in([#next-figure#" illustrates this."])'),
+        ("> A rule.", 'A rule."])'),
     ],
 )
 def test_the_paragraph_before_a_figure_refers_to_it(text, ending):
@@ -199,20 +191,13 @@ def test_the_paragraph_before_a_figure_refers_to_it(text, ending):
     assert f"{ending}\n\n#numbered-figure" in figures.with_references(body)
 
 
-def test_each_panel_is_described_and_each_figure_has_one_page(typeset):
-    assert SCENES.keys() == figures.CHOSEN_STEPS.keys()
-    body = "#pagebreak(weak: true)".join(
-        figures.scene_figure(chapter_by_number(number), ScenePart(name), markup.string(name))
-        for name, number in SCENES.items()
+def test_a_long_scene_is_continued_on_a_second_page_and_each_step_is_described(typeset):
+    reader, _ = typeset(
+        figures.scene_figure(chapter_by_number(20), ScenePart("registry-full"), '"a"')
     )
-    reader, _ = typeset(body)
-    assert len(reader.pages) == len(SCENES)
+    assert order(reader, "continued") == [[], ["continued"]]
     texts = alternative_texts(reader.trailer["/Root"]["/StructTreeRoot"])
-    steps = [int(re.match(r"After step (\d+)\. .{40}", text)[1]) for text in texts]
-    assert steps == [step for name in SCENES for step in figures.CHOSEN_STEPS[name]]
-    assert re.search("Ann.*WAL: fsync", texts[0])
-    assert "The link between S1 and S2 is cut." in texts[2]
-    assert "Request put x=1: ? no response" in texts[2]
+    assert re.findall(r"Step (\d)\. ", " ".join(texts)) == [*"123456789"]
 
 
 def test_a_picture_is_described_by_its_title_and_its_text():

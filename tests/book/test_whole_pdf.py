@@ -110,6 +110,11 @@ def test_the_index_leads_to_the_chapter_that_explains_a_key_term_but_not_to_its_
     assert "alarm,1\N{EN DASH}5,7Commands" in text
 
 
+def test_the_index_keeps_two_senses_of_a_word_apart():
+    body = "".join(f'#chapter("{n}", [A], [])' + blocks("A lock on a backend.") for n in (15, 24))
+    assert "backend,2lock,1lock(mutex),2" in typeset(indexed(body) + "#pagebreak()" + index())
+
+
 def test_a_link_to_the_error_messages_gives_the_page_of_the_section_that_it_names():
     links = blocks('See [all](error_messages.ipynb), or "Disks" in [these](error_messages.ipynb).')
     appendix = f'#appendix("D", [{inline(ERRORS.title)}])#pagebreak(){blocks("### Disks")}'

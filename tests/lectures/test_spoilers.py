@@ -60,7 +60,7 @@ def test_the_stage_hides_annotations_during_a_vote(name: str):
         ("election", "When does S2", "votes", "S2 counts votes"),
         ("one-write", "When is x=1", "commit", "copies of x=1"),
         ("two-leaders", "Only S1 has x=A", "cross", "x=A ✗"),
-        ("majority", "S2 has the committed b", "violation", "without a committed entry"),
+        ("majority", "S2 has the committed b", "violation", "lacks a committed entry"),
     ],
 )
 def test_a_spoiler_is_withheld_until_the_vote_closes(

@@ -15,6 +15,47 @@ thesis:
   organization: Stanford University
   date: 2014
   url: https://github.com/ongardie/dissertation
+part-time-parliament:
+  type: article
+  title: The Part-Time Parliament
+  author: Lamport, Leslie
+  date: 1998
+  parent: {type: periodical, title: ACM Transactions on Computer Systems, volume: 16, issue: 2}
+  url: https://doi.org/10.1145/279227.279229
+chubby:
+  type: article
+  title: The Chubby Lock Service for Loosely-Coupled Distributed Systems
+  author: Burrows, Mike
+  date: 2006
+  parent: {type: proceedings, title: OSDI}
+  url: https://research.google.com/archive/chubby-osdi06.pdf
+zookeeper:
+  type: article
+  title: "ZooKeeper: Wait-Free Coordination for Internet-Scale Systems"
+  author: ["Hunt, Patrick", "Konar, Mahadev", "Junqueira, Flavio P.", "Reed, Benjamin"]
+  date: 2010
+  parent: {type: proceedings, title: USENIX Annual Technical Conference}
+  url: https://www.usenix.org/legacy/event/atc10/tech/full_papers/Hunt.pdf
+dynamo:
+  type: article
+  title: "Dynamo: Amazon's Highly Available Key-Value Store"
+  author: ["DeCandia, Giuseppe", others]
+  date: 2007
+  parent: {type: proceedings, title: SOSP}
+  url: https://doi.org/10.1145/1294261.1294281
+spanner:
+  type: article
+  title: "Spanner: Google's Globally-Distributed Database"
+  author: ["Corbett, James C.", others]
+  date: 2012
+  parent: {type: proceedings, title: OSDI}
+  url: https://research.google.com/archive/spanner-osdi2012.pdf
+jepsen-2014:
+  type: web
+  title: "Jepsen: etcd and Consul"
+  author: Kingsbury, Kyle
+  date: 2014
+  url: https://aphyr.com/posts/316-jepsen-etcd-and-consul
 flp:
   type: article
   title: Impossibility of Distributed Consensus with One Faulty Process

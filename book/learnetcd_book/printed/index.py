@@ -28,6 +28,12 @@ tombstone · trio · upgrade · victim · voter · watch cache · ZooKeeper"""
 AMBIGUOUS = {"await", "channel", "event", "forward", "generation", "node", "page", "task"}
 """Terms of the glossary that the text also uses in other senses, so a mention proves nothing."""
 
+OTHER_SENSES = {
+    "backend in 15": "",  # a load balancer's
+    **{f"lock in {chapter}": "lock (mutex)" for chapter in (22, 23, 24)},
+}
+"""The entry, if any, for a subject in a chapter where it means something else."""
+
 OTHER_COMMANDS = (
     r"(etcdutl) (snapshot [a-z]+|defrag|hashkv)",
     r"(kubeadm) (certs [a-z-]+)",
@@ -49,7 +55,7 @@ def indexed(text: str) -> str:
     # A pattern tries its alternatives in order, so "commit index" must precede "commit".
     words = {subject: _words(subject) for subject in sorted(subjects, key=len, reverse=True)}
     names = {"command": _commands(), "flag": FLAG, "metric": METRIC}
-    arguments = f"{_dictionary(words)}, {_dictionary(names)}, {string(IGNORED_CODE)}"
+    arguments = ", ".join([*map(_dictionary, (words, OTHER_SENSES, names)), string(IGNORED_CODE)])
     return call(f"indexed.with({arguments})", text)
 
 

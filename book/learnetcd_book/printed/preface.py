@@ -11,7 +11,7 @@ This book explains how etcd keeps its data safe while machines crash and network
 students, for engineers who operate etcd or Kubernetes, and for their teachers. You should be able
 to read Python, but you need no knowledge of distributed systems. The answers to the quizzes and
 predictions are at the back, with hints and most solutions for the other exercises. Those need a
-computer, but the text never depends on your having done one.
+computer. Where the text builds on an exercise, it prints *our solution* right after it.
 
 The book comes with learnetcd, an implementation of etcd in Python, and every figure comes from a
 run of it. Its *full edition* is compatible with etcd 3.4, and can run in a simulator or as real
@@ -59,32 +59,31 @@ whole run behind each figure, and repair each incident yourself.
 PICTURES = """\
 ## How to read the pictures
 
-Most figures tell a story in numbered steps. Each panel shows the cluster just after the step whose
-number is in its corner. What that step is about stands out, and the rest is paler. A figure often
-answers the quiz above it, so choose your answer before you look.
+Most figures tell a story in numbered steps, from the top down, with each step drawn beside its
+caption. The shaded step makes the figure's point, and a key at the foot explains its symbols. A
+figure often answers the quiz above it, so choose your answer before you look.
+
+A story about who tells whom what is a *sequence diagram*:
 """
 
 KEY = """\
-| symbol | meaning |
-|---|---|
-| a circle | A member. A leader is gold and has a crown, a candidate is purple, and a follower is \
-gray. A crashed member has a red cross. A black ring marks those that the step is about, and \
-a dashed crown a leader that has just stepped down or crashed. |
-| an arc around it | What is left of its election timer. |
-| a line between members | A network link. A red cross marks one that is cut, and a tint \
-joins the members on one side of a partition. |
-| a label or a dot on a line | A message that is on its way, or has just arrived. |
-| a row of boxes | A member's log, by index. An entry is only outlined until it is on disk, then \
-blue, and green with a tick once that member knows that it is committed. It shows its term below, \
-or as a digit at its left. “…” stands for entries that are not drawn. |
-| slots with names | A tally of votes or copies. The upright line marks the majority. |
-| a card | A client, with its request and the response. A line leads to its member. |
+Each client and each member has a vertical line. An arrow is a message, which starts at its dot, and
+a box is something that happens inside a member. A count such as “2 of 3” says how many of the
+voting members agreed.
 
-Other pictures have a row for each key, client or part of a member, and time runs from left to
-right. Arrows are requests and responses. Red marks what is lost or stale, a black label is an error
-or a failed comparison, and a dashed box has been erased or discarded. A bar that ends in a
-stroke shows how far a watch has come, or how much of a log the leader knows to be stored. The small
-circles in the corner are the members and their links.
+On each line, boxes and arrowheads are in the order of the run, but distances are not to scale. An
+arrow slants or bends where its time on the way matters; a level one may have left earlier than it
+seems to. In particular, a leader sends an entry *while* it saves it, although the arrows begin
+below that box. The diagrams leave out most heartbeats, including lost ones, and other messages that
+the story does not need.
+
+A story about stored state has a *panel* for each step. A panel has a row for each log, key or part
+of a member, and a card for each client, with what that client last learned. Red marks what is lost
+or stale, and a black label is an error or a failed comparison. Rows that a step has not changed may
+be left out. A line in italics gives the members' roles when they change.
+
+A picture that a listing draws shows a single moment. Where it has circles, those are the members,
+and the leader wears a crown.
 """
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from math import inf
+
 from learnetcd.errors import unknown_name_error
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language import scene_header
@@ -14,6 +16,7 @@ from learnetcd.views.figures.stage.stage_still import (
     film_strip,
     select_key_beats,
 )
+from learnetcd.views.figures.whole_scene.scene import whole_scene
 
 STAGE = "stage"
 """The stage's default picture. Its others go by their own names."""
@@ -37,7 +40,10 @@ def draw(session: Session, picture: str, first_step: int = 1) -> Figure:
 
 
 def preview(session: Session) -> Figure:
-    """Draw three frames of the run that lies ahead, with their captions."""
+    """Draw each step of the run ahead, or three frames of a run without marked steps."""
     stage = Stage(session)
+    if stage.marked_beats() and not stage.view().at_end:
+        (figure,) = whole_scene(stage, max_height=inf)
+        return figure
     captions = [beat.caption for beat in select_key_beats(stage, 3)]
     return Figure(film_strip(stage), "\n".join(captions))

@@ -13,13 +13,21 @@
 #let mention(kind, key) = [#metadata((kind, key))<mention>]
 
 // `subjects` maps each subject to a pattern for its words. `names` maps each kind of name in code
-// to a pattern, whose groups are the name.
-#let indexed(subjects, names, ignored-code, body) = {
+// to a pattern, whose groups are the name. `other-senses` maps "subject in chapter" to another entry.
+#let indexed(subjects, other-senses, names, ignored-code, body) = {
   let patterns = subjects.pairs().map(((key, words)) => (key, regex("^(?:" + words + ")$")))
   show regex("\b(?:" + subjects.values().join("|") + ")\b"): it => {
     let (key, _) = patterns.find(((_, pattern)) => it.text.contains(pattern))
     // In code, the word is only the name of something.
-    context if "mono" not in lower(repr(text.font)) { mention("subject", key) }
+    context if "mono" not in lower(repr(text.font)) {
+      let entry = other-senses.at(key + " in " + chapter-number.get(), default: key)
+      if entry != "" { mention("subject", entry) }
+    }
+    it
+  }
+  // A subject that is not in the glossary is defined where it is in italics.
+  show emph: it => {
+    if it.body.at("text", default: "") in subjects { [#metadata(it.body.text)<in-italics>] }
     it
   }
   show heading: it => section.update(it.body) + it
@@ -74,7 +82,8 @@
   let pages = pages.map(places => places.filter(at => not is-listed(at))).filter(places => places != ())
   let discussed = pages.filter(places => places.len() > 1)
   let introduced = introductions(lower(key))
-  let candidates = (introduced + (discussed + pages).map(array.first)).filter(is-at-home) + introduced
+  let in-italics = query(<in-italics>).filter(each => each.value == key).map(each => each.location())
+  let candidates = (introduced + in-italics + (discussed + pages).map(array.first)).filter(is-at-home) + introduced
   let main = candidates.at(0, default: none)
   let best = busiest(if pages.len() > few-pages and discussed != () { discussed } else { pages })
   let places = (main,) + introduced + best.map(array.first)

@@ -10,6 +10,11 @@
   let chapter = earlier.last()
   let sections = query(heading.where(level: 2).after(chapter.location()))
     .filter(each => each.location().page() <= number)
+  // A page that begins with a figure belongs to the section that introduces the figure.
+  let anchor = query(<figure-place>).find(each => each.location().page() == number - 1 and query(label(each.value.key)).any(it => it.location().page() == number))
+  if anchor != none {
+    sections = query(heading.where(level: 2).after(chapter.location()).before(anchor.location()))
+  }
   let folio = text(fill: black, counter(page).display())
   set text(size: 9.5pt, fill: dim)
   if calc.even(number) {

@@ -24,22 +24,36 @@
   inset: (x: 1em, y: 0.7em), fill: accent.lighten(91%), text(fill: accent.darken(45%), body),
 )
 
-// The font shrinks a little if that keeps long lines from wrapping.
+// At this size, a line of 100 columns fits.
+#let code-size = 7pt
+
+// A page does not end just after a comment or a line that opens a block, nor near a listing's ends.
+#let code-lines(it) = for line in it.lines {
+  let is-near-an-end = line.number < 3 or line.count - line.number < 3
+  let leads-on = line.text.contains(regex("^\\s*[#@$]|[:\\\\]$"))
+  block(
+    spacing: 0.62em, breakable: false, sticky: line.number < line.count and (is-near-an-end or leads-on),
+    if line.text.trim() == "" { hide[x] } else { line },
+  )
+}
+
+// All code has one size. Only a table that etcdctl has drawn shrinks, since it cannot wrap.
 #let listing(code, language, caption) = {
   let lines = code.split("\n")
-  let columns = calc.max(1, ..lines.map(line => line.clusters().len()))
+  let columns = calc.max(100, ..lines.filter(line => line.starts-with("+--")).map(str.len))
   let is-long = lines.len() > 12
   if is-long { place.flush() } // or a floating figure could land inside it
   set par(justify: false, leading: 0.5em)
+  show raw: set text(size: code-size * 100 / calc.min(columns, 125))
+  show raw: code-lines
+  show raw.line: line => if language == "console" and line.text.starts-with(regex("([A-Za-z][\\w-]*)?\\$ |> ")) { strong(line) } else { line }
   block(
-    width: 100%, inset: 6pt, breakable: is-long, spacing: 0.9em,
+    width: 100%, inset: (y: 6pt), outset: (x: 4pt), breakable: is-long, spacing: 0.9em,
     ..if language == "output" { (stroke: hairline) } else { (fill: luma(244)) },
-    layout(room => {
-      show raw: set text(size: calc.max(6.3pt, calc.min(7.8pt, room.width / columns / 0.605)))
+    {
       if caption != "" { block(sticky: true, below: 0.8em, text(size: 8.5pt, fill: dim, emph(caption))) }
-      show raw.line: line => if language == "console" and line.text.starts-with(regex("([A-Za-z][\\w-]*)?\\$ |> ")) { strong(line) } else { line }
       raw(code, block: true, lang: if language == "python" { language })
-    }),
+    },
   )
 }
 

@@ -8,7 +8,7 @@ from learnetcd.stepping.simulator.invariants.invariant import Violation
 from learnetcd.stepping.stage.model import Frame
 
 VIOLATIONS = {
-    "leader completeness": "{member} was elected without a committed entry, so that write is lost",
+    "leader completeness": "{member} was elected, but lacks a committed entry, which is now lost",
     "committed is durable": "A commit did not wait for a majority of disks",
     "own-term commit": "An entry from an earlier term was committed by counting copies",
     "verified commit": "{member} committed an entry that it had not verified",

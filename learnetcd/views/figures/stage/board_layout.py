@@ -23,18 +23,52 @@ MARGIN = 18
 GUTTER = 30
 AXIS_Y = 46
 ROWS_TOP = 62
-TILE_HEIGHT = 36
 TILE_GAP = 14
-MARKER_HEIGHT = 28
-LINE_HEIGHT = 19
-LANE_HEIGHT = 28
 GROUP_TITLE = 22
-ROW_PADDING = 16
-TIGHT_PADDING = 6
 MIN_PITCH = 20
-MAX_PITCH = 128
-"""The limits of the pitch, which is the width of a column whose text needs no more."""
+"""The pitch is the width of a column whose text needs no more."""
 RING_WIDTH = 58
+
+
+class Spacing(NamedTuple):
+    """The sizes within a board that depend on its medium."""
+
+    tile: int
+    marker: int
+    line: int
+    lane: int
+    card_title: int
+    ring: int
+    axis: int
+    padding: int
+    group_gap: int
+    max_pitch: int
+
+
+ON_SCREEN = Spacing(
+    tile=36,
+    marker=28,
+    line=19,
+    lane=28,
+    card_title=34,
+    ring=60,
+    axis=28,
+    padding=16,
+    group_gap=12,
+    max_pitch=128,
+)
+ON_PAPER = Spacing(
+    tile=22,
+    marker=22,
+    line=15,
+    lane=24,
+    card_title=22,
+    ring=54,
+    axis=19,
+    padding=5,
+    group_gap=5,
+    max_pitch=74,
+)
 
 
 def text_width(text: str, size: float = 13, *, is_code: bool = True) -> float:
@@ -80,6 +114,12 @@ class SvgBoardLayout:
     edges: tuple[float, ...]
     """The left edge of each column, and then the right edge of the last."""
     rows: dict[str, SvgRowLayout]
+    spacing: Spacing = ON_SCREEN
+
+    @property
+    def axis_top(self) -> float:
+        """Where the axis and the bands begin."""
+        return ROWS_TOP - 2 - self.spacing.axis
 
     def span(self, first: int, last: int) -> tuple[float, float]:
         """The left and right edges of a range of columns."""
@@ -94,7 +134,10 @@ class SvgBoardLayout:
         """The place of a tile."""
         left, right = self.span(tile_box.first, tile_box.last)
         return PixelBox(
-            (left + right) / 2, self.rows[tile_box.row].y, right - left - TILE_GAP, TILE_HEIGHT
+            (left + right) / 2,
+            self.rows[tile_box.row].y,
+            right - left - TILE_GAP,
+            _tile_height(tile_box, self.spacing),
         )
 
 
@@ -103,27 +146,27 @@ class _RowArea(NamedTuple):
 
     head_right: float
     width: float
-    is_tight: bool
+    spacing: Spacing
     top: float = 0
     min_height: float = 0
 
 
 def lay_out_boards(
-    boards: Sequence[Board], width: float, *, is_tight: bool = False
+    boards: Sequence[Board], width: float, spacing: Spacing = ON_SCREEN
 ) -> list[SvgBoardLayout]:
     """A layout for each board, all of one size: `width`, or wider if their text needs it.
 
-    A tight layout, which is for paper, has lower rows.
+    On paper, nothing moves, so each row is only as tall as it needs to be.
     """
     rows = [row for board in boards for row in board.rows]
     axes = (text_width(board.axis, is_code=False) for board in boards)
     head_right = MARGIN + max([*map(_row_header_width, rows), *axes])
     left = head_right + max(map(_gutter_width, boards))
-    all_edges = _place_columns(boards, left, width)
-    notes = (left + _notes_size(row).width for row in rows)
+    all_edges = _place_columns(boards, left, width, spacing)
+    notes = (left + _notes_size(row, spacing).width for row in rows)
     width = max(width - MARGIN, *(edges[-1] for edges in all_edges), *notes) + MARGIN
-    area = _RowArea(head_right, width, is_tight)
-    heights = _row_heights(boards, all_edges, area)
+    area = _RowArea(head_right, width, spacing)
+    heights = _row_heights(boards, all_edges, area) if spacing is ON_SCREEN else {}
     all_rows = [
         _stack_rows(board, edges, area, heights)
         for board, edges in zip(boards, all_edges, strict=True)
@@ -131,12 +174,14 @@ def lay_out_boards(
     bottoms = [row.bottom for placed in all_rows for row in placed.values()]
     height = max([120, *bottoms]) + MARGIN
     return [
-        SvgBoardLayout(width, height, head_right, edges, placed)
+        SvgBoardLayout(width, height, head_right, edges, placed, spacing)
         for edges, placed in zip(all_edges, all_rows, strict=True)
     ]
 
 
-def _place_columns(boards: Sequence[Board], left: float, width: float) -> list[tuple[float, ...]]:
+def _place_columns(
+    boards: Sequence[Board], left: float, width: float, spacing: Spacing
+) -> list[tuple[float, ...]]:
     """Return the column edges of each board, at the largest pitch at which all boards fit."""
     count = max(1, *(len(board.columns) for board in boards))
     needs = [_column_widths(board) for board in boards]
@@ -147,7 +192,7 @@ def _place_columns(boards: Sequence[Board], left: float, width: float) -> list[t
     def fits(pitch: float) -> bool:
         return all(left + sum(widths) <= width - MARGIN for widths in widths_at(pitch))
 
-    pitch = min(MAX_PITCH, (width - left - MARGIN) / count)
+    pitch = min(spacing.max_pitch, (width - left - MARGIN) / count)
     while pitch > MIN_PITCH and not fits(pitch):
         pitch -= 2
     return [tuple(accumulate(widths, initial=left)) for widths in widths_at(pitch)]
@@ -187,11 +232,11 @@ def _row_header_width(row: BoardRow) -> float:
     return width
 
 
-def _card_height(row: BoardRow) -> float:
+def _card_height(row: BoardRow, spacing: Spacing) -> float:
     if row.card is None:
         return 0
-    height = 34 + LINE_HEIGHT * len(row.card.lines)
-    return max(height, 60) if row.card.ring else height
+    height = spacing.card_title + spacing.line * len(row.card.lines)
+    return max(height, spacing.ring) if row.card.ring else height
 
 
 def _gutter_width(board: Board) -> float:
@@ -213,9 +258,9 @@ def _column_widths(board: Board) -> list[float]:
     return widths
 
 
-def _notes_size(row: BoardRow) -> PixelBox:
+def _notes_size(row: BoardRow, spacing: Spacing) -> PixelBox:
     width = max(map(line_width, row.notes), default=0)
-    height = LINE_HEIGHT * len(row.notes)
+    height = spacing.line * len(row.notes)
     return (
         PixelBox(0, 0, width + 24, height + 12)
         if has_boxed_notes(row)
@@ -232,11 +277,11 @@ def _stack_rows(
     for row in board.rows:
         if row.group != group:
             if group:
-                top += 12  # below the group that ends here
+                top += area.spacing.group_gap  # below the group that ends here
             if row.group:
                 top += GROUP_TITLE
         placed[row.id] = _lay_out_row(
-            board, row, edges, area._replace(top=top, min_height=heights[row.id])
+            board, row, edges, area._replace(top=top, min_height=heights.get(row.id, 0))
         )
         top = placed[row.id].bottom
         group = row.group
@@ -247,7 +292,8 @@ def _lay_out_row(
     board: Board, row: BoardRow, edges: Sequence[float], area: _RowArea
 ) -> SvgRowLayout:
     """Make a row tall enough for its contents, and center them vertically in it."""
-    notes = _notes_size(row)
+    spacing = area.spacing
+    notes = _notes_size(row, spacing)
     notes_left = _notes_left(board, row, edges)
     are_notes_below = notes_left + notes.width > area.width - MARGIN + 1
     if row.notes and edges[0] + notes.width < notes_left and _is_passed_by_arrow(board, row):
@@ -255,29 +301,27 @@ def _lay_out_row(
         are_notes_below = True
 
     arrows = board.lane_arrows(row)
-    lanes_height = LANE_HEIGHT * len(arrows)
-    main_height = _parts_height(board, row)
+    lanes_height = spacing.lane * len(arrows)
+    main_height = _parts_height(board, row, spacing)
     if not are_notes_below:
         main_height = max(main_height, notes.height)
     content_height = lanes_height + main_height
     has_marker_label = any(marker.label for marker in board.markers if marker.row == row.id)
     if has_marker_label:
-        content_height += LINE_HEIGHT
+        content_height += spacing.line
     if are_notes_below:
         content_height += notes.height
-    needed = max(content_height, _card_height(row), LINE_HEIGHT if area.is_tight else TILE_HEIGHT)
-    # A divider on the next row reaches up, toward a marker's label.
-    padding = TIGHT_PADDING if area.is_tight and not has_marker_label else ROW_PADDING
-    height = max(area.min_height, needed + padding)
+    needed = max(content_height, _card_height(row, spacing), spacing.tile)
+    height = max(area.min_height, needed + spacing.padding)
 
     middle = area.top + height / 2
     content_top = area.top + (height - content_height) / 2
     y = content_top + lanes_height + main_height / 2 if main_height else middle
-    lane_ys = {arrow.id: content_top + LANE_HEIGHT * (n + 0.5) for n, arrow in enumerate(arrows)}
+    lane_ys = {arrow.id: content_top + spacing.lane * (n + 0.5) for n, arrow in enumerate(arrows)}
     head = between(MARGIN, y - 12, area.head_right, y + 12)
     if row.card is not None:  # tall enough to touch everything that starts at it
         reach = max(abs(middle - level) for level in (y, *lane_ys.values()))
-        head = head._replace(y=middle, height=max(_card_height(row), 2 * reach + 20))
+        head = head._replace(y=middle, height=max(_card_height(row, spacing), 2 * reach + 20))
 
     notes_x = min(notes_left, area.width - MARGIN - notes.width) + notes.width / 2
     notes_y = content_top + content_height - notes.height / 2 if are_notes_below else y
@@ -303,8 +347,11 @@ def _is_passed_by_arrow(board: Board, row: BoardRow) -> bool:
     return any(tile.first == max(board.end_columns(row)) + 1 for tile in above)
 
 
-def _parts_height(board: Board, row: BoardRow) -> float:
+def _parts_height(board: Board, row: BoardRow, spacing: Spacing) -> float:
     """Return the height of a row's tiles, or else of its lines and markers."""
-    if any(tile.row == row.id for tile in board.tiles):
-        return TILE_HEIGHT
-    return MARKER_HEIGHT if board.end_columns(row) else 0
+    tiles = (_tile_height(tile, spacing) for tile in board.tiles if tile.row == row.id)
+    return max(tiles, default=spacing.marker if board.end_columns(row) else 0)
+
+
+def _tile_height(tile: Tile, spacing: Spacing) -> float:
+    return ON_SCREEN.tile if tile.was else spacing.tile  # the replaced text needs a second line

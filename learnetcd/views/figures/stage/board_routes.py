@@ -10,9 +10,7 @@ from learnetcd.stepping.stage.board import Board, BoardArrow, Marker
 from learnetcd.views.figures.stage.board_layout import (
     AXIS_Y,
     GUTTER,
-    MARKER_HEIGHT,
     TILE_GAP,
-    TILE_HEIGHT,
     SvgBoardLayout,
     between,
     text_width,
@@ -96,7 +94,10 @@ def _route_tile_to_row(
     points = [(x, edge)]
     if any(between(x - 1, edge, x + 1, y).overlaps(other) for other in tiles.values()):
         x = tile.x + tile.width / 2 + TILE_GAP / 2  # around the tiles that are in its way
-        points = [(x - 26, edge), (x - 26, edge + down * 9), (x, edge + down * 9)]
+        bend = edge + down * 9
+        points = [(x - 26, edge), (x - 26, bend), (x, bend)]
+        if layout.spacing.padding < 9:  # there is no room between the rows
+            points = [(tile.x + tile.width / 2, tile.y), (x, tile.y)]
     if not board.ends_at_cursor(arrow):
         return [*points, (x, y), (layout.head_right + 2, y)]
     last = max(line.last for line in board.lines if line.is_cursor and line.row == row_id)
@@ -156,12 +157,12 @@ def _labels_to_place(
     for band in board.bands:
         if band.label:
             x = layout.middle(band.first, band.last)
-            box = PixelBox(x, AXIS_Y - 25, text_width(band.label, is_code=False) + 6, 16)
+            box = PixelBox(x, layout.axis_top - 11, text_width(band.label, is_code=False) + 6, 16)
             yield band.id, _horizontal_candidates(box)
     for marker in board.markers:
         if marker.label:
             has_tiles = any(tile.row == marker.row for tile in board.tiles)
-            row_height = TILE_HEIGHT if has_tiles else MARKER_HEIGHT
+            row_height = layout.spacing.tile if has_tiles else layout.spacing.marker
             y = layout.rows[marker.row].y + row_height / 2 + 11
             box = PixelBox(
                 marker_x(marker, layout), y, text_width(marker.label, is_code=False) + 6, 16

@@ -26,10 +26,9 @@ from learnetcd.views.figures.stage import colors
 from learnetcd.views.figures.stage.board_layout import (
     AXIS_Y,
     GROUP_TITLE,
-    LINE_HEIGHT,
     MARGIN,
     RING_WIDTH,
-    TILE_HEIGHT,
+    Spacing,
     SvgBoardLayout,
     between,
     has_boxed_notes,
@@ -74,7 +73,6 @@ CARD_PADDING = 12
 GROUP_OVERHANG = 8
 """How far the box of a group reaches into the margins."""
 
-AXIS_HEIGHT = 28
 AXIS_TEXT_Y = AXIS_Y + 4
 HATCH_SPACING = 12
 
@@ -106,9 +104,11 @@ def board_sprites(
         shapes[route.arrow.id] = Sprite(Level.ARROW, draw_arrow(route))
     for row in board.rows:
         place = layout.rows[row.id]
-        shapes[row.id] = Sprite(Level.ROW, draw_row_header(row, place.head), place.head)
+        shapes[row.id] = Sprite(
+            Level.ROW, draw_row_header(row, place.head, layout.spacing), place.head
+        )
         if place.notes:
-            markup = draw_notes(row, place.notes)
+            markup = draw_notes(row, place.notes, layout.spacing)
             shapes[_notes_id(row.id)] = Sprite(Level.ROW, markup, place.notes)
     for tile in board.tiles_in_focus(subjects):
         shapes[tile.id] = Sprite(Level.TILE, draw_tile(tile, layout.tile(tile)), layout.tile(tile))
@@ -125,7 +125,7 @@ def _marker_sprite(marker: Marker, board: Board, layout: SvgBoardLayout) -> Spri
         tile.row == marker.row and tile.text and tile.first <= marker.column <= tile.last
         for tile in board.tiles
     )
-    return Sprite(Level.MARKER, draw_marker(marker, is_on_tile=is_on_tile), at)
+    return Sprite(Level.MARKER, draw_marker(marker, layout.spacing, is_on_tile=is_on_tile), at)
 
 
 def _dim_other_parts(
@@ -165,7 +165,7 @@ def _draw_background(board: Board, layout: SvgBoardLayout) -> Iterator[tuple[str
             titles.append((title, PixelBox(MARGIN + 2, top + 14)))
     for band in sorted(board.bands, key=lambda band: band.style == "framed"):  # frames on top
         box = _band_box(band, board, layout)
-        yield band.id, Sprite(Level.BAND, draw_band(band, box), box)
+        yield band.id, Sprite(Level.BAND, draw_band(band, box, layout.spacing), box)
     for title, at in titles:
         markup = text(0, 0, title, DIM, font_weight=BOLD, text_anchor="start")
         yield f"title of group {title}", Sprite(Level.AXIS, markup, at)
@@ -180,7 +180,7 @@ def _band_box(band: ColumnBand, board: Board, layout: SvgBoardLayout) -> PixelBo
         rows = list(layout.rows.values())
     bottom = max((row.bottom for row in rows), default=AXIS_Y + 16)
     left, right = layout.span(band.first, band.last)
-    return between(left, AXIS_Y - AXIS_HEIGHT / 2, right, bottom)
+    return between(left, layout.axis_top, right, bottom)
 
 
 def _draw_axis(board: Board, layout: SvgBoardLayout) -> Iterator[tuple[str, Sprite]]:
@@ -243,24 +243,24 @@ def _badge_positions(frame: Frame) -> dict[int, Point]:
     return positions
 
 
-def draw_band(band: ColumnBand, box: PixelBox) -> Markup:
+def draw_band(band: ColumnBand, box: PixelBox, spacing: Spacing) -> Markup:
     """A tinted, hatched or framed range of columns."""
     if band.style == "tinted":
         return draw_rectangle(box._replace(width=box.width - 2), CORNER_RADIUS, colors.BAND)
     if band.style == "framed":
         frame = draw_rectangle(box._replace(width=box.width - 4), CORNER_RADIUS, "none", ENTRY)
         return element("g", frame, stroke_width=2.5, stroke_dasharray="6 4")
-    return Markup(draw_rectangle(box, rx=0, fill=colors.BAND) + _draw_hatching(box))
+    return Markup(draw_rectangle(box, rx=0, fill=colors.BAND) + _draw_hatching(box, spacing))
 
 
-def _draw_hatching(box: PixelBox) -> Markup:
+def _draw_hatching(box: PixelBox, spacing: Spacing) -> Markup:
     """Draw diagonals from the top or right edge of a band to its left or bottom edge."""
     width = box.width
-    height = box.height - AXIS_HEIGHT  # the axis stays clear
+    height = box.height - spacing.axis  # the axis stays clear
 
     def point(from_left: float, from_top: float) -> str:
         x = from_left - width / 2
-        y = from_top - height / 2 + AXIS_HEIGHT / 2
+        y = from_top - height / 2 + spacing.axis / 2
         return f"{x:.0f},{y:.0f}"
 
     strokes = []
@@ -313,7 +313,7 @@ def _point_toward(start: Point, goal: Point, distance: float) -> Point:
     return interpolate(start, goal, min(1, distance / (math.dist(start, goal) or 1)))
 
 
-def draw_row_header(row: BoardRow, box: PixelBox) -> Markup:
+def draw_row_header(row: BoardRow, box: PixelBox, spacing: Spacing) -> Markup:
     """The label of a row, or its card."""
     font: dict[str, str | float] = {"font_size": 16, "font_weight": BOLD}
     if row.is_code:
@@ -322,13 +322,13 @@ def draw_row_header(row: BoardRow, box: PixelBox) -> Markup:
         return text(box.width / 2, 0, row.label, INK, text_anchor="end", **font)
     card = row.card
     left = CARD_PADDING - box.width / 2
-    top = -LINE_HEIGHT * len(card.lines) / 2
+    top = -spacing.line * len(card.lines) / 2
     frame = draw_rectangle(box, CORNER_RADIUS, WHITE, TONES[card.tone])
     frame_width = 3 if card.tone == "bad" else 2
     parts = [
         element("g", frame, stroke_width=frame_width),
         text(left, top - 1, row.label, INK, text_anchor="start", **font),
-        draw_lines(card.lines, left, top + LINE_HEIGHT),
+        draw_lines(card.lines, left, top + spacing.line, spacing),
     ]
     if card.ring:
         at = f"translate({(box.width - RING_WIDTH) / 2 - 3:.1f})"
@@ -348,7 +348,7 @@ def draw_countdown_ring(ring: CountdownRing) -> Markup:
     return Markup(track + arc + text(0, 0, ring.text, color, font_weight=BOLD))
 
 
-def draw_notes(row: BoardRow, box: PixelBox) -> Markup:
+def draw_notes(row: BoardRow, box: PixelBox, spacing: Spacing) -> Markup:
     """The notes of a row, on a background that keeps other rows' arrows out of the text."""
     left = -box.width / 2
     if has_boxed_notes(row):
@@ -357,21 +357,23 @@ def draw_notes(row: BoardRow, box: PixelBox) -> Markup:
     else:
         background = WHITE if row.group else GROUND
         frame = draw_rectangle(box, rx=4, fill=background)
-    top = -LINE_HEIGHT * (len(row.notes) - 1) / 2
-    return Markup(frame + draw_lines(row.notes, left, top))
+    top = -spacing.line * (len(row.notes) - 1) / 2
+    return Markup(frame + draw_lines(row.notes, left, top, spacing))
 
 
-def draw_lines(lines: Sequence[Text], left: float, top: float) -> Markup:
+def draw_lines(lines: Sequence[Text], left: float, top: float, spacing: Spacing) -> Markup:
     """Lines of text below each other."""
-    parts = [_draw_text(line, left, top + LINE_HEIGHT * row) for row, line in enumerate(lines)]
+    parts = [
+        _draw_text(line, left, top + spacing.line * row, spacing) for row, line in enumerate(lines)
+    ]
     return Markup("".join(parts))
 
 
-def _draw_text(line: Text, left: float, y: float) -> Markup:
+def _draw_text(line: Text, left: float, y: float, spacing: Spacing) -> Markup:
     words = line.text
     color = TONES[line.tone]
     if line.style == "refusal":
-        return _draw_refusal(words, left, y)
+        return _draw_refusal(words, left, y, height=spacing.line - 1)
     if line.style == "prose":
         return fitted_text(left, y, words, color, PROSE_SIZE, is_bold=line.tone == "bad")
     font = {"font_family": MONO, "text_anchor": "start", "xml:space": "preserve"}
@@ -382,10 +384,9 @@ def _draw_text(line: Text, left: float, y: float) -> Markup:
     return text(left, y, words, color, **font)
 
 
-def _draw_refusal(words: str, left: float, y: float) -> Markup:
+def _draw_refusal(words: str, left: float, y: float, height: float) -> Markup:
     """Draw light text on a dark bar."""
     padding = 5
-    height = 18
     width = prose_width(words, PROSE_SIZE, is_bold=True) + 2 * padding
     bar = element("rect", x=left - padding, y=y - height / 2, width=width, height=height, fill=INK)
     return Markup(bar + fitted_text(left, y, words, WHITE, PROSE_SIZE, is_bold=True))
@@ -405,12 +406,13 @@ def draw_tile(tile: Tile, box: PixelBox) -> Markup:
     return Markup(frame + value(PixelBox(0, 0), tile.text, tile.was, ink))
 
 
-def draw_marker(marker: Marker, *, is_on_tile: bool) -> Markup:
+def draw_marker(marker: Marker, spacing: Spacing, *, is_on_tile: bool) -> Markup:
     """A dot, cross or divider. On a tile, it sits on the lower edge, clear of the text."""
     color = TONES[marker.tone]
-    y = TILE_HEIGHT / 2 if is_on_tile else 0
+    y = spacing.tile / 2 if is_on_tile else 0
     if marker.style == "divider":
-        return element("path", d="M0,-25V19", stroke=color, stroke_width=3.5)
+        path = f"M0,-{(spacing.tile + spacing.padding) // 2 - 1}V{spacing.tile // 2 + 1}"
+        return element("path", d=path, stroke=color, stroke_width=3.5)
     if marker.style == "cross":
         disc = element("circle", cy=y, r=8, fill=WHITE)
         return Markup(disc + cross(PixelBox(0, y), size=3.5, color=color))

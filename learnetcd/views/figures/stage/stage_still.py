@@ -1,7 +1,7 @@
 """Still pictures of the stage, for places where no script runs.
 
 thumbnail(Stage.open("split"))      the most telling frame, for a list of scenes
-film_strip(stage)                   up to three frames with their captions, for a saved notebook
+film_strip(stage)                   up to three frames with their captions, for any run
 """
 
 from __future__ import annotations

@@ -1,0 +1,14 @@
+"""A whole scene as one figure, with each caption beside its step, for paper and saved notebooks.
+
+                                    client      S1        S2
+    1  A client asks for x.            ●─get x─▶┃         │
+       S1 sends a heartbeat.                    ●╲        │
+    2  S2 confirms its leader.                  ┃  ╲─────▶│
+
+A scene about who tells whom what is a sequence diagram, made of the terminal's rows. A scene about
+stored state has a *panel* for each step. Both are drawn on a *sheet*. Sizes are in points, at the
+width of the book's text, and color is never the only cue.
+
+Modules, in reading order: `scene`, `shapes`, `sheet`, `remarks`; `thinning`, `wording`, `bands`,
+`lifelines`, `arrows`, `sequence` (a sequence diagram); `log_panels`, `board_panels`.
+"""

@@ -1,0 +1,130 @@
+"""The arrows of a sequence diagram: routes that avoid the notes, and free places for labels."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
+from math import atan, atan2, cos, degrees, dist, sin
+from typing import NamedTuple
+
+from learnetcd.stepping.stage.diagram.model import Arrow
+from learnetcd.views.figures.geometry import interpolate
+from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.svg import Markup, Point, element, points_text
+from learnetcd.views.figures.whole_scene.shapes import cross, rectangle, text, width_of
+from learnetcd.views.figures.whole_scene.sheet import Sheet
+
+ANSWERS = ("ballot", "crossed-ballot", "ack", "reject", "heartbeat-reply", "response")
+DASHES = "2.6 1.5"
+HEAD_LENGTH = 5.5
+HEAD_ANGLE = 0.36
+LABEL_HEIGHT = 7.4
+LABEL_RISE = 5
+BEND_DROP = 4
+"""How far a bent arrow descends on its first and on its last stretch."""
+
+
+class Stroke(NamedTuple):
+    """A message, and where it is drawn."""
+
+    arrow: Arrow
+    points: tuple[Point, ...]
+    label: str
+    ink: str
+
+    @property
+    def direction(self) -> int:
+        """1 if it points to the right, and otherwise -1."""
+        return 1 if self.points[-1][0] > self.points[0][0] else -1
+
+    @property
+    def slope(self) -> float:
+        """That of its first stretch, which carries the label."""
+        (x1, y1), (x2, y2), *_ = self.points
+        return (y2 - y1) / (x2 - x1)
+
+
+def draw_arrows(strokes: Sequence[Stroke], sheet: Sheet) -> list[Markup]:
+    """Draw all messages. Those of a broadcast share the label of the uppermost on each side."""
+    routed = [_around(stroke, sheet.obstacles) for stroke in strokes]
+    lowest_first = sorted(routed, key=lambda stroke: -abs(stroke.slope))
+    labeled = {(one.points[0], one.direction, one.label): one for one in lowest_first}
+    slanted = [point for one in routed if one.slope for point in _samples(one.points)]
+    labels = [_label(stroke, slanted, sheet) for stroke in labeled.values()]
+    return [*(mask for mask, _ in labels), *map(_draw, routed), *(words for _, words in labels)]
+
+
+def _around(stroke: Stroke, notes: Sequence[PixelBox]) -> Stroke:
+    """Bend an arrow that would pass behind a note, since it would seem to start there."""
+    start, end = stroke.points
+    if end[1] - start[1] < 4 * BEND_DROP:
+        return stroke
+    routes = [stroke.points]
+    for distance in range(12, int(abs(end[0] - start[0])) - 20, 3):
+        x = end[0] - stroke.direction * distance
+        routes.append((start, (x, start[1] + BEND_DROP), (x, end[1] - BEND_DROP), end))
+    near = [note for note in notes if start[1] < note.y < end[1]]
+    return stroke._replace(points=min(routes, key=lambda route: _hits(_samples(route), near)))
+
+
+def _samples(points: Sequence[Point]) -> Iterator[Point]:
+    for start, end in pairwise(points):
+        count = int(dist(start, end) / 3) + 1
+        yield from (interpolate(start, end, number / count) for number in range(count))
+
+
+def _hits(points: Iterable[Point], boxes: Sequence[PixelBox]) -> int:
+    return sum(
+        abs(x - box.x) < box.width / 2 + 1 and abs(y - box.y) < box.height / 2
+        for x, y in points
+        for box in boxes
+    )
+
+
+def _draw(stroke: Stroke) -> Markup:
+    """An answer is dashed, and a lost message ends in a cross."""
+    *bends, (x, y) = stroke.points
+    angle = atan2(y - bends[-1][1], x - bends[-1][0])
+
+    def behind_tip(length: float, turn: float = 0) -> Point:
+        return x - length * cos(angle + turn), y - length * sin(angle + turn)
+
+    wings = (behind_tip(HEAD_LENGTH, turn) for turn in (-HEAD_ANGLE, HEAD_ANGLE))
+    head = element("polygon", points=points_text((x, y), *wings), fill=stroke.ink)
+    is_lost = stroke.arrow.ending == "lost"
+    shaft = element(
+        "polyline",
+        points=points_text(*bends, behind_tip(2)),
+        fill="none",
+        stroke=stroke.ink,
+        stroke_width=0.5 if is_lost else 0.8,
+        stroke_dasharray=DASHES if stroke.arrow.kind in ANSWERS else None,
+    )
+    dot = element("circle", cx=bends[0][0], cy=bends[0][1], r=1.5, fill=stroke.ink)
+    return Markup(shaft + dot + (cross((x, y)) if is_lost else head))
+
+
+def _label(stroke: Stroke, lines: Sequence[Point], sheet: Sheet) -> tuple[Markup, Markup]:
+    """Return a mask for the lifelines, and the text, as near to the sender as there is room."""
+    start, end, *_ = stroke.points
+    is_bold = stroke.arrow.kind in ("request", "response")
+    width = width_of(stroke.label, bold=is_bold) + 2
+    length, tilt = dist(start, end), atan(stroke.slope)
+    obstacles = [box._replace(height=box.height + 5) for box in sheet.obstacles]
+    obstacles += (PixelBox(x, y, 3, 6) for x, y in lines)
+    obstacles = [box for box in obstacles if start[1] - 15 < box.y < end[1] + 5]
+
+    def above(distance: float) -> Point:
+        x, y = interpolate(start, end, distance / length)
+        return x + LABEL_RISE * sin(tilt), y - LABEL_RISE * cos(tilt)
+
+    def collisions(gap: int) -> int:
+        return _hits(_samples([above(gap), above(gap + width)]), obstacles)
+
+    overhang = int(min(4, length - width - 2)) if is_bold else 3  # a client has room behind it
+    gap = min(range(6, int(length - width), 4), key=collisions, default=overhang)
+    box = sheet.inside(PixelBox(*above(gap + width / 2), width, LABEL_HEIGHT))
+    turn = f"rotate({degrees(tilt):.1f} {box.x:.1f} {box.y:.1f})" if tilt else None
+    mask = rectangle(box, sheet.paper_at(box.y))
+    words = text((box.x, box.y), stroke.label, stroke.ink, bold=is_bold)
+    return element("g", mask, transform=turn), element("g", words, transform=turn)

@@ -1,0 +1,223 @@
+"""A board after each step of a scene. To fit on a page, panels omit rows that have not changed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from itertools import pairwise
+from typing import NamedTuple
+
+from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, ColumnBand, Part, Text
+from learnetcd.stepping.stage.pictures.request_path import STORE
+from learnetcd.views.figures.stage.board_labels import fit_boards
+from learnetcd.views.figures.stage.board_layout import (
+    AXIS_Y,
+    MARGIN,
+    ON_PAPER,
+    ROWS_TOP,
+    lay_out_boards,
+)
+from learnetcd.views.figures.stage.board_sprites import board_sprites
+from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, FAULT, INK, WHITE
+from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.stage.stage_still import assemble
+from learnetcd.views.figures.svg import Markup, element
+from learnetcd.views.figures.whole_scene.remarks import cluster_news, new_conditions
+from learnetcd.views.figures.whole_scene.shapes import line, rectangle
+from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT, WIDTH, Sheet, Step
+
+CAPTIONS_WIDTH = 108
+BOARD_WIDTH = 600
+"""In pixels. A label of 13 pixels then has 7 points."""
+
+
+class Panel(NamedTuple):
+    """The board after a step, or after the last of several."""
+
+    steps: tuple[Step, ...]
+    board: Board
+    previous: Beat
+
+    @property
+    def news(self) -> list[Part]:
+        """The parts that have appeared or changed."""
+        old = self.previous.board.parts if self.previous.board else ()
+        return [part for part in self.board.parts if part not in old]
+
+    @property
+    def subjects(self) -> set[str]:
+        """The IDs of the parts that its captions are about."""
+        return {subject for step in self.steps for subject in step.beat.subjects}
+
+
+def board_panels(opening: Beat, steps: Sequence[Step], max_height: float) -> list[Sheet]:
+    """Try to fit the panels on one page. If they exceed even `max_height`, draw two sheets."""
+    beats = [opening, *(step.beat for step in steps)]
+    panels = [
+        Panel((step,), step.beat.board, previous)
+        for previous, step in zip(beats, steps, strict=False)
+        if step.beat.board
+    ]
+    for attempt in _shorter_and_shorter(panels):
+        for is_brief in (False, True):
+            if (sheet := _draw(attempt, is_brief=is_brief)).y <= MAX_HEIGHT:
+                return [sheet]
+    if (sheet := _draw(panels, is_brief=True)).y <= max_height:
+        return [sheet]
+    half = (len(panels) + 1) // 2
+    return [_draw(part, is_brief=True) for part in (panels[:half], panels[half:]) if part]
+
+
+def _shorter_and_shorter(panels: list[Panel]) -> Iterator[list[Panel]]:
+    """Yield the panels, and then merge one after another into a successor that shows its news."""
+    yield panels
+    for position, (first, second) in enumerate(pairwise(panels)):
+        if _is_still_shown(first, second.board):
+            merged = second._replace(steps=first.steps + second.steps, previous=first.previous)
+            yield from _shorter_and_shorter([*panels[:position], merged, *panels[position + 2 :]])
+            return
+
+
+def _is_still_shown(panel: Panel, later: Board) -> bool:
+    if later.request:  # it is enough that the request's path has only grown
+        stages = [{(tile.id, tile.text) for tile in board.tiles} for board in (panel.board, later)]
+        is_same = later.request == panel.board.request
+        return is_same and stages[0] <= stages[1] and not panel.steps[-1].is_decisive
+    return all(part in later.parts for part in panel.news)
+
+
+def _draw(panels: Sequence[Panel], *, is_brief: bool) -> Sheet:
+    sheet = Sheet(CAPTIONS_WIDTH)
+    boards = fit_boards(
+        [_trimmed(one, is_brief=is_brief and one is not panels[0]) for one in panels]
+    )
+    layouts = lay_out_boards(boards, BOARD_WIDTH, ON_PAPER)
+    scale = (WIDTH - CAPTIONS_WIDTH) / (layouts[0].width - MARGIN)
+    axis = None
+    for panel, whole, layout in zip(panels, boards, layouts, strict=True):
+        is_repeated = is_brief and not whole.bands and axis == (whole.columns, layout.edges)
+        axis = (whole.columns, layout.edges)
+        # The numbers of a request's stages would be mistaken for those of the steps.
+        board = replace(whole, axis="", columns=()) if is_repeated or whole.request else whole
+        frame = panel.steps[-1].beat.after
+        previous = None if panel is panels[0] else panel.previous.after
+        with sheet.beside(*panel.steps):
+            for condition in new_conditions(frame, previous):
+                sheet.add_remark(condition, ink=FAULT)
+            sheet.add_remark(cluster_news(frame, previous))
+            top = _top(board)
+            subjects = panel.subjects | {part.id for part in panel.news}
+            shapes = assemble(
+                board_sprites(board, layout, None, subjects if previous else ()).values()
+            )
+            place = f"translate({CAPTIONS_WIDTH} {sheet.y:.1f}) scale({scale:.3f})"
+            place += f" translate({-MARGIN / 2} {-top})"
+            style = {"font_size": 13, "stroke_width": 1.5}
+            sheet.shapes.append(
+                element("g", shapes, transform=place, text_anchor="middle", **style)
+            )
+            sheet.y += scale * (
+                max((row.bottom for row in layout.rows.values()), default=top) - top
+            )
+        sheet.sentences.append(board.description)
+        sheet.key.update(_key(replace(panel.board, rows=board.rows)))
+    if any(
+        len(board.rows) < len(one.board.rows) for one, board in zip(panels, boards, strict=True)
+    ):
+        sheet.key["what has not changed is pale, or left out"] = Markup()
+    sheet.finish()
+    return sheet
+
+
+def _top(board: Board) -> float:
+    """Where a board's drawing begins, in pixels."""
+    if any(band.label for band in board.bands):
+        return AXIS_Y - 24
+    return AXIS_Y - 5 if board.axis or any(board.columns) else ROWS_TOP
+
+
+def _trimmed(panel: Panel, *, is_brief: bool) -> Board:
+    """Drop the cards that a step does not concern, and in a brief panel all such rows."""
+    board = panel.board
+    ids = panel.subjects | {part.id for part in panel.news}
+    concerned = _rows_of([part for part in board.parts if part.id in ids], board)
+    if before := panel.previous.board:
+        remaining = {tile.id for tile in board.tiles}
+        concerned |= {tile.row for tile in before.tiles if tile.id not in remaining}
+    occupied = {tile.row for tile in board.tiles}
+    if board.request and is_brief:
+        concerned -= {row.id for row in board.rows if not (row.card or row.notes)} - {STORE}
+    if board.request or not is_brief:
+        concerned |= occupied
+    if not is_brief:
+        concerned |= {row.id for row in board.rows if not row.card or row.card.ring} | {
+            one.row for one in board.lines
+        }
+    rows = tuple(row for row in board.rows if row.id in concerned) or board.rows
+    kept = {row.id for row in rows}
+    if is_brief:
+        rows = tuple(_on_one_line(row, board) for row in rows)
+    return replace(
+        board,
+        rows=rows,
+        tiles=tuple(tile for tile in board.tiles if tile.row in kept),
+        lines=tuple(one for one in board.lines if one.row in kept),
+        markers=tuple(marker for marker in board.markers if marker.row in kept),
+        arrows=tuple(arrow for arrow in board.arrows if _rows_of([arrow], board) <= kept),
+    )
+
+
+def _on_one_line(row: BoardRow, board: Board) -> BoardRow:
+    """Move a card's text beside its title, if nothing else is there."""
+    is_occupied = row.notes or board.end_columns(row) or board.lane_arrows(row)
+    if not (row.card and row.card.lines) or row.card.ring or is_occupied:
+        return row
+    words = "; ".join(one.text for one in row.card.lines)
+    return replace(row, card=replace(row.card, lines=()), notes=(Text(words, row.card.tone),))
+
+
+def _rows_of(parts: Collection[Part], board: Board) -> set[str]:
+    """The IDs of the rows that some parts touch."""
+    homes = {tile.id: tile.row for tile in board.tiles}
+    rows: set[str] = set()
+    for part in parts:
+        match part:
+            case BoardRow():
+                rows.add(part.id)
+            case BoardArrow():
+                rows.update(homes.get(end, end) for end in (part.source, part.target))
+            case ColumnBand():
+                rows.update(
+                    tile.row for tile in board.tiles if part.first <= tile.first <= part.last
+                )
+            case _:
+                rows.add(part.row)
+    return rows
+
+
+def _key(board: Board) -> Iterator[tuple[str, Markup]]:
+    """The symbols on a board, each after its meaning."""
+    sample = PixelBox(0, 0, 10, 7)
+    is_log = board.axis == "log index"
+    if is_log:
+        yield "known to be committed", rectangle(sample, COMMITTED)
+        yield "not yet", rectangle(sample, ENTRY)
+    if any(tile.style == "dashed" for tile in board.tiles):
+        yield "no longer stored", rectangle(sample, WHITE, DIM, stroke_dasharray="2 1.5")
+    cursors = {one.row for one in board.lines if one.is_cursor}
+    for row in (row for row in board.rows if row.id in cursors):
+        meaning = "acknowledged" if is_log else "watched" if row.card else "applied"
+        cursor = line((-5, 0), (5, 0), INK, 2) + line((5, -3.5), (5, 3.5), INK, 2)
+        yield f"{meaning} up to here", Markup(cursor)
+    for marker in (marker for marker in board.markers if marker.style == "dot"):
+        meaning = "an event arrives" if marker.row in cursors else "the request takes effect"
+        yield meaning, element("circle", cx=2, r=3, fill=DIM)
+    if any(row.card and row.card.ring and row.card.ring.text.endswith("s") for row in board.rows):
+        yield "time left", element("circle", cx=2, r=3, fill="none", stroke=ENTRY)
+    if board.axis in ("revision", "resourceVersion") and (
+        used := {tile.first for tile in board.tiles}
+    ):
+        present = max(filter(board.is_present, range(len(board.columns))), default=0)
+        if not used.issuperset(range(min(used), present + 1)):
+            yield "an empty column is a write to a key that is not drawn", Markup()

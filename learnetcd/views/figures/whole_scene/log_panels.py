@@ -1,0 +1,196 @@
+"""The members' logs: after each step of a scene about them, or below a sequence diagram."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from learnetcd.stepping.labels import fit_label
+from learnetcd.stepping.stage import Beat, Frame
+from learnetcd.stepping.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
+from learnetcd.stepping.stage.occurrences import Party
+from learnetcd.stepping.stage.palette import term_color
+from learnetcd.stepping.stage.pictures.logs import MATCH, NEXT
+from learnetcd.views.figures.stage.colors import (
+    COMMITTED,
+    DIM,
+    FAULT,
+    INK,
+    LEADER,
+    LIGHT,
+    ON_LEADER,
+    RULE,
+    WHITE,
+    WIRE,
+)
+from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.svg import Markup
+from learnetcd.views.figures.whole_scene.remarks import new_conditions
+from learnetcd.views.figures.whole_scene.shapes import (
+    LABEL_SIZE,
+    SMALL_SIZE,
+    rectangle,
+    text,
+    width_of,
+    wrap,
+)
+from learnetcd.views.figures.whole_scene.sheet import CAPTION_LEFT, WIDTH, Sheet, Step
+from learnetcd.views.figures.whole_scene.thinning import sent_in
+
+MARGIN = 136
+CELLS_LEFT = MARGIN + 24
+CELLS_WIDTH = 165
+ROW_HEIGHT = 12.5
+CELL_HEIGHT = 10
+MAX_FINAL_ENTRIES = 4
+MAX_ENTRY_LENGTH = 14
+SAMPLE = PixelBox(0, 0, 10, 7)
+KNOWN_COMMITTED = "the member knows that it is committed"
+
+
+def log_panels(opening: Beat, steps: Sequence[Step]) -> Sheet:
+    """Draw the logs at the start, unless they are empty, and after each step."""
+    if opening.after.last_index:
+        steps = [Step(0, opening), *steps]
+    grids = [step.beat.after.log_grid for step in steps if step.beat.after.log_grid]
+    cells = [cell for grid in grids for row in grid.rows for cell in row.cells if cell.term]
+    indexes = sorted({cell.index for cell in cells}) or [1]
+    widest = max((width_of(_entry(cell)) for cell in cells), default=0)
+    pitch = min(CELLS_WIDTH / len(indexes), widest + 10)
+    columns = {
+        index: PixelBox(CELLS_LEFT + (column + 0.5) * pitch, 0, pitch - 2, CELL_HEIGHT)
+        for column, index in enumerate(indexes)
+    }
+    sheet = Sheet(MARGIN)
+    sheet.shapes.append(text((CELLS_LEFT - 3, 6), "log index", DIM, anchor="end"))
+    sheet.shapes += (text((box.x, 6), str(index), DIM) for index, box in columns.items())
+    sheet.y = ROW_HEIGHT
+    shows_next = any("nextIndex" in step.caption for step in steps)
+    previous = None
+    for step, grid in zip(steps, grids, strict=True):
+        with sheet.beside(step):
+            for condition in new_conditions(step.beat.after, previous):
+                sheet.add_remark(condition, ink=FAULT)
+            for row in grid.rows:
+                _add_cells(sheet, row, grid, columns)
+                worded = replace(row, note=_note(row, step.beat))
+                _add_member(
+                    sheet, worded, CELLS_LEFT + pitch * len(indexes) + 4, shows_next=shows_next
+                )
+            if step.number:
+                sheet.add_remark("; ".join(dict.fromkeys(_replies(step.beat))))
+        previous = step.beat.after
+    sheet.finish()
+    return sheet
+
+
+def _entry(cell: LogCell) -> str:
+    command = fit_label(cell.text, MAX_ENTRY_LENGTH)
+    return f"{command}, term {cell.term}" if command else f"term {cell.term}"
+
+
+def _add_cells(sheet: Sheet, row: LogRow, grid: LogGrid, columns: Mapping[int, PixelBox]) -> None:
+    for cell in (cell for cell in row.cells if cell.index in columns):
+        box = columns[cell.index]._replace(y=sheet.y + ROW_HEIGHT / 2)
+        if cell.state == "empty":
+            sheet.shapes.append(rectangle(box, "none", RULE))
+            continue
+        words = _entry(cell) if cell.term else "…"
+        if width_of(words) > box.width - 2:
+            words = f"{cell.text}@{cell.term}"
+            if not cell.text or width_of(words) > box.width - 2:
+                words = str(cell.term)
+            sheet.key[
+                "the number after @ is an entry's term"
+                if "@" in words
+                else "an entry's number is its term"
+            ] = Markup()
+        sheet.shapes.append(_cell(box, LIGHT[term_color(cell.term)], is_marked=cell.is_underlined))
+        sheet.shapes.append(text((box.x, box.y), words))
+        if cell.is_underlined:
+            meaning = dict(grid.legend)[UNDERLINE] if grid.is_table else KNOWN_COMMITTED
+            sheet.key[meaning] = _cell(SAMPLE, WHITE, is_marked=True)
+
+
+def _cell(box: PixelBox, fill: str, *, is_marked: bool) -> Markup:
+    return (
+        rectangle(box, fill, COMMITTED, stroke_width=1.5)
+        if is_marked
+        else rectangle(box, fill, WIRE)
+    )
+
+
+def _add_member(sheet: Sheet, row: LogRow, left: float, *, shows_next: bool) -> None:
+    """Write a member's name before its log, and its status from `left` on."""
+    name = PixelBox(CELLS_LEFT - 11, sheet.y + ROW_HEIGHT / 2, 16, CELL_HEIGHT)
+    fill, ink = (LEADER, ON_LEADER) if row.role == "leader" else ("none", INK)
+    sheet.shapes += [rectangle(name, fill, rx=5), text((name.x, name.y), row.name, ink, bold=True)]
+    facts = [row.status, row.note]
+    facts += (f"nextIndex {cell.index}" for cell in row.cells if shows_next and NEXT in cell.marks)
+    status = "; ".join(filter(None, facts))
+    ink = FAULT if row.tone == "bad" else INK
+    for words in wrap(status, WIDTH - left, LABEL_SIZE) or [""]:
+        sheet.shapes.append(text((left, sheet.y + ROW_HEIGHT / 2), words, ink, anchor="start"))
+        sheet.y += 8.5
+    sheet.y += ROW_HEIGHT - 8.5
+    log = "; ".join(_entry(cell) for cell in row.cells if cell.term)
+    sheet.sentences.append(f"{row.name} ({status}) has {log or 'no entries'}.")
+
+
+def _note(row: LogRow, beat: Beat) -> str:
+    """A row's note in words. It mentions a message only if the caption is about that."""
+    frame = beat.after
+    is_authors = any(member.id == row.member and member.notes for member in frame.members)
+    if is_authors or not {"←", "→"} & {*row.note}:
+        return (
+            row.note.replace("←", "receives")
+            .replace(MATCH, "matchIndex")
+            .replace(NEXT, "nextIndex")
+        )
+    told = (one for one in frame.messages if one.held or f"message-{one.id}" in beat.subjects)
+    if not any(
+        row.member in (one.sender, one.receiver) and not frame.is_blocked(one) for one in told
+    ):
+        return ""
+    if row.note.startswith("← "):
+        return f"“{row.note.removeprefix('← ')}” is on its way"
+    return row.note.replace("→", "on its way to")
+
+
+def _replies(beat: Beat) -> Iterator[str]:
+    """The replies that decide a step, but leave no trace in a log."""
+    for sent in sent_in(beat):
+        sender, receiver = (
+            beat.after.name(one) if isinstance(one, int) else one for one in sent.link
+        )
+        if sent.kind == "ballot":
+            yield f"{sender} votes for {receiver}"
+        elif sent.kind == "crossed-ballot":
+            yield f"{sender} votes no"
+        elif sent.kind == "reject" and "reject" in beat.caption:
+            yield f"{sender} replies “{sent.label.lstrip('✗ ')}”"
+        elif sent.kind == "response":
+            yield f"{receiver} gets “{sent.label.partition(' (to ')[0]}”"
+
+
+def add_final_logs(sheet: Sheet, frame: Frame, x: Mapping[Party, float], lane_width: float) -> None:
+    """Draw the end of each log below its lifeline, without the no-ops, if the logs differ."""
+    logs = [
+        {tile.index: tile.text for tile in one.log if tile.text != "no-op"}
+        for one in frame.members
+        if one.last_index or (one.up and not one.membership)
+    ]
+    if all(log == logs[0] for log in logs):
+        return
+    sheet.shapes.append(
+        text((CAPTION_LEFT, sheet.y + 6), "The logs at the end", DIM, anchor="start")
+    )
+    sheet.key[KNOWN_COMMITTED] = _cell(SAMPLE, WHITE, is_marked=True)
+    for index in sorted({index for log in logs for index in log})[-MAX_FINAL_ENTRIES:]:
+        for member in frame.members:
+            if tile := member.tile_at(index):
+                box = PixelBox(x[member.id], sheet.y + 6, min(lane_width - 4, 58), CELL_HEIGHT)
+                words = fit_label(tile.text, MAX_ENTRY_LENGTH)
+                sheet.shapes.append(_cell(box, WHITE, is_marked=tile.state == "committed"))
+                sheet.shapes.append(text((box.x, box.y), words, size=SMALL_SIZE))
+        sheet.y += ROW_HEIGHT

@@ -1,0 +1,61 @@
+"""Remarks: what a step has changed that is neither a message nor a part of a panel."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
+from learnetcd.stepping.stage import Beat, Frame
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.frames.marks import RULE_OFF
+from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
+
+COUNTED = {"votes": "votes", "commit": "copies", "read": "replies"}
+
+
+def new_conditions(frame: Frame, previous: Frame | None) -> list[str]:
+    """The lasting conditions that have just begun, such as a slow disk or a disabled rule."""
+    if previous is None:
+        return [*map(_in_words, frame.marks)]
+    new = (mark for mark in frame.marks if mark not in previous.marks)
+    # The step's caption says which rule.
+    return ["a safety rule is now off" if mark.startswith(RULE_OFF) else mark for mark in new]
+
+
+def _in_words(mark: str) -> str:
+    """Explain a mark such as `rule off: one-vote at S2`. Paper has no list of the rules' names."""
+    if not mark.startswith(RULE_OFF):
+        return mark
+    name, at, members = mark.removeprefix(RULE_OFF).partition(" at ")
+    effect = BROKEN_RULES[name].sentence if name in BROKEN_RULES else name
+    return f"A safety rule is turned off{at}{members}. {effect}"
+
+
+def cluster_news(frame: Frame, previous: Frame | None) -> str:
+    """The members' roles and the cut links, if they have changed or begin with a fault."""
+    is_healthy = all(member.up for member in frame.members) and not Backdrop.of(frame).cuts
+    is_known = _cluster(frame) == _cluster(previous) if previous else is_healthy
+    is_healed = previous and Backdrop.of(previous).cuts and not Backdrop.of(frame).cuts
+    return "" if is_known else _cluster(frame) + ("; network healed" if is_healed else "")
+
+
+def _cluster(frame: Frame) -> str:
+    members = ", ".join(f"{member.name}: {member.status}" for member in frame.members)
+    return "; ".join(filter(None, (members, Backdrop.of(frame).describe_network())))
+
+
+def author_labels(beat: Beat) -> list[tuple[str, str]]:
+    """The labels that the scene's author has given, each after the name of its owner."""
+    labels = [(member.name, note) for member in beat.after.members for note in member.notes]
+    for row in beat.board.rows if beat.board else ():
+        labels += ((row.label, note.text) for note in row.notes if isinstance(note, AuthorNote))
+    return list(dict.fromkeys(labels))
+
+
+def open_tallies(frame: Frame) -> Iterator[tuple[str, str]]:
+    """The counts that are short of a majority, each after the name of the member that counts."""
+    for meter in frame.tally:
+        if not meter.reached and meter.yes:
+            count = f"{len(meter.yes)} of {meter.slots} {COUNTED[meter.kind]}"
+            group = f"{meter.group} members: " if meter.group else ""
+            yield frame.name(meter.owner), f"{group}{count}, needs {meter.needed}"
