@@ -77,7 +77,7 @@ def gather(lessons_dir: Path, progress: Progress) -> Iterator[str]:
             pieces.append(piece)
     if not pieces:
         raise UserError(
-            "You have not solved any part of a member yet. Start with grant_vote, which "
+            "You have not solved any part of a member yet. Start with advance_commit, which "
             "chapter 17 presents."
         )
     text = merge_parts(pieces)
