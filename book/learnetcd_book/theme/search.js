@@ -191,7 +191,9 @@ function isForManual(query) {
   if (SEARCH_INDEX.course.some(isTerm)) return false; // such as ReadIndex
   if (PYTHON_NAME.test(query)) {
     const ending = `.${name.split(".").at(-1)}`;
-    return SEARCH_INDEX.manual.some(({ kind, text }) => kind === "api" && text.toLowerCase().endsWith(ending));
+    return SEARCH_INDEX.manual.some(
+      ({ kind, text }) => kind === "api" && text.toLowerCase().endsWith(ending),
+    );
   }
   // A subcommand of several words, such as `lesson check`. A single one, such as `watch`, is also a topic.
   const commands = SEARCH_INDEX.manual.filter(({ address }) => address.startsWith("manual/commands/"));

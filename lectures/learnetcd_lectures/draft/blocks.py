@@ -36,6 +36,8 @@ PREDICTIONS = {
 
 PARAGRAPH = re.compile(r"^```.*?^```$|\S.*?(?=\n\n|\Z)", re.M | re.S)
 """Matches a listing, which may contain empty lines, or any other paragraph."""
+LISTING = re.compile(r"```(python|text)?\n")
+"""Matches the start of code or of its output. Commands are for readers at a computer."""
 SIDE_TOPIC = re.compile(
     r"Optional|Your |The code|What etcd adds|In etcd's source|.*\breal (?:etcd|process|one)"
 )
@@ -102,6 +104,15 @@ def extract_blocks(chapter: Chapter) -> Iterator[Block]:
     yield from section.finish()
 
 
+def statement_blocks(chapter: Chapter) -> Iterator[Block]:
+    """The scenes on which the summary rests, each after a card with its statement."""
+    for statement in chapter.statements:
+        section = _Section(chapter, chapter.scene(statement.scene).title or chapter.title)
+        section.add(statement.text)
+        section.add(lesson.ScenePart(statement.scene))
+        yield from section.finish()
+
+
 def _items(chapter: Chapter) -> Iterator[str | lesson.Part]:
     """The chapter's parts, with prose as single paragraphs. Folded prose holds solutions."""
     parts = list(chapter.parts())
@@ -130,11 +141,11 @@ class _Section:
         self._previous: Literal["words", "picture", "omitted"] = "words"
         """What the last item was. A paragraph after any other than words comments on it."""
         self._described = ""
-        """The `figure:` line of the diagram that the waiting paragraphs describe."""
+        """The lines that show the diagram that the waiting paragraphs describe."""
 
     def add(self, item: str | lesson.Part) -> None:
         match item:
-            case str() if item.startswith("```python") and item.count("\n") <= MAX_LISTING_LINES:
+            case str() if LISTING.match(item) and item.count("\n") <= MAX_LISTING_LINES:
                 self._add_aside("listing", f"code:\n{item}")
             case str() if item.startswith("|") and (table := _table_listing(item)):
                 self._add_aside("table", table)
@@ -173,10 +184,12 @@ class _Section:
         *earlier, last = excerpts.fill_cards(self._paragraphs, detail)
         for text in earlier:
             block.add_cards(text, self._described)
-        if figure and len(last.points) > 1:  # the last point is the one that leads to the figure
+        if figure and len(last.points) > 2:  # the last point is the one that leads to the figure
             block.add_cards(last._replace(points=last.points[:-1]), self._described)
             last = excerpts.CardText(last.points[-1:], [])
-        block.add_cards(last, figure or self._described)
+        is_transition = last.is_sparse and not any(map(excerpts.is_essential, last.paragraphs))
+        if kind != "text" or not is_transition:
+            block.add_cards(last, figure or self._described)
         self._blocks.append(block)
         self._paragraphs = []
         self._previous = "picture"
@@ -198,7 +211,8 @@ class _Section:
             block.add_note([paragraph])
             return
         self._paragraphs.append(paragraph)
-        if block.kind == "diagram":
+        is_text_diagram = block.kind == "listing" and "```python" not in block.figure
+        if block.kind == "diagram" or is_text_diagram:
             self._described = block.figure
 
     def _is_needed(self, paragraph: str) -> bool:
@@ -217,6 +231,11 @@ class _Section:
         if self._paragraphs and self._previous == "words":
             self._paragraphs[-1] = excerpts.without_code(self._paragraphs[-1])
 
+    def _keep_announcement(self) -> None:
+        """Excerpts omit a sentence that announces something. This time, the class will see it."""
+        if self._paragraphs:
+            self._paragraphs[-1] = re.sub(":$", ".", self._paragraphs[-1])
+
     def _pop_introduction(self) -> list[str]:
         has_one = self._paragraphs and self._previous == "words"
         if has_one and not self._is_needed(self._paragraphs[-1]):
@@ -225,6 +244,7 @@ class _Section:
 
     def _add_aside(self, kind: Kind, figure: str) -> None:
         """Add a listing, a table or a plot. A lecture can take the text before it alone."""
+        self._keep_announcement()
         introduction = self._pop_introduction()
         if self._blocks or kind != "plot":  # an experiment's question belongs with its plot
             self._begin("text")
@@ -233,8 +253,7 @@ class _Section:
 
     def _add_scene(self, name: str) -> None:
         scene = self._chapter.scene(name)
-        if self._paragraphs:  # what introduces the scene is still true without its colon
-            self._paragraphs[-1] = re.sub(":$", ".", self._paragraphs[-1])
+        self._keep_announcement()
         if self._answers_last_quiz(name):
             block = self._blocks[-1]
             block.kind = "scene"

@@ -14,6 +14,7 @@ from typing import Literal, NamedTuple
 from learnetcd_lessons.content import lesson
 
 MAX_POINTS = 4
+MIN_CARD_LENGTH = 60
 MAX_CARD_LENGTH = 430
 MAX_POINT_LENGTH = 200
 MAX_NOTE_LENGTH = 520
@@ -24,6 +25,7 @@ OPENING_LENGTHS = (200, 130, 70)
 ASIDE = re.compile(r"\s+\((?:[^()]{25,}|[^()]*[Cc]hapters? \d[^()]*)\)")
 """Matches a long remark in parentheses, or a reference to a chapter."""
 DEFINITION = re.compile(r"\{term\}|\b(?:[Aa]n?|[Tt]he|called)\s\*[^*]+\*")
+CLAUSE_ON_CODE = re.compile(r", and [^,{`]*`\w+`[^,{]*\.$")
 CONNECTIVE = re.compile(r"(?:So(?! far| does| is)|But|Yet|Instead,) ")
 LINK = re.compile(r"\[([^\]]+)\]\([^)]+\)")
 SENTENCE_GAP = re.compile(r"(?:(?<=[.?!])|(?<=[.?!][\"*])|(?<=[.?!]\*\*))\s+(?=[\w\"`*{])")
@@ -53,6 +55,11 @@ class CardText(NamedTuple):
     points: list[str]
     paragraphs: list[str]
 
+    @property
+    def is_sparse(self) -> bool:
+        """Whether it says too little for a card of its own."""
+        return sum(map(len, self.points)) < MIN_CARD_LENGTH
+
 
 def is_rule(paragraph: str) -> bool:
     """Whether a paragraph is a quotation or a list of steps, as a chapter's rules are."""
@@ -80,7 +87,7 @@ def select_points(paragraphs: Sequence[str], detail: Detail) -> dict[str, list[s
             break
     selected = set(filter(is_essential, paragraphs))
     for before, after in pairwise(paragraphs):
-        if after.startswith("1. "):  # the steps need their introduction
+        if lesson.ITEM.match(after) and after in selected:  # a list needs its introduction
             points[before] = _points_of(before, OPENING_LENGTHS[0])
             selected.add(before)
     for paragraph in points:  # stop at the first that is too long, so as to leave no gap
@@ -94,7 +101,7 @@ def fill_cards(paragraphs: Sequence[str], detail: Detail) -> list[CardText]:
     """Distribute the paragraphs' points over cards. There is at least one, which may be empty."""
     cards = [CardText([], [])]
     for paragraph, points in select_points(paragraphs, detail).items():
-        if points and cards[-1].points and not _fits([*cards[-1].points, *points]):
+        if points and not cards[-1].is_sparse and not _fits([*cards[-1].points, *points]):
             cards.append(CardText([], []))
         cards[-1].points.extend(points)
         cards[-1].paragraphs.append(paragraph)
@@ -160,7 +167,8 @@ def without_code(paragraph: str) -> str:
     """Leave out the sentences that explain the names in a cell or a command."""
     if is_rule(paragraph):
         return paragraph
-    return " ".join(one for one in _sentences(paragraph) if "`" not in one or defines_term(one))
+    sentences = (CLAUSE_ON_CODE.sub(".", sentence) for sentence in _sentences(paragraph))
+    return " ".join(one for one in sentences if "`" not in one or defines_term(one))
 
 
 def adapt_for_speech(paragraphs: Sequence[str]) -> str:

@@ -30,7 +30,7 @@ def _by_priority(blocks: Sequence[Block], key_scenes: Collection[str]) -> Iterat
     tables = [block for block in main if block.kind == "table" and _leads_on(block, main)]
     texts = [block for block in main if block.kind == "text" and _leads_on(block, main)]
 
-    yield from blocks[:1]
+    yield from (block for block in blocks if block.heading == blocks[0].heading)
     yield from quizzes[:1] or [block for block in blocks if block.quiz][:1]
     yield from scenes[:1]
     yield from (block for block in main if block.kind == "diagram")
