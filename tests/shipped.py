@@ -30,6 +30,7 @@ COVERING = (
     "chapter 7: possible-logs",
     "chapter 7: two-truths",
     "chapter 13: first-start",
+    "chapter 24: apply-queue",
     *("chapter 2: slow-disks", "chapter 19: out-of-space", "chapter 20: lost-update"),
     *("chapter 10: lost-server", "chapter 20: update-conflict", "exercise 3.1", "lecture election"),
 )
