@@ -184,7 +184,7 @@ class _Section:
         *earlier, last = excerpts.fill_cards(self._paragraphs, detail)
         for text in earlier:
             block.add_cards(text, self._described)
-        if figure and len(last.points) > 2:  # the last point is the one that leads to the figure
+        if figure and len(last.points) > 1:  # the last point is the one that leads to the figure
             block.add_cards(last._replace(points=last.points[:-1]), self._described)
             last = excerpts.CardText(last.points[-1:], [])
         is_transition = last.is_sparse and not any(map(excerpts.is_essential, last.paragraphs))
