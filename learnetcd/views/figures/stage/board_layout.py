@@ -280,12 +280,23 @@ def _stack_rows(
                 top += area.spacing.group_gap  # below the group that ends here
             if row.group:
                 top += GROUP_TITLE
+        elif (
+            placed and area.spacing is ON_PAPER and _has_label_between(board, [*placed][-1], row.id)
+        ):
+            top += area.spacing.lane
         placed[row.id] = _lay_out_row(
             board, row, edges, area._replace(top=top, min_height=heights.get(row.id, 0))
         )
         top = placed[row.id].bottom
         group = row.group
     return placed
+
+
+def _has_label_between(board: Board, *rows: str) -> bool:
+    """Whether an arrow with a label joins tiles of these two rows."""
+    homes = {tile.id: tile.row for tile in board.tiles}
+    labeled = (arrow for arrow in board.arrows if arrow.label)
+    return any({homes.get(one.source), homes.get(one.target)} == {*rows} for one in labeled)
 
 
 def _lay_out_row(

@@ -413,7 +413,8 @@ def draw_marker(marker: Marker, spacing: Spacing, *, is_on_tile: bool) -> Markup
     if marker.style == "divider":
         path = f"M0,-{(spacing.tile + spacing.padding) // 2 - 1}V{spacing.tile // 2 + 1}"
         return element("path", d=path, stroke=color, stroke_width=3.5)
+    radius = min(8, spacing.tile / 4)  # on a low tile, a larger one would hide the text
     if marker.style == "cross":
-        disc = element("circle", cy=y, r=8, fill=WHITE)
+        disc = element("circle", cy=y, r=radius, fill=WHITE)
         return Markup(disc + cross(PixelBox(0, y), size=3.5, color=color))
-    return element("circle", cy=y, r=6.5, fill=color, stroke=WHITE, stroke_width=2)
+    return element("circle", cy=y, r=min(6.5, radius), fill=color, stroke=WHITE, stroke_width=2)

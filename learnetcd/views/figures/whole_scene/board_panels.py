@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from itertools import pairwise
+from itertools import pairwise, product
 from typing import NamedTuple
 
 from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, ColumnBand, Part, Text
+from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, ColumnBand, Part, Text, Tile
 from learnetcd.stepping.stage.pictures.request_path import STORE
+from learnetcd.stepping.stage.pictures.request_trace import NOT_INVOLVED
 from learnetcd.views.figures.stage.board_labels import fit_boards
 from learnetcd.views.figures.stage.board_layout import (
     AXIS_Y,
@@ -30,6 +31,8 @@ from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT, WIDTH, Sheet, 
 CAPTIONS_WIDTH = 108
 BOARD_WIDTH = 600
 """In pixels. A label of 13 pixels then has 7 points."""
+CROWDED_WIDTH = 680
+"""It then has 6 points, which is still better than a second page."""
 
 
 class Panel(NamedTuple):
@@ -42,7 +45,8 @@ class Panel(NamedTuple):
     @property
     def news(self) -> list[Part]:
         """The parts that have appeared or changed."""
-        old = self.previous.board.parts if self.previous.board else ()
+        before = self.previous.board
+        old = before.parts if before and before.request == self.board.request else ()
         return [part for part in self.board.parts if part not in old]
 
     @property
@@ -59,9 +63,9 @@ def board_panels(opening: Beat, steps: Sequence[Step], max_height: float) -> lis
         for previous, step in zip(beats, steps, strict=False)
         if step.beat.board
     ]
-    for attempt in _shorter_and_shorter(panels):
+    for width, attempt in product((BOARD_WIDTH, CROWDED_WIDTH), _shorter_and_shorter(panels)):
         for is_brief in (False, True):
-            if (sheet := _draw(attempt, is_brief=is_brief)).y <= MAX_HEIGHT:
+            if (sheet := _draw(attempt, width, is_brief=is_brief)).y <= MAX_HEIGHT:
                 return [sheet]
     if (sheet := _draw(panels, is_brief=True)).y <= max_height:
         return [sheet]
@@ -73,7 +77,8 @@ def _shorter_and_shorter(panels: list[Panel]) -> Iterator[list[Panel]]:
     """Yield the panels, and then merge one after another into a successor that shows its news."""
     yield panels
     for position, (first, second) in enumerate(pairwise(panels)):
-        if _is_still_shown(first, second.board):
+        has_cluster_changed = cluster_news(second.steps[-1].beat.after, second.previous.after)
+        if not has_cluster_changed and _is_still_shown(first, second.board):
             merged = second._replace(steps=first.steps + second.steps, previous=first.previous)
             yield from _shorter_and_shorter([*panels[:position], merged, *panels[position + 2 :]])
             return
@@ -87,13 +92,13 @@ def _is_still_shown(panel: Panel, later: Board) -> bool:
     return all(part in later.parts for part in panel.news)
 
 
-def _draw(panels: Sequence[Panel], *, is_brief: bool) -> Sheet:
+def _draw(panels: Sequence[Panel], width: float = BOARD_WIDTH, *, is_brief: bool) -> Sheet:
     sheet = Sheet(CAPTIONS_WIDTH)
     boards = fit_boards(
         [_trimmed(one, is_brief=is_brief and one is not panels[0]) for one in panels]
     )
-    layouts = lay_out_boards(boards, BOARD_WIDTH, ON_PAPER)
-    scale = (WIDTH - CAPTIONS_WIDTH) / (layouts[0].width - MARGIN)
+    layouts = lay_out_boards(boards, width, ON_PAPER)
+    scale = (WIDTH - CAPTIONS_WIDTH) / (layouts[0].width - MARGIN / 2 - 3)
     axis = None
     for panel, whole, layout in zip(panels, boards, layouts, strict=True):
         is_repeated = is_brief and not whole.bands and axis == (whole.columns, layout.edges)
@@ -148,7 +153,9 @@ def _trimmed(panel: Panel, *, is_brief: bool) -> Board:
     occupied = {tile.row for tile in board.tiles}
     if board.request and is_brief:
         concerned -= {row.id for row in board.rows if not (row.card or row.notes)} - {STORE}
-    if board.request or not is_brief:
+        concerned -= {row.id for row in board.rows if row.card and NOT_INVOLVED in row.notes}
+    has_advanced = board.request and any(tile.id in ids for tile in board.tiles)
+    if has_advanced or not is_brief:
         concerned |= occupied
     if not is_brief:
         concerned |= {row.id for row in board.rows if not row.card or row.card.ring} | {
@@ -161,11 +168,16 @@ def _trimmed(panel: Panel, *, is_brief: bool) -> Board:
     return replace(
         board,
         rows=rows,
-        tiles=tuple(tile for tile in board.tiles if tile.row in kept),
+        tiles=tuple(_without_tick(tile) for tile in board.tiles if tile.row in kept),
         lines=tuple(one for one in board.lines if one.row in kept),
         markers=tuple(marker for marker in board.markers if marker.row in kept),
         arrows=tuple(arrow for arrow in board.arrows if _rows_of([arrow], board) <= kept),
     )
+
+
+def _without_tick(tile: Tile) -> Tile:
+    """Only some steps tick a committed entry. Side by side, that would look like a difference."""
+    return replace(tile, text=tile.text.removesuffix(" ✓")) if tile.text.endswith(" ✓") else tile
 
 
 def _on_one_line(row: BoardRow, board: Board) -> BoardRow:

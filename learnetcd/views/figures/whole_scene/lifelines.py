@@ -22,7 +22,7 @@ BARS = {"leader": (LEADER, INK), "candidate": (WHITE, VOTE), WALL: (OUTLINES[FAU
 """The fill and the edge of each look that is a bar."""
 
 STARTS_CANDIDACY = ("timed-out", "forced", "campaigned")
-ENDS_CANDIDACY = ("elected", "gave-up", "followed", "voted", "crashed", "entered-term")
+ENDS_CANDIDACY = ("elected", "gave-up", "followed", "voted", "crashed", "stepped-down")
 
 
 class Lifelines:

@@ -54,8 +54,9 @@ def author_labels(beat: Beat) -> list[tuple[str, str]]:
 
 def open_tallies(frame: Frame) -> Iterator[tuple[str, str]]:
     """The counts that are short of a majority, each after the name of the member that counts."""
-    for meter in frame.tally:
-        if not meter.reached and meter.yes:
+    kinds = {meter.kind for meter in frame.tally}
+    for meter in frame.meters:
+        if meter.kind in kinds and not meter.reached and meter.yes:
             count = f"{len(meter.yes)} of {meter.slots} {COUNTED[meter.kind]}"
             group = f"{meter.group} members: " if meter.group else ""
             yield frame.name(meter.owner), f"{group}{count}, needs {meter.needed}"

@@ -17,7 +17,7 @@ from learnetcd.stepping.stage.diagram.packing import pack
 from learnetcd.stepping.stage.diagram.rows import REPLIES, BeatSection, rows_by_beat
 from learnetcd.stepping.stage.occurrences import Change, Occurrence, Transit
 
-KEPT_AT_EACH_END = 3
+KEPT_AT_EACH_END = 4
 
 AFTERMATH = ("learned-commit", "followed", "saw-old-term", "rejected-old-term", "entered-term")
 """These are drawn only in a step in which nothing else happens."""
