@@ -183,10 +183,12 @@ def test_a_member_starts_with_the_printed_timings_but_not_with_a_short_timeout_a
 
 def test_peers_that_accept_no_connections_work_until_the_third_member_stops(cluster):
     """Chapter 13's one-way connections. No peer dials the address on which s2 and s3 listen."""
-    cluster.stop(2, 3)
+    cluster.make_leader(1)  # no other leader could reach both of its followers
     for number in (2, 3):
+        cluster.stop(number)
         listen = f"--listen-peer-urls https://127.0.0.2{number}:2380"
         cluster.members[number].start(f"bash member.sh {listen}")
+        cluster.wait_until_ready(number)
     cluster.wait_until_healthy()
     cluster.operator.repeat(at(2, "etcdctl put greeting again"))
     assert cluster.value("greeting", 3) == "again"
