@@ -210,6 +210,8 @@ def question_to_scene(round_: Round) -> Scene:
     head += [f"{key}: {value}" for key, value in fields.items() if value]
     body = round_.then.split("; ")
     if round_.outcome:
+        if round_.why:
+            body.append(f"# That is because {round_.why}.")
         body.append(f'" {round_.outcome}')
     return parse("question", "\n".join([*head, "", *body]))
 
