@@ -199,6 +199,17 @@ def test_an_exported_page_has_the_race_unless_it_is_a_scene(page, tmp_path, rend
     assert page.evaluate("[stage.beat.kind, Boolean(stage.race)]") == ["timeout", not is_scene]
 
 
+def test_a_paused_race_has_the_same_times_for_a_screen_reader(page):
+    user = open_with_still_clock(page, Session(new_cluster()))
+    user.type(" ")
+    page.clock.run_for(1000)
+    user.type(" ")
+    member = user.stage.locator(".member").first
+    shown = member.locator(".milliseconds").text_content().strip()
+    assert shown.endswith(" ms left")
+    assert shown.replace("left", "until its timeout") in member.get_attribute("aria-label")
+
+
 def test_python_waits_at_the_time_of_a_paused_race(page):
     user = open_with_still_clock(page, Session(new_cluster()))
     user.bridge.has_cells = True

@@ -50,6 +50,16 @@ def test_no_text_names_the_leader_or_the_commit_before_the_picture_does():
     assert len(seen) == 3
 
 
+def test_a_written_caption_arrives_with_its_event_although_the_cluster_then_settles():
+    states = states_of_play(scene_app("all-crash", animates=True).player, 90)
+    shown = [
+        ("S3 wins term 2" in words(state), state.frame.members[2].role == "leader")
+        for state in states
+        if state.view.beat.caption.startswith("S3 wins term 2")
+    ]
+    assert set(shown) == {(False, False), (True, True)}
+
+
 def picture(state):
     return "\n".join(line.text for line in draw_picture(state, 80, 18))
 

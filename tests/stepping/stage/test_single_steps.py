@@ -18,6 +18,7 @@ from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator import decisions, formatting, sentences
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.animation.race import race_of
 from learnetcd.stepping.stage.captions import details
 from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
@@ -247,9 +248,27 @@ def test_the_tally_follows_the_caption_when_writes_overlap():
         assert [meter.heading for meter in beat.after.meters] == [f"S2 counts copies of {entry}"]
 
 
-def test_an_acknowledgment_leaves_before_its_sender_saves_the_next_entry():
+def test_an_acknowledgment_is_not_late_just_because_its_sender_has_saved_the_next_entry():
     rows = told(played(ELECTION, "put S2 x=1", "put S2 x=2", "→→→"))
-    assert "1>2 ack 2 arrives, sent before S1 saved entry 3" in rows
+    assert "1>2 ack 2 arrives" in rows
+
+
+@pytest.mark.parametrize(
+    ("scene", "note"), [("empty-log-refused", "2 has a newer log"), ("vote-once", "already voted")]
+)
+def test_the_diagram_says_why_a_vote_is_denied(scene, note):
+    stage = Stage.open(scene)
+    while not stage.view().at_end:
+        stage.next()
+    assert note in " ".join(told(stage))
+
+
+def test_a_minority_is_told_that_it_lacks_a_majority_from_its_first_election_on():
+    stage = played(ELECTION, "partition 1|23")
+    first, second, *_ = (beat for _ in range(8) if (beat := stage.next().beat).kind == "timeout")
+    assert first.caption.endswith("but cannot reach a majority.")
+    assert race_of(first).caption.startswith("Without heartbeats")
+    assert race_of(second).caption.startswith("Without a majority of votes")
 
 
 def test_going_back_undoes_one_step_of_a_programs_run():

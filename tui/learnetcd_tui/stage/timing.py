@@ -5,6 +5,8 @@ A beat plays hop by hop. During a hop, timers drain and arrows grow; then the cl
 
 from __future__ import annotations
 
+from bisect import bisect_left
+
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.board import group_new_arrows
 from learnetcd.stepping.stage.model import Hop
@@ -54,11 +56,12 @@ def _drain_seconds(hop: Hop) -> float:
 
 
 def landing_s(beat: Beat) -> float:
-    """When the picture shows what the caption reports. After that, messages only leave."""
+    """When the picture shows what the caption reports."""
     if beat.board:
         return duration_s(beat)
     steps = [hop.after.step for hop in beat.hops]
-    return sum(hop_seconds(beat)[: steps.index(beat.after.step) + 1])
+    decisive = bisect_left(steps, beat.caption_step or beat.after.step)
+    return sum(hop_seconds(beat)[: decisive + 1])
 
 
 def duration_s(beat: Beat) -> float:

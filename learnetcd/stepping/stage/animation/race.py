@@ -107,8 +107,10 @@ def _is_racing(member: Member, winner: Member) -> bool:
 
 def _caption(racers: Sequence[Member], *, is_everyone: bool) -> str:
     names = join_with_and(member.name for member in racers)
+    is_retry = any(member.role in ("candidate", "pre-candidate") for member in racers)
+    cause = "Without a majority of votes" if is_retry else "Without heartbeats"
     if len(racers) == 1:
-        return f"Without heartbeats, the election timer of {names} runs down."
+        return f"{cause}, the election timer of {names} runs down."
     if is_everyone:
-        return CAPTION
-    return f"Without heartbeats, the election timers of {names} run down."
+        return f"{cause}, the election timers run down." if is_retry else CAPTION
+    return f"{cause}, the election timers of {names} run down."

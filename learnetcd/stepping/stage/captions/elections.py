@@ -75,8 +75,13 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
     step = span.causes[0]
     member = who.members[0]
     silence = reasons.describe_missing_leader(span.before, member)
+    is_hopeless = not who.is_plural and _lacks_quorum(member, span.before)
     if event.pre_vote:
         template = "{who} {who:time} out and {who:ask} for pre-votes first."
+        if is_hopeless:
+            template = (
+                "{who} {who:time} out and {who:ask} for pre-votes, but cannot reach a majority."
+            )
         return say(template, reasons.PRE_VOTE.given(silence), who=who)
     template = "{who} times out, votes for itself and requests votes for term {term}."
     reason = reasons.TIMEOUT.given(silence)
@@ -96,8 +101,12 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
             template = "{who} time out together, and each votes for itself in term {term}."
     elif isinstance(step.decision, decisions.Campaign) and _is_early(member, span.before):
         template = "{who} is forced to time out and requests votes for term {term}."
-    elif _retries_without_quorum(member, span.before):
+    elif is_hopeless and world_queries.role_name(span.before, member) == "candidate":
         template = "{who} tries again in term {term}, but cannot reach a majority."
+    elif is_hopeless:
+        template = (
+            "{who} times out and requests votes for term {term}, but cannot reach a majority."
+        )
     elif split_votes(frame_from_world(span.before)):
         template = "After the split vote, {who} times out and requests votes for term {term}."
     if _awaits_own_vote(member, span.after):
@@ -110,10 +119,8 @@ def _awaits_own_vote(member: int, world: World) -> bool:
     return isinstance(role, Candidate) and member not in role.votes
 
 
-def _retries_without_quorum(member: int, world: World) -> bool:
-    if world.setup.others_outside or world_queries.role_name(world, member) != "candidate":
-        return False
-    return not world_queries.reaches_a_quorum(world, member)
+def _lacks_quorum(member: int, world: World) -> bool:
+    return not (world.setup.others_outside or world_queries.reaches_a_quorum(world, member))
 
 
 def _is_early(member: int, world: World) -> bool:
@@ -163,12 +170,16 @@ def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
     who = CaptionSubject(*voters)
     whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
     rejection = compose("{who} {who:reject} {whom}, and", who=who, whom=whom)
-    if not (event.pre_vote or _is_behind(event)) and (split := _split_vote(rejection, span)):
+    if not (event.pre_vote or reasons.is_log_behind(event)) and (
+        split := _split_vote(rejection, span)
+    ):
         return split
     they = "they" if who.is_plural else "it"
     term = event.verdict.facts.current_term
     log = Noun("log", "entry", tuple(dict.fromkeys(log_ends)))
-    reason = reasons.vote_denied(voters[0], event.verdict.facts, is_behind=_is_behind(event))
+    reason = reasons.vote_denied(
+        voters[0], event.verdict.facts, is_behind=reasons.is_log_behind(event)
+    )
     return say(template, reason, who=who, whom=whom, they=they, log=log, term=term)
 
 
@@ -185,13 +196,9 @@ def _split_vote(start: Sentence, span: Span) -> Caption | None:
     return Caption(sentence, reasons.SPLIT_VOTE, evidence=tallies)
 
 
-def _is_behind(event: elections.VoteRefused) -> bool:
-    return any(clause.name == "candidate's log is up to date" for clause in event.verdict.unmet)
-
-
 def _rejection_template(event: elections.VoteRefused) -> str:
     facts = event.verdict.facts
-    if _is_behind(event):
+    if reasons.is_log_behind(event):
         return "{who} {who:reject} {whom}: the candidate's {log} is behind."
     if facts.vote:
         return "{who} {who:reject} {whom}: {they} {who:have} already voted in term {term}."

@@ -104,7 +104,10 @@ def _describe_etcd_difference(span: Span) -> str:
     if cause and cause.kind == "timeout" and not world.config(cause.member).pre_vote:
         return f"In etcd, PreVote would keep {member_name(cause.member)}'s term from rising."
     if leader := _leader_without_majority(world):
-        return f"In etcd, CheckQuorum would make {member_name(leader)} step down; here it is off."
+        name = member_name(leader)
+        return (
+            f"In etcd, CheckQuorum would make {name} step down, as it does in the profile etcd-3.5."
+        )
     return ""
 
 

@@ -86,6 +86,24 @@ WORDS = {
 }
 """For each topic, how the words that name it begin. The first topic that a caption names counts."""
 
+INSTANTS = (
+    "timeout",
+    "vote",
+    "log-behind",
+    "vote-denied",
+    "elected",
+    "two-leaders",
+    "follow",
+    "step-down",
+    "unknown",
+    "crash",
+    "violation",
+)
+"""The topics that one step completes."""
+
+OUTCOMES = ("response", "elected", "crash", "restart", "partition", "heal", "action")
+"""An author may describe these kinds of event in any words."""
+
 
 def named_event(caption: Caption, events: Sequence[BeatText]) -> BeatText | None:
     """The event that a caption names. Of several with the same topic, it is the last."""
@@ -96,6 +114,29 @@ def named_event(caption: Caption, events: Sequence[BeatText]) -> BeatText | None
         if topic in by_topic and names_topic(caption.text, topic):
             return by_topic[topic]
     return None
+
+
+def last_mentioned(caption: Caption, events: Sequence[BeatText]) -> int | None:
+    """The position of the last event that a caption may be about; None if that is unclear."""
+    named = named_event(caption, events)
+    if named is None or not _is_instant(named, caption.text):
+        return None
+    # A winner's majority is not that of the no-op that it then commits.
+    text = caption.text.replace("majority", "") if named.kind == "elected" else caption.text
+    return max(
+        position
+        for position, event in enumerate(events)
+        if event is named
+        or event.kind in OUTCOMES
+        or (event.topic in WORDS and names_topic(text, event.topic))
+    )
+
+
+def _is_instant(event: BeatText, text: str) -> bool:
+    """Whether a caption is true from its event on, unlike "S4 catches up" or "all commit it"."""
+    if event.topic == "commit":
+        return not re.search(r"\b(all|each|every)\b|\. ", text, re.IGNORECASE)
+    return event.topic in INSTANTS
 
 
 def names_topic(caption: str, topic: str) -> bool:

@@ -84,7 +84,8 @@ def _reason_from(change: Change, sent: Transit, name: str) -> str:
         if kind in NEW_ROLES:
             return f"sent before {name} {NEW_ROLES[kind]}"
         if sent.kind in ("ack", "reject"):  # or it would seem to describe the new log
-            if kind == "saved" and change.indexes:
+            # An acknowledgment names its index, which stays true when the log grows.
+            if kind == "saved" and change.indexes and sent.kind == "reject":
                 return f"sent before {name} saved entry {change.indexes[-1]}"
             if kind in ("discarded", "installed-snapshot"):
                 return f"sent before {name}'s log changed"

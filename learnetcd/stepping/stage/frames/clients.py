@@ -38,7 +38,8 @@ from learnetcd.stepping.stage.model import Client, ClientState
 
 NOT_FOUND = Label("not found")
 
-MAX_CLIENTS = 3
+MAX_CLIENTS = 20
+"""A frame has at most this many requests. If it is full, more may be waiting."""
 _RECENT_REQUESTS = 20
 
 CLIENT_STATES: dict[str, ClientState] = {
@@ -58,6 +59,11 @@ def clients_from_world(world: World) -> tuple[Client, ...]:
     if records and records[-1].outcome == "done":
         records.append(_last_to_finish(records))
     records = [record for record in records[:-1] if record.is_open] + records[-1:]
+    recent = {record.request_id for record in records}
+    older = (
+        world.clients[id_] for id_ in world.clients.pending[-MAX_CLIENTS:] if id_ not in recent
+    )
+    records = [*filter(is_drawn, older), *records]
     clients = latest_clients([client_from_record(record) for record in records])
     return tuple(annotate_client(client, world) for client in clients)
 

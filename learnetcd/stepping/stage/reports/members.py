@@ -24,6 +24,7 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.meters import voters_in
 from learnetcd.stepping.stage.occurrences import BY_LEASE, ChangeKind
 from learnetcd.stepping.stage.reasons.disks import lost_indexes
+from learnetcd.stepping.stage.reasons.elections import is_log_behind
 from learnetcd.stepping.stage.reports.report import MAX_NAMED_ENTRIES, Report, entry_names
 
 
@@ -90,6 +91,8 @@ def _report_vote(report: Report, member: int, event: TraceEvent) -> None:
             kind: ChangeKind = "pre-voted" if event.pre_vote else "voted"
             names = [f"decided-{member}-{candidate}"]
             report.add_change(kind, member, member_name(candidate), names=names)
+        case elections.VoteRefused() if objection := _objection(event):
+            report.add_change(objection, member)
         case elections.CandidateIgnored(candidate=candidate):
             report.add_change("ignored", member, member_name(candidate))
         case elections.TermRaised(new=term):
@@ -99,6 +102,15 @@ def _report_vote(report: Report, member: int, event: TraceEvent) -> None:
             report.add_change(kind, member, str(term))
         case elections.LeaderLearned(leader=leader):
             report.add_change("followed", member, member_name(leader))
+
+
+def _objection(event: elections.VoteRefused) -> ChangeKind | None:
+    """Why a vote is denied; None if only a student's rule knows."""
+    if is_log_behind(event):
+        return "has-newer-log"
+    if event.verdict.facts.vote:
+        return "has-voted"
+    return "has-leader" if event.verdict.facts.leader else None
 
 
 def _report_log(report: Report, member: int, event: TraceEvent) -> None:

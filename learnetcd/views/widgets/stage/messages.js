@@ -33,7 +33,7 @@ const INWARD_FIRST = [0, -16, 16, -32, 32, 46, 62, -46, -62];
 
 /** A flight can span several hops, so this moment has the frames of the whole beat.
  * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
-export function messages(moment, { flights, effect }) {
+export function messages(moment, { flights, settled }) {
   const { beat, layout, time } = moment;
   const [before, after] = [beat.ready, beat.after].map((frame) => restingPlaces(frame, layout, beat));
   const unfinished = flights.filter(({ moves }) => moves.some(({ until }) => time < until));
@@ -42,7 +42,7 @@ export function messages(moment, { flights, effect }) {
   /** @type {Set<Place>} */
   const filled = new Set();
   const resting = visible(beat.after).flatMap((message) => {
-    if (time < effect && !flown.has(message.id)) return [];
+    if (time < settled && !flown.has(message.id)) return [];
     const box = after.get(message.id) ?? (message.position !== 1 && before.get(message.id));
     if (!box || moving.has(message.id)) return [];
     const fate = beat.after.lost?.includes(message) ? "stopped" : "resting";
@@ -51,13 +51,13 @@ export function messages(moment, { flights, effect }) {
     if (isCovered) return [token(moment, message, box, 1, "resting copy")];
     const { remark = [] } = withText(message, beat.after);
     const rows = remark.map((row, index) => text(0, REMARK_ROW * (index - (remark.length - 1) / 2), row));
-    const notes = box.remark && time >= effect ? [group(box.remark, "remark", rows)] : [];
+    const notes = box.remark && time >= settled ? [group(box.remark, "remark", rows)] : [];
     return [token(moment, message, box, 1, fate), ...notes];
   });
   const flying = unfinished.flatMap(({ message, moves, fate, start, end }) => {
     const origin = before.get(message.id);
     // What the caption says is sent appears with the caption.
-    if (time < Math.min(moves[0].from, effect) && !origin) return [];
+    if (time < Math.min(moves[0].from, settled) && !origin) return [];
     const { from, until } = moves[moves.length - 1];
     const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
     const own = sizeOf(message, layout.isLarge);

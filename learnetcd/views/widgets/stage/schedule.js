@@ -47,8 +47,10 @@ export function schedule(beat) {
     begins = changes + settlingMs(ready, after);
   }
   const end = Math.max(begins, ...flights.flatMap(({ moves }) => moves.map(({ until }) => until)));
-  const decisive = hops.find((hop) => hop.frames.after.step === beat.after.step) ?? hops[count - 1];
-  return { hops, flights, arrival: decisive.times.receives, effect: decisive.times.changes, end };
+  /** @param {number} step */
+  const timesOf = (step) => (hops.find((hop) => hop.frames.after.step >= step) ?? hops[count - 1]).times;
+  const { receives: arrival, changes: effect } = timesOf(beat.caption_step || beat.after.step);
+  return { hops, flights, arrival, effect, settled: timesOf(beat.after.step).changes, end };
 }
 
 /** A beat's frames in order: `before` and `ready` for each hop, and then `after`. @param {Beat} beat */
