@@ -25,6 +25,7 @@ TOUR = (ROOT / "docs/tour.md").read_text("utf-8")
 # Runs a program, and prints each call of the functions that its first argument lists.
 TRACER = """
 import os, runpy, sys, threading
+sys.stdout.reconfigure(write_through=False)  # so that its lines stay whole
 import learnetcd.etcd.member.member, trio  # importing is slow under a profile function
 
 _, symbols, *sys.argv = sys.argv
@@ -195,7 +196,7 @@ def test_a_member_that_cannot_start_says_why(members):
         return result.stderr
 
     members.start("m1")
-    assert "Try --first-port" in error_of("m1")
+    assert "another --first-port" in error_of("m1")
     assert "at least 1" in error_of("m2", "--tick-ms=0")
     members.kill("m1")
     (members.folder / "m1.etcd").rename(members.folder / "m2.etcd")
