@@ -112,7 +112,8 @@ def test_the_index_leads_to_the_chapter_that_explains_a_key_term_but_not_to_its_
 
 def test_the_index_keeps_two_senses_of_a_word_apart():
     body = "".join(f'#chapter("{n}", [A], [])' + blocks("A lock on a backend.") for n in (15, 24))
-    assert "backend,2lock,1lock(mutex),2" in typeset(indexed(body) + "#pagebreak()" + index())
+    body += "#appendix([A], [B])" + blocks("A lock.")
+    assert "backend,2lock,1,3lock(mutex),2" in typeset(indexed(body) + "#pagebreak()" + index())
 
 
 def test_a_link_to_the_error_messages_gives_the_page_of_the_section_that_it_names():

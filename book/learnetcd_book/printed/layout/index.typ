@@ -20,7 +20,9 @@
     let (key, _) = patterns.find(((_, pattern)) => it.text.contains(pattern))
     // In code, the word is only the name of something.
     context if "mono" not in lower(repr(text.font)) {
-      let entry = other-senses.at(key + " in " + chapter-number.get(), default: key)
+      let senses = other-senses.pairs().filter(((place, _)) => place.starts-with(key + " in "))
+      let sense = senses.find(((place, _)) => place.split().last() == chapter-number.get())
+      let entry = if sense == none { key } else { sense.last() }
       if entry != "" { mention("subject", entry) }
     }
     it
