@@ -84,7 +84,8 @@ function label({ arrow, near, turn }, grid, lines) {
     [to + 2, grid.right, to],
     [start + 4, from - 6, from],
   ];
-  const room = Math.max(60, ...places.map(([left, right]) => right - left));
+  // Even on a phone, a word such as "committed" stays whole.
+  const room = Math.max(96, ...places.map(([left, right]) => right - left));
   const spans = wrap(arrow.label, "bold", room - 14);
   const pill = block(`label ${arrowId(arrow)}`, `pill ${arrow.tone}`, spans, { x: 7, y: 2 });
   const spots = places.flatMap(([left, right, wanted]) =>
