@@ -72,6 +72,7 @@ def tell(box: TracedStage, context: BeatContext) -> Story:
 
 def _load(world: World, member: Member, box: TracedStage) -> Story:
     name = member_name(member.id)
+    caption: str
     template = "{name} restarts, and loads its store from its {file}: {keys}."
     if loaded := world.machine(member.id).loaded:
         caption = compose(template, name=name, file="database", keys=_keys(member))
