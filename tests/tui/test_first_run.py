@@ -37,7 +37,7 @@ async def follow_tour(user):
     while (hint := user.app.state.hint) != tour.FINISHED:
         assert hint.startswith("Tour"), kinds
         assert len(kinds) < 40, hint
-        assert hint in " ".join(user.screen.split()) or user.app.state.notice
+        assert " ".join(hint.split()) in " ".join(user.screen.split()) or user.app.state.notice
         key = hint.lower().partition("press ")[2].split()[0].removeprefix("shift-")
         names = {"→": "right", "→.": "right", "p,": "P enter", "↑": "up enter"}
         await user.type(*names.get(key, key.upper()).split())

@@ -10,6 +10,7 @@ import re
 from collections import Counter
 
 from learnetcd.stepping.session.explain.subjects import Subject
+from learnetcd.stepping.stage.pictures.disk import DiskDrawing
 from learnetcd.stepping.stage.sentence import Sentence
 from tests.stepping.stage.claims.advice import can_follow
 from tests.stepping.stage.claims.frames import check_animations, merged_beats
@@ -85,14 +86,16 @@ class Audit:
         check_animations(history.timeline, self.stage.beats(), self.expect)
         merged = merged_beats(self.stage, history.timeline.setup.seed)
         check_animations(history.timeline, merged, self.expect)
-        checks = {"store": self.check_store, "disk": self.check_disk, "history": self.check_history}
-        for picture in (*checks, "member"):
+        checks = {"store": self.check_store, "history": self.check_history}
+        for picture in (*checks, "disk", "member"):
             for passage in self.stage._outline.lazy_beats(picture):
                 text = passage.text
                 first = passage.context.before.step + 1
                 self._beats.append(Words(first, passage.last, text.caption, text.why, text.topic))
                 self.record = self._past.get(passage.last, self.record)
                 is_known = self.record.world.step == passage.last
+                if picture == "disk" and is_known and self.record.is_sound:
+                    self.check_disk(passage.board, DiskDrawing(passage.context).shows_knowledge)
                 if picture in checks and is_known and self.record.is_sound:
                     checks[picture](passage.board)
         check_reasons(history, self._beats, self.expect)
@@ -284,7 +287,7 @@ class Audit:
                 ):
                     self.expect("store belief", (row.card.tone == "bad") == is_old, lines)
 
-    def check_disk(self, board):
+    def check_disk(self, board, shows_knowledge):
         record = self.record
         log = record.log(1)
         for tile in board.tiles:
@@ -292,7 +295,12 @@ class Audit:
             if tile.style == "dashed" or not index.isdigit() or int(index) not in log:
                 continue
             entry = log[int(index)]
-            self.expect("disk committed", (tile.tone == "good") == record.is_committed(entry), tile)
+            is_committed = record.is_committed(entry)
+            if shows_knowledge:  # in a recovery, each row has its own member's commit index
+                label = next(one.label for one in board.rows if one.id == row)
+                owner = record.world.member(int(label[1]) if row == "peer" else 1)
+                is_committed = int(index) <= owner.raft.log.commit_index
+            self.expect("disk committed", (tile.tone == "good") == is_committed, tile)
             if row == "WAL":
                 self.expect(
                     "disk synced", (tile.style == "filled") == record.has_on_disk(1, entry), tile
