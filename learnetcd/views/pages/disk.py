@@ -88,6 +88,8 @@ def _add_database(subject: Subject, page: Page) -> None:
         page.add(Heading(f"{member.name}'s database"))
         text = f"consistent index {saved.store.consistent_index}: {keys}"
         page.add(TableRow(text, max_lines=MAX_OUTCOME_LINES))
+        if subject.beat.topic == "backend":  # a short pane would otherwise show only the WAL
+            page.anchor_last_row()
 
 
 def _add_snapshot_keys(subject: Subject, record: RecordView, page: Page) -> None:

@@ -45,3 +45,10 @@ def test_a_restarted_member_knows_no_leader():
     controller = after("crash S2", "restart S2")
     controller.do("choose_member", "2")
     assert "knows no leader" in text_of(controller, "state")
+
+
+def test_the_disk_lists_what_the_last_backend_commit_has_saved():
+    controller = after("put S1 x=1", "settle", "backend commit S1", "put S1 y=2", "settle")
+    controller.do("choose_member", "1")
+    (saved,) = [row.text for row in rows_of(controller, "disk") if "consistent index" in row.text]
+    assert saved.endswith(": x=1")
