@@ -139,12 +139,12 @@ def test_a_readme_lists_the_chapters_in_reading_order(folder):
 
 
 def test_a_scene_that_an_earlier_printed_chapter_shows_is_not_drawn_again():
-    strip, chapter = lesson.ScenePart("fig8", in_strip=True), chapter_by_number(8)
+    scene, chapter = lesson.ScenePart("fig8"), chapter_by_number(8)
     assert [*printed_chapter.repeated_figures([chapter])] == [{}]
     _, repeats = printed_chapter.repeated_figures([chapter, chapter])
-    assert repeats[strip] == 8
-    text = printed_chapter.ChapterPrinter(chapter, repeats).part(strip)
-    assert '#page-of("figure-8-fig8-True")' in text
+    assert repeats[scene] == 8
+    text = printed_chapter.ChapterPrinter(chapter, repeats).part(scene)
+    assert '#page-of("figure-8-fig8-False")' in text
     assert "#sheet" not in text
 
 
