@@ -17,6 +17,7 @@ from learnetcd.etcd.storage.bolt.read_transaction import ReadTransaction
 from learnetcd.etcd.storage.errors import CorruptDataError
 from learnetcd.etcd.storage.memory_files import MemoryFiles
 from learnetcd.etcd.store_v3 import Mvcc, buckets
+from learnetcd.etcd.store_v3.hash_kv import encode_record
 from learnetcd.etcd.wire.rpcpb.internal import InternalRaftRequest
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeRequest, PutRequest
 from learnetcd.views.figures.database_pages import used_pages
@@ -108,7 +109,7 @@ def _last_leaf(data: bytes) -> int:
 
 
 def _encode_records(store: Mvcc) -> list[tuple[bytes, bytes]]:
-    return [buckets.encode_record(record) for record in store.keys.changes(0)]
+    return [encode_record(record) for record in store.keys.changes(0)]
 
 
 def _key_bucket(data: bytes) -> list[tuple[bytes, bytes]]:
