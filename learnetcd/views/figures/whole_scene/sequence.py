@@ -150,7 +150,7 @@ class Diagram:
         known.update(remarks.author_labels(previous))
         labels = [label for label in remarks.author_labels(beat) if label not in known]
         is_failure = any(note.kind == "no-response" for note in notes)
-        is_open = all(note.tone == "vote" for note in notes)
+        is_open = all(note.tone == "vote" or note.kind == "has-voted" for note in notes)
         is_told = is_failure or "majority" in beat.caption or (band.step.is_decisive and is_open)
         places = {self._name(lane): x for lane, x in self._x.items()}
         if is_told and not any(note.kind in ("elected", "committed") for note in notes):

@@ -10,7 +10,7 @@ from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.palette import PALETTE, recede
 from learnetcd.views.figures.figure import Figure
 from learnetcd.views.figures.stage.board_layout import between
-from learnetcd.views.figures.stage.colors import DARK, DIM, ENTRY, INK, WHITE, WIRE
+from learnetcd.views.figures.stage.colors import DARK, DIM, ENTRY, INK, RULE, WHITE
 from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.stage.stage_sprites import SANS
 from learnetcd.views.figures.stage.stage_still import placed
@@ -83,7 +83,7 @@ class Sheet:
         yield
         self.y = max(self.y, bottom) + PADDING
         self._background.append(rectangle(between(0, top, WIDTH, self.y), paper))
-        self._background += (line((0, y), (WIDTH, y), WIRE, 0.3) for y in (top, self.y))
+        self._background += (line((0, y), (WIDTH, y), RULE, 0.8) for y in (top, self.y))
 
     def _add_caption(self, step: Step, top: float) -> float:
         """Return the caption's bottom."""

@@ -117,6 +117,9 @@ def _repetitions(beats: Sequence[Beat]) -> Iterator[str]:
     majority = ""
     for beat in beats:
         own = changes_in(beat)
+        refusals = [change.id for change in own if change.kind == "has-voted"]
+        if len(refusals) > 2:  # a split vote, whose many notes would scatter its arrows
+            yield from refusals
         saved = {(one.party, index) for one in own if one.kind == "saved" for index in one.indexes}
         leaders = {member.id for member in beat.before.members if member.role == "leader"}
         for change in own:
