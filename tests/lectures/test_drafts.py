@@ -12,8 +12,8 @@ from learnetcd_lectures.draft.selection import select_blocks
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart, ScenePart
 from learnetcd_lectures.rehearsal import rehearse
+from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
-from learnetcd_lessons.content.lesson import scenes_that_answer_a_quiz
 from tests.lectures.helpers import rehearsed_lecture
 
 
@@ -30,7 +30,11 @@ def test_a_chapters_lecture_teaches_asks_and_then_shows(chapter: Chapter):
     assert any(part.speaker_note for part in parts)
     first_quiz = [type(part) for part in parts].index(QuestionPart)
     assert any(isinstance(part, Card) and part.points for part in parts[1:first_quiz])
-    answering = scenes_that_answer_a_quiz(chapter.parts())
+    answering = {
+        part.scene
+        for before, part in pairwise(chapter.parts())
+        if isinstance(before, lesson.QuizPart) and isinstance(part, lesson.ScenePart)
+    }
     for before, part in pairwise(parts):
         if isinstance(part, ScenePart) and part.scene.split()[-1] in answering:
             assert isinstance(before, AnswerPart)

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 
 from learnetcd_lectures.draft.blocks import Block, is_attempt
 from learnetcd_lectures.draft.excerpts import defines_term, is_rule
+
+MEMBER = re.compile(r"\bS\d\b")
 
 
 def select_blocks(
@@ -49,9 +52,16 @@ def _by_priority(blocks: Sequence[Block], key_scenes: Collection[str]) -> Iterat
 
 
 def _context(block: Block, blocks: Sequence[Block]) -> Iterator[Block]:
-    """The blocks that one depends on: the start of its section, and any rule before it there."""
+    """The blocks that one depends on: the start of its section, and its earlier rules.
+
+    Words about particular members also need the table or the sketch that introduces them.
+    """
+    is_example = any(map(MEMBER.search, block.paragraphs))
     for earlier in blocks[: blocks.index(block)]:
-        if earlier.heading == block.heading and (_opens(earlier, blocks) or _has_rule(earlier)):
+        if earlier.heading != block.heading:
+            continue
+        shows_example = is_example and MEMBER.search(earlier.figure)
+        if _opens(earlier, blocks) or _has_rule(earlier) or shows_example:
             yield earlier
 
 
