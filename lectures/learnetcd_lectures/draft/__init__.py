@@ -1,9 +1,8 @@
-"""The parts from which `chapter_lecture` drafts a lecture.
+"""The steps by which a chapter becomes the draft of a lecture.
 
-| module | contents |
+| topic | modules, in reading order |
 |---|---|
-| `excerpts` | a card's points and the speaker's notes, from a chapter's paragraphs |
-| `blocks` | a chapter as cards, figures, quizzes and scenes, each with its duration |
-| `selection` | the blocks that fit in the time |
-| `figure_copies` | gives a saved draft its own copies of the figures |
+| points and notes, from paragraphs | `excerpts` |
+| cards, quizzes and scenes, and which of them fit in the time | `blocks` `selection` |
+| a saved draft's own figures | `figure_copies` |
 """

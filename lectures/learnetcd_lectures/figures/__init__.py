@@ -1,9 +1,8 @@
 """What a card can show besides its words: a picture or a listing.
 
-| module | contents |
+| topic | modules, in reading order |
 |---|---|
-| `image` | an image with its description, and the check of a lecturer's own file |
-| `listing` | code, drawn as such an image |
-| `chapter_figures` | the pictures that a chapter's cells draw, by their captions |
-| `loading` | finds the image for a `figure:` or `code:` line |
+| an image, from a lecturer's file or from code | `image` `listing` |
+| the pictures that a chapter's cells draw | `chapter_figures` |
+| the image for a line of a lecture | `loading` |
 """
