@@ -115,7 +115,7 @@ def _store_items(world: World, member: int) -> Iterator[MenuItem]:
         yield item(f"applier {name} slow 1", text, "apply fast")
     else:
         text = f"slow down the applier of {who}"
-        yield item(f"applier {name} slow {SLOW_APPLY_MS}", text, "apply queue", detail=detail)
+        yield item(f"applier {name} slow {SLOW_APPLY_MS}", text, "apply", detail=detail)
     if not (machine.paused or machine.backend):
         command = f"backend commit {name}"
         yield item(command, f"run a backend commit on {who}", "database bbolt")
