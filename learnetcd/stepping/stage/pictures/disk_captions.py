@@ -109,7 +109,8 @@ def _describe_progress(
         template = "{member} skips {entries}, up to its consistent index."
         return say(template, disks.CONSISTENT_INDEX, member=name, entries=entries)
     queue = context.world.member(member).apply_queue
-    if len(queue) and kinds & {replication.CommitLearned, replication.EntryCommitted}:
+    is_waiting = len(queue) > 0 and context.world.machine(member).has_slow_applier
+    if is_waiting and kinds & {replication.CommitLearned, replication.EntryCommitted}:
         entry = _entries(queue.end - 1, queue.end - 1, "committed")
         template = "{member} knows that {entry} is committed, but has not applied it yet."
         return say(template, disks.APPLY_QUEUE, member=name, entry=entry)
