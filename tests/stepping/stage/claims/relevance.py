@@ -148,7 +148,8 @@ CONCERNS = [
     Concern("unless a client renews it", "Time passes"),
     Concern("when a TTL ends", "expire", "KeysExpired"),
     # Requests
-    Concern("followers forward writes", SENDS),
+    Concern("followers forward writes", f"{SENDS}|waits? for"),
+    Concern("wait in a queue for the applier", "queues|has not applied"),
     Concern("cannot accept the write", "drop", "ProposalDropped"),
     Concern("responds to a write only after", f"{SUCCEEDS}|creates the directory", ANSWERED),
     Concern("tombstone|No key matches", "delete|OK", ANSWERED),
