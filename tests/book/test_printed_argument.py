@@ -202,7 +202,7 @@ def test_no_answer_says_because_twice():
 
 
 def test_the_reference_to_an_answer_is_between_its_question_and_the_cell():
-    pattern = r'client be told\?"\]\)\s+#aside-above.*\s+#listing\("jepsen'
+    pattern = r'client be told\?"\]\)\s+#aside-above.*\s+#output-figure\(\[#listing\("jepsen'
     assert re.search(pattern, "".join(files().values()))
 
 

@@ -56,7 +56,7 @@ def test_every_scene_is_a_figure_and_every_exercise_is_printed(pages: list[str],
     chapter, text = chapter_by_number(number), " ".join(pages)
     scenes = [part for part in chapter.body() if isinstance(part, lesson.ScenePart)]
     figures = re.findall(rf"(?<!See )Figure {number}\.(\d+)\.", text)
-    diagrams = {3: 2, 11: 0}[number]  # the roles, and a plot
+    diagrams = {3: 3, 11: 0}[number]  # the roles, a cell's cluster, and a plot
     assert figures == [str(count) for count in range(1, len(scenes) + diagrams + 1)]
     for part in chapter.body():
         if isinstance(part, lesson.ExercisePart):
@@ -107,11 +107,11 @@ def test_only_the_sentence_for_a_screen_is_left_out():
     assert markup.blocks("Try it: press Enter for each\ncommand.") == markup.blocks("Try it.")
 
 
-def test_a_build_along_has_its_solved_output_in_the_answers_and_reports_no_progress():
+def test_a_build_along_has_its_solved_output_in_place_and_reports_no_progress():
     text, answers = printed_chapter.tutorial_files("member").values()
     assert text.count("Key not found") == 1
-    assert "22 ms  OK" in answers
-    assert "22 ms  OK" not in text
+    assert "22 ms  OK" in text
+    assert "22 ms  OK" not in answers
     assert not re.search("until you solve|none of your methods", text)
 
 

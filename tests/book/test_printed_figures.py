@@ -146,7 +146,7 @@ def test_a_figure_without_a_lead_in_gets_a_pointer_if_it_floats(typeset, text_he
 def test_a_listings_picture_stays_with_it_and_has_a_number_and_one_caption(typeset):
     cluster = Cluster(3)
     cluster.put("x", "1")
-    picture = cluster.draw()
+    picture = cluster.draw("stage")
     reader, _ = typeset(
         filler("before", 600) + figures.output_figure(markup.listing("draw()"), picture)
     )
