@@ -349,7 +349,7 @@ class Raft:
     # Snapshots (§7)
 
     def handle_snapshot(self, snapshot: Snapshot) -> None:
-        """Catch up with the leader's snapshot, installing it unless our log reaches that far."""
+        """Catch up with the leader's snapshot, installing it unless we have its last entry."""
         if snapshot.index > self.commit_index:
             if self.log.term_at(snapshot.index) != snapshot.term:
                 self.compact(snapshot)

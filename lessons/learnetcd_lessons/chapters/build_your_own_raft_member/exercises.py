@@ -142,7 +142,7 @@ CHAPTER = read_chapter(
     exercises=(FIRST_LIFE, STORMS, KNOWN_BUGS, REFERENCE, BESIDE_ETCD),
     quizzes=(WHAT_IT_PROVES,),
     statements=(
-        Statement("A run without faults puts few of Raft's rules to the test.", "one-write"),
+        Statement("A simple run puts few of Raft's rules to the test.", "one-write"),
         Statement("A cluster that appears to work may still have a safety bug.", "fig8"),
         Statement("Some rules matter only in rare runs, so tests must seek those out.", "fig8-on"),
     ),

@@ -126,7 +126,7 @@ third client now reads x. What does it get?
         question="Does the read involve one member or a majority? If one, what has it applied?",
         rule="Thesis §6.4: a linearizable read needs a leader that a majority confirms. A "
         "serializable read returns whatever the member has applied.",
-        near_solution="A serializable read always succeeds, so ask whether that member knows that "
+        near_solution="A serializable read needs no quorum, so ask whether that member knows that "
         "x=2 is committed. A linearizable read is never stale, so ask whether it can reach a "
         "majority.",
     ),

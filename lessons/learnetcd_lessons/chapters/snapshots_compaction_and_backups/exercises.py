@@ -82,7 +82,7 @@ reconnects?
             start="elect S1; put S1 a; put S1 b; put S1 c; settle; cut 12|3; "
             "put S1 d; put S1 e; settle; put S1 f; put S1 g; settle",
             then="heal; run 2 s",
-            why="S3 needs entry 4, which is in the tail that the leader kept",
+            why="S3 needs entry 4, which is among the entries that the leader kept",
         ),
         Round(
             "The cluster has 5 entries, and S3 has none of them. S1 has crashed. The next leader, "
