@@ -162,7 +162,7 @@ def _describe_database(database: DatabaseIndex) -> str:
     text = format_size(pages or database.size)
     if database.used_bytes:
         text += f" ({format_size(database.used_bytes)} in use)"
-    text += f", applied up to entry {database.applied_index:,}"
+    text += f", last saved at entry {database.applied_index:,}"
     if database.cluster_version:
         text += f", cluster version {database.cluster_version}"
     if pages and not database.has_checksum and format_size(pages) != format_size(database.size):

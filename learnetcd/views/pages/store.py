@@ -40,7 +40,7 @@ def build(subject: Subject, page: Page) -> None:
         return
     _add_stores(subject, page)
     page.say(store_limits(subject), "dim")
-    if member.applied_index < member.last_index:
+    if member.reports_applied_index and member.applied_index < member.last_index:
         page.add(Heading())
         page.say(_describe_unapplied(subject))
 
@@ -99,7 +99,7 @@ def _no_keys(subject: Subject, api: str) -> str:
     member = subject.member_view
     if member.store_note:
         return "no keys are listed"
-    if member.applied_index < member.last_index:
+    if member.reports_applied_index and member.applied_index < member.last_index:
         return "no keys yet"
     return no_keys_text(subject.cluster, api) if subject.has_keys else "no keys"
 

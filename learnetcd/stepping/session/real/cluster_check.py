@@ -25,15 +25,18 @@ def are_separate(a: MemberTracker, b: MemberTracker) -> bool:
         return True
     if a.member_id == b.member_id:
         return a.fingerprint != b.fingerprint and a.leader == b.leader == a.member_id
-    if not (a.leader and b.leader) or a.leader == b.leader:
+    if a.leader == b.leader:
         return False
-    return a.view.term == b.view.term or _omits(a, b.leader) or _omits(b, a.leader)
+    has_rival_leaders = bool(a.leader and b.leader) and a.view.term == b.view.term
+    return has_rival_leaders or _omits(a, b) or _omits(b, a)
 
 
-def _omits(server: MemberTracker, member_id: int) -> bool:
-    """Only a leader's list counts, because a follower may be far behind."""
+def _omits(server: MemberTracker, other: MemberTracker) -> bool:
+    """Whether a leader lists neither another server nor its leader. A follower's list may lag."""
     listed = {member.id for member in server.listed}
-    return server.view.role == "leader" and bool(listed) and member_id not in listed
+    if server.view.role != "leader" or not listed or other.is_removed:
+        return False
+    return listed.isdisjoint({other.member_id, other.leader})
 
 
 def clusters(servers: Sequence[MemberTracker]) -> list[list[MemberTracker]]:

@@ -74,6 +74,11 @@ class MemberTracker:
         self._reported = self.view
         """The view of `status`."""
 
+    @property
+    def is_removed(self) -> bool:
+        """Whether its member has been seen to be removed, which it may not know yet."""
+        return self.member_id in self._roster.removed
+
     def read(
         self, report: Report, committed_terms: dict[int, int], taken_ids: set[int]
     ) -> list[MemberEvent]:

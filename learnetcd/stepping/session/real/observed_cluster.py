@@ -133,12 +133,17 @@ class ObservedCluster:
         for other in self.trackers.values():
             if other.error:
                 other.reset(other.view.name)
+        absent = {url for url, view in self._views.items() if not view.alive}
         is_new_id = tracker.cluster_id not in (0, self.roster.cluster_id)
         which = f", {tracker.cluster_id:x}" if is_new_id else ""
         self._begin_cluster()
-        text = f"{tracker.view.name} is in a new cluster{which}, as after a restore."
-        line = observation("ClusterChanged", text)
-        self._show(MemberEvent(tracker.url, self.now_ms, line, tracker.view), sender=0)
+        insiders = [one for one in self.responding if not one.is_outsider]
+        names = join_with_and(sorted(one.view.name for one in insiders))
+        verb = "is" if len(insiders) == 1 else "are"
+        text = f"{names} {verb} in a new cluster{which}, as after a restore."
+        for one in insiders:
+            line = observation("ClusterChanged", text, has_returned=one.url in absent)
+            self._show(MemberEvent(one.url, self.now_ms, line, one.view), sender=0)
 
     def _is_outsider(self, tracker: MemberTracker) -> bool:
         roster = self.roster
@@ -204,16 +209,19 @@ class ObservedCluster:
         by_url = {url: member for member in listed.values() for url in member.client_urls}
         members: dict[int, MemberView] = {}
         has_unidentified = False
+        taken_urls = {url for url, tracker in self.trackers.items() if tracker.is_outsider}
         for url, view in self._labeled_views().items():
             has_responded = view.alive or view.term
             if url in by_url and not has_responded:
                 members.setdefault(by_url[url].id, replace(view, id=by_url[url].id))
             else:
                 members.setdefault(view.id, view)
-                has_unidentified |= not has_responded
+                has_unidentified |= not has_responded or url in taken_urls
         for member in listed.values():
             if member.id in members:
                 members[member.id] = _with_listed_name(members[member.id], member)
+            elif not taken_urls.isdisjoint(member.client_urls):
+                continue  # its address already has a card
             # Without an address, it may be the server that already has a card under its own.
             elif member.client_urls or not has_unidentified:
                 absence = NOT_STARTED if member.is_unstarted else NOT_OBSERVED

@@ -63,7 +63,7 @@ def _commit_change(old: MemberView, new: MemberView) -> Json:
         text = f"{new.name} has committed {entries}."
         # Even a rejected put commits an entry: the alarm, again.
         if new.alarms is None:
-            text = f"{new.name} has committed {entries}, but an alarm may be rejecting puts."
+            text = f"{new.name} has committed {entries}. Its alarms are not visible from here."
         elif new.alarms:
             text = f"{new.name} has committed {entries}, but it last reported {new.alarms[0]}."
     else:

@@ -102,7 +102,7 @@ def _follows_from(step: RemoteStep, headline: RemoteStep) -> bool:
     if headline.kind in ("Reachable", "MembersChanged"):  # a member publishes its address
         return step.kind == "EntryCommitted"
     if headline.kind == "ClusterChanged":  # its other members start
-        return step.kind in ("Reachable", "MembersChanged", "EntryCommitted")
+        return step.kind in (headline.kind, "Reachable", "MembersChanged", "EntryCommitted")
     if headline.kind in ALARM_CHANGES:  # every member reports it
         return step.kind in (headline.kind, "EntryCommitted")
     if headline.kind == "Skipped":

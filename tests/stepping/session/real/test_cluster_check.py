@@ -7,10 +7,14 @@ import pytest
 from learnetcd.etcd.server.observe.etcd_observer import VARIABLES
 from learnetcd.etcd.server.observe.gateway import MEMBERS, STATUS
 from learnetcd.etcd.server.observe.reports import Report
+from learnetcd.stepping.session.real.attached_replay import AttachedReplay
 from learnetcd.stepping.session.real.cluster_check import SETTLE_MS
 from learnetcd.stepping.session.real.observed_cluster import ObservedCluster
 from learnetcd.stepping.session.real.read_only import status_line
+from learnetcd.views.controller.controller import Controller
+from learnetcd_tui.app import Application
 from tests.stepping.session.real.test_observed_cluster import URLS, hint_of, screen_of, sentences_in
+from tests.tui.terminal_user import screen_after
 
 FIRST = (11, 12, 13)
 """The last digit of a member's ID is the number of its server."""
@@ -81,6 +85,27 @@ def test_a_forced_cluster_removes_nobody_from_the_one_that_still_runs(servers):
     servers.poll(13, [13], term=3, commit=44)
     assert hint_of(servers.cluster).startswith("These are 2 clusters")
     assert "removed" not in servers.story
+
+
+def test_an_old_member_that_outlives_a_restore_is_a_cluster_of_its_own(servers):
+    servers.start()
+    servers.stop(2, 3)
+    servers.poll(11, term=5, lead="0", raftState="StateCandidate", progress={})
+    for member in (22, 23):
+        servers.poll(member, (23, 22, 21), cluster_id=0xB, commit=7)
+    assert hint_of(servers.cluster).startswith("These are 2 clusters: m2 and m3")
+    assert [card.name for card in servers.cards] == ["m1", "m2", "m3"]
+    servers.stop(1)
+    servers.poll(23, (23, 22, 21), cluster_id=0xB, commit=7)
+    assert "m2 and m3 are in a new cluster" in servers.story
+
+
+def test_the_store_has_entries_waiting_only_if_the_applied_index_is_known(servers):
+    servers.start()
+    controller = Controller(AttachedReplay(servers.cluster.history()))
+    screen = screen_after(Application(controller, animates=False), "k", size=(300, 40))
+    assert ("waiting to be applied" in screen) == servers.has_gateway
+    assert "Nothing was done" not in screen
 
 
 def test_three_restores_with_the_same_ids_are_three_clusters(servers):

@@ -310,7 +310,7 @@ def hint_of(cluster):
 @pytest.mark.parametrize(
     ("errors", "ending"),
     [
-        (None, "entry 9, but an alarm may be rejecting puts."),
+        (None, "entry 9. Its alarms are not visible from here."),
         (["memberID:7 alarm:NOSPACE "], "entry 9, but it last reported NOSPACE."),
         ([], "entry 9."),  # the next status may have an alarm
     ],
