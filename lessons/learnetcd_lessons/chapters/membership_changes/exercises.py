@@ -117,7 +117,7 @@ and S3, and the log is empty. S4 and S5 are running, and waiting to be added.
 Make two members win the same term, using at most 8 commands. Waiting is free.
 
 You have to act while a change is still in progress, and etcdctl's `member add` waits until it
-is complete. So in this exercise, you write a scene of your own, with one command
+is complete. So in this exercise, you write a *scene* of your own, with one command
 on each line. Use these commands:
 
     change S1 +S4             # ask S1 to add S4
