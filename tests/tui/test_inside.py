@@ -99,3 +99,18 @@ def test_a_restart_stays_in_memory_until_the_key_is_back_and_the_rows_hold_still
         assert len(places) == 1
 
     use(app_after_election(), scenario, SMALL)
+
+
+def test_a_snapshot_outlives_a_crash_in_an_idle_picture_and_ends_the_recovery():
+    async def scenario(user):
+        await user.type("P", "enter", "tab", *["right"] * 7)
+        user.app.controller.do("more", "take snapshot")
+        await user.type("right", "K")
+        assert "store: erased" in user.screen
+        assert "snapshot: x=1" in user.screen
+        await user.type("U", "right")
+        assert "S2 has caught up" in user.screen
+        await user.type("right")
+        assert "[Memory]" in user.screen
+
+    use(app_after_election(), scenario, SMALL)

@@ -102,7 +102,7 @@ def test_recovery_loads_the_snapshot_and_the_entries_after_it():
     assert tiles(board, "snapshot") == [("x=3 y=1", "filled")]
     assert tiles(board, "log") == []
     beats = Stage(played(chapter_by_number(12).scene("snapshot-and-replay"))).beats()[-4:]
-    assert tiles(beats[1].board, "log") == [("discarded", "dashed"), ("z=1", "filled")]
+    assert tiles(beats[1].board, "log") == [("in snapshot", "dashed"), ("z=1", "filled")]
     assert [[(arrow.source, arrow.target) for arrow in beat.board.arrows] for beat in beats] == [
         [("snapshot prefix", "store prefix")],
         [("WAL 5", "log 5")],

@@ -107,3 +107,10 @@ def test_a_scene_has_the_code_of_each_part_without_the_walk():
     assert (load.function, read.function) == ("recover", "recover")
     assert load.lines != read.lines
     assert [code.function for code in others] == ["update_commit_index", "put"]
+
+
+def test_without_a_selection_a_crash_aims_at_the_member_in_memory():
+    controller = after("reboot S1")
+    controller.deselect()
+    members = controller.stage.view().beat.after.members
+    assert key_defaults.aimed_member(controller, "crash", members) == 1

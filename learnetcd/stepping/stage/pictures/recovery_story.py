@@ -94,12 +94,14 @@ def _read(
     name = member_name(member.id)
     vote = f", its vote for {member_name(event.vote)}," if event.vote else ""
     entries = _entries(box) if box.indexes else "no entries"
+    if event.snapshot_index and not box.indexes:
+        entries = "no later entries"
     caption = f"{name} reads its WAL: term {event.term}{vote} and {entries}."
     known = member.raft.log.commit_index
     if has_torn_record(context.before, member.id):
         aside = "It discards the torn record at the end."
     elif not box.indexes:
-        aside = "It needs only the entries after its snapshot." if event.snapshot_index else ""
+        aside = f"There is nothing to apply. {_describe_lag(context.world, member)}"
     elif known in box.indexes:
         aside = f"The WAL also says that the entries up to {known} are committed (✓)."
     else:
@@ -143,7 +145,7 @@ def _apply(world: World, member: Member, box: TracedStage) -> Story:
     loaded = world.machine(member.id).loaded
     if loaded and loaded.store.consistent_index == box.indexes[0] - 1 > 0:
         aside = f"Its consistent index covers the earlier ones. {aside}"
-    return Story(caption, reasons.REPLAY, f"apply {_entries(box)}", aside)
+    return Story(caption, reasons.REPLAY, "apply", aside)
 
 
 def _describe_lag(world: World, member: Member) -> str:

@@ -60,6 +60,7 @@ from learnetcd.stepping.stage.pictures.request_path import (
     stage_id,
     uses_read_index,
 )
+from learnetcd.stepping.stage.pictures.wal import read_wal
 from learnetcd.stepping.stage.reasons import disks, replication, safety
 from learnetcd.stepping.stage.reasons.requests import request_kind
 from learnetcd.stepping.stage.sentence import Actor, Noun, compose
@@ -160,7 +161,8 @@ def _trace_entry(path: RequestPath, record: ClientRecord, entry: Entry) -> Reque
         return path
     path = path.then(STORE, APPLY, "apply")
     member = path.world.machine(path.id).member
-    if member and member.snapshot_index >= entry.index:
+    covered = member.snapshot_index if member else read_wal(path.world, path.id).snapshot.index
+    if covered >= entry.index:
         return path.then(SNAPSHOT, APPLY, "save", is_branch=True)
     return path
 
