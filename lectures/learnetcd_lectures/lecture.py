@@ -33,6 +33,7 @@ Habits from Markdown and word processors are accepted: other bullets, numbered l
 
 A question with conditions is a *prediction*, and `rehearsal` runs the lecture to find its answer.
 Any other question may mark its answer, as in `- two: correct`. Without a mark, it is a *poll*.
+A chapter's quiz that ends in `predict` is answered only after the steps that follow it.
 
 A card may have one `figure:` or `code:` line (see `figures.loading`). After a bare `code:`, the
 listing follows between two fences, as in Markdown. Any other fence is ignored, like a rule.

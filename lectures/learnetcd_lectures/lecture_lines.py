@@ -49,6 +49,7 @@ MEMBER_CONDITION = re.compile(r"[Ss]\d+[ .[]\S")
 """Matches the start of a condition on a member, such as `S1 leads` or `S1.term`."""
 LINE_HINT = "Start a bullet point with `- `, and a note with `# `."
 MAX_MINUTES = 600
+PREDICT_SUFFIX = " predict"
 CORRECT_MARK = "correct"
 """Takes the place of an option's condition. It is not one, so no prediction contains it."""
 
@@ -184,7 +185,7 @@ def check_action(line: str) -> None:
 
 def read_quiz(number: int, speaker_note: str, args: str) -> QuestionPart:
     """Return a chapter's quiz, given as in `3 who_is_needed`."""
-    chapter_number, _, name = args.partition(" ")
+    chapter_number, _, name = args.removesuffix(PREDICT_SUFFIX).partition(" ")
     if not (chapter_number.isdecimal() and name):
         raise UserError(
             f"expected a chapter and a quiz, as in `quiz: 3 split`, but found {args!r}."
@@ -200,7 +201,10 @@ def read_quiz(number: int, speaker_note: str, args: str) -> QuestionPart:
         for index, option in enumerate(shuffled_options(quiz))
     )
     question = without_backticks(quiz.question)
-    return QuestionPart(number, speaker_note, question, options, hides_picture=True)
+    defers_answer = args.endswith(PREDICT_SUFFIX)
+    return QuestionPart(
+        number, speaker_note, question, options, hides_picture=True, defers_answer=defers_answer
+    )
 
 
 def reason(option: Right | Wrong) -> str:

@@ -85,11 +85,18 @@ class QuestionPart(Part):
     options: tuple[Option, ...] = ()
     hides_picture: bool = False
     """Whether it fills the screen, because it is not about the cluster that was shown last."""
+    defers_answer: bool = False
+    """Whether its marked answer is revealed only after the steps that follow it."""
 
     @property
     def is_prediction(self) -> bool:
         """Whether the run decides the answer."""
         return any(option.condition for option in self.options)
+
+    @property
+    def is_answered_at_once(self) -> bool:
+        """Whether no steps come between the vote and its result."""
+        return not (self.is_prediction or self.defers_answer)
 
     @property
     def marked_option(self) -> int | None:

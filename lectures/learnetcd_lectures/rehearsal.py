@@ -3,9 +3,11 @@
     rehearse(lecture)      every key pressed, every expected line compared, every question decided
 
 A prediction's correct option is the one whose condition first becomes true after one of the lines
-that follow it. Any other question is answered at once. A lecture that fails in rehearsal would also
-fail in front of a class, so it cannot be opened. A reworded quote, a figure that a chapter no
-longer has, or a question that gives itself away causes only a warning.
+that follow it. Any other question is answered at once, unless it defers its answer.
+
+A lecture that fails in rehearsal would also fail in front of a class, so it cannot be opened. A
+reworded quote, a figure that a chapter no longer has, or a question that gives itself away causes
+only a warning.
 """
 
 from __future__ import annotations
@@ -332,6 +334,11 @@ class Rehearsal:
                 self.add(part)
                 self.open_question = part
                 self.check_conditions(part)
+            case QuestionPart(defers_answer=True):
+                if not self.runs:
+                    raise UserError("there is nothing to predict yet. Add a `scene:` line above.")
+                self.add(part)
+                self.open_question = part
             case QuestionPart():
                 self.add(replace(part, hides_picture=part.hides_picture or self._is_after_card()))
                 self.add(part.answer_part(part.number, part.marked_option))
@@ -518,6 +525,11 @@ class Rehearsal:
     def close_question(self, number: int) -> None:
         """End the open question. An option without a condition is correct if no other is."""
         if self.open_question is None:
+            return
+        if self.open_question.defers_answer:
+            right = self.open_question.marked_option
+            self.add(self.open_question.answer_part(self.parts[-1].number, right))
+            self.open_question = None
             return
         defaults = [
             index for index, option in enumerate(self.open_question.options) if not option.condition

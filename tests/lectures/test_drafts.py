@@ -7,10 +7,10 @@ import pytest
 
 from learnetcd_lectures.command import create_lecture_file
 from learnetcd_lectures.draft.blocks import Block, extract_blocks
-from learnetcd_lectures.draft.excerpts import adapt_for_speech, fill_cards
+from learnetcd_lectures.draft.excerpts import adapt_for_speech, fill_cards, find_example
 from learnetcd_lectures.draft.selection import select_blocks
-from learnetcd_lectures.lecture import parse
-from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart, ScenePart
+from learnetcd_lectures.lecture import InvalidLectureError, parse
+from learnetcd_lectures.parts import ActionPart, AnswerPart, Card, Part, QuestionPart, ScenePart
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
@@ -35,12 +35,15 @@ def test_a_chapters_lecture_teaches_asks_and_then_shows(chapter: Chapter):
         for before, part in pairwise(chapter.parts())
         if isinstance(before, lesson.QuizPart) and isinstance(part, lesson.ScenePart)
     }
-    for before, part in pairwise(parts):
+    assert len(parts) <= 36
+    assert len(set(images(parts))) == len(images(parts))
+    for part, after in pairwise(parts):
         if isinstance(part, ScenePart) and part.scene.split()[-1] in answering:
-            assert isinstance(before, AnswerPart)
+            assert after.defers_answer
             assert part.caption.endswith("."), "the scene must not ask again"
         if isinstance(part, Card):
             assert not any("`" in point or "{term}" in point for point in part.points)
+            assert not any(point in after.speaker_note for point in part.points)
 
 
 def test_the_lecture_on_pages_shows_each_diagram_of_the_main_text():
@@ -83,3 +86,19 @@ def test_a_card_keeps_rules_and_definitions_when_other_text_does_not_fit():
 def test_speaker_notes_omit_markup_and_key_instructions():
     paragraphs = ["A {term}`log` is a list. {claim}`A1` It only grows:", "Press `n`. That steps."]
     assert adapt_for_speech(paragraphs) == "A log is a list. It only grows."
+
+
+def test_a_predicted_quiz_is_answered_after_the_steps_of_its_scene():
+    quiz = "quiz: 23 after_compaction predict"
+    text = f"title: A\napi: v3\nscene: 23 reused-space\n{quiz}\ndefrag S1"
+    parts = rehearse(parse("mine", text)).parts
+    assert list(map(type, parts)) == [ScenePart, QuestionPart, ActionPart, AnswerPart]
+    assert parts[-1].right == parts[1].marked_option
+    with pytest.raises(InvalidLectureError, match="Add a `scene:` line"):
+        rehearse(parse("mine", f"title: A\n{quiz}"))
+
+
+def test_the_sentence_that_sets_up_an_example_becomes_a_point():
+    paragraph = "Pages are large. We `put` the key `a` twice, and `read` the file:"
+    assert find_example(paragraph) == "We put the key “a” twice."
+    assert find_example("Here it is:") == ""

@@ -67,6 +67,7 @@ def test_a_card_has_its_image_on_its_slide(folder: Path, lines, media_type, desc
     ("lines", "message"),
     [
         ("figure: gone.png", "line 3: .*gone.png cannot be read"),
+        ("figure: disk.jpg", "Did you mean 'disk.svg'"),
         ("figure: huge.jpg", "over the limit of 10 MB"),
         ("figure: half.png", "incomplete"),
         ("figure: words.png", "not a PNG, JPEG or SVG"),

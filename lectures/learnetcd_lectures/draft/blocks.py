@@ -1,7 +1,7 @@
 """Divide a chapter into blocks, which a lecture takes or leaves as a whole.
 
 A block teaches, asks, and then shows: it has a card from the paragraphs that lead up to it, then
-any quiz, and then a scene. A figure or a listing is on the card itself.
+a scene, whose outcome a quiz may ask for. A figure or a listing is on the card itself.
 """
 
 from __future__ import annotations
@@ -15,14 +15,15 @@ from learnetcd.stepping.simulator.language.scene_file import CAPTION, Scene
 from learnetcd.stepping.simulator.language.stage_lines import parse_caption
 from learnetcd_lectures.draft import excerpts
 from learnetcd_lectures.figures.chapter_figures import chapter_figures
+from learnetcd_lectures.lecture_lines import PREDICT_SUFFIX
 from learnetcd_lessons.checks.exercise import Wrong
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter
 
 # How long each kind of part takes in class.
-CARD_S = 18
-FIGURE_S = 20
-STEP_S = 8
+CARD_S = 22
+FIGURE_S = 26
+STEP_S = 15
 QUIZ_S = 50
 
 MAX_LISTING_LINES = 15
@@ -70,22 +71,19 @@ class Block:
         self.lines += ["", *lines]
         self.seconds += seconds
 
-    def add_cards(self, text: excerpts.CardText, figure: str) -> None:
-        """Append a card with its note. To stay large, a figure gets its points one at a time."""
+    def add_card(self, text: excerpts.CardText, figure: str = "") -> None:
+        """Append a card, and a note with what the card leaves out."""
         title = f"card: {excerpts.capitalized(self.heading.removeprefix('Optional: '))}"
         points = [f"- {point}" for point in text.points]
         if figure:
-            self.add([title, *points[:1], figure], FIGURE_S)
+            self.add([title, *points, figure], FIGURE_S)
         elif points:
             self.add([title, *points], CARD_S)
         self.add_note(text.paragraphs)
-        if figure:
-            for point in points[1:]:
-                self.add([title, point, figure], STEP_S)
 
     def add_note(self, paragraphs: Sequence[str]) -> None:
         """Append what to say while the class sees the last part."""
-        speech = excerpts.adapt_for_speech(paragraphs)
+        speech = excerpts.adapt_for_speech(paragraphs, already_said=" ".join(self.lines))
         if speech and self.lines:
             self.lines.append(f"# {speech}")
 
@@ -140,8 +138,10 @@ class _Section:
         """Those that belong to no block yet."""
         self._previous: Literal["words", "picture", "omitted"] = "words"
         """What the last item was. A paragraph after any other than words comments on it."""
-        self._described = ""
-        """The lines that show the diagram that the waiting paragraphs describe."""
+        self._last_paragraph = ""
+        """The previous item as the chapter has it, if it was a paragraph."""
+        self._shown: Block | None = None
+        """The block with the latest picture."""
 
     def add(self, item: str | lesson.Part) -> None:
         match item:
@@ -152,11 +152,12 @@ class _Section:
             case str() if not item.startswith(("```", "|")):
                 self._add_paragraph(item)
             case lesson.Cell() if line := _figure_line(self._chapter, item):
+                example = self._example()
                 self._remove_code_from_introduction()
                 if item.imports("matplotlib"):
                     self._add_aside("plot", line)
                 else:
-                    self._begin("diagram", line)
+                    self._begin("diagram", line, example)
             case lesson.QuizPart(name):
                 block = self._begin("quiz")
                 block.add([f"quiz: {self._chapter.number} {name}"], QUIZ_S)
@@ -166,39 +167,46 @@ class _Section:
                 self._add_scene(name)
             case _:
                 self._omit()
+        self._last_paragraph = item if isinstance(item, str) else ""
 
     def finish(self) -> list[Block]:
         self._begin("text")
         return [block for block in self._blocks if block.lines]
 
-    def _begin(self, kind: Kind, figure: str = "") -> Block:
-        """Start a block with the cards for the waiting paragraphs."""
+    def _begin(self, kind: Kind, figure: str = "", example: str = "") -> Block:
+        """Start a block with the cards for the waiting paragraphs, and then any `example`."""
         if kind in ("quiz", "scene") and any(map(excerpts.is_rule, self._paragraphs)):
             self._begin("text")  # a lecture may have time for the rule, but not for its scene
         block = Block(self._heading, kind, self._paragraphs, figure=figure)
         detail: excerpts.Detail = "normal"
-        if figure or self._described:
+        if figure:
             detail = "brief"
         elif is_attempt(self._heading):  # its argument fails without any of its steps
             detail = "full"
         *earlier, last = excerpts.fill_cards(self._paragraphs, detail)
+        if example and not any(example.rstrip(".") in point for point in last.points):
+            last.points.append(example)
+        if figure and not last.fits_above_figure:  # the last point is the one that leads to it
+            earlier.append(excerpts.CardText(last.points[:-1], []))
+            last = last._replace(points=last.points[-1:])
         for text in earlier:
-            block.add_cards(text, self._described)
-        if figure and len(last.points) > 1:  # the last point is the one that leads to the figure
-            block.add_cards(last._replace(points=last.points[:-1]), self._described)
-            last = excerpts.CardText(last.points[-1:], [])
+            block.add_card(text)
         is_transition = last.is_sparse and not any(map(excerpts.is_essential, last.paragraphs))
         if kind != "text" or not is_transition:
-            block.add_cards(last, figure or self._described)
+            block.add_card(last, figure)
         self._blocks.append(block)
         self._paragraphs = []
         self._previous = "picture"
-        self._described = ""
+        self._shown = block
         return block
 
+    def _example(self) -> str:
+        """The sentence that says which example the next picture shows, or ""."""
+        return excerpts.find_example(self._last_paragraph)
+
     def _add_paragraph(self, paragraph: str) -> None:
-        if self._previous == "picture":
-            self._add_comment(paragraph, self._blocks[-1])
+        if self._previous == "picture" and self._shown:
+            self._add_comment(paragraph, self._shown)
         elif self._previous == "words" or is_attempt(self._heading):
             self._paragraphs.append(paragraph)
         else:
@@ -206,14 +214,12 @@ class _Section:
         self._previous = "words"
 
     def _add_comment(self, paragraph: str, block: Block) -> None:
-        """A comment is spoken while its picture is shown, but a new term must also be seen."""
-        if not excerpts.is_essential(paragraph):
+        """A comment is spoken. A rule needs a card, as does a term that no diagram shows."""
+        needs_card = excerpts.is_rule if block.kind == "diagram" else excerpts.is_essential
+        if needs_card(paragraph):
+            self._paragraphs.append(paragraph)
+        else:
             block.add_note([paragraph])
-            return
-        self._paragraphs.append(paragraph)
-        is_text_diagram = block.kind == "listing" and "```python" not in block.figure
-        if block.kind == "diagram" or is_text_diagram:
-            self._described = block.figure
 
     def _is_needed(self, paragraph: str) -> bool:
         """Whether to keep it without the cell or table beside it. An attempt needs its outcome."""
@@ -254,25 +260,31 @@ class _Section:
     def _add_scene(self, name: str) -> None:
         scene = self._chapter.scene(name)
         self._keep_announcement()
-        if self._answers_last_quiz(name):
-            block = self._blocks[-1]
+        quiz_line = ""
+        if block := self._quiz_answered_by(name):
+            quiz_line = block.lines.pop()  # it moves into the scene
+            block.lines.pop()  # the empty line before it
             block.kind = "scene"
-            block.add_note(self._paragraphs)
-            self._paragraphs = []
-            self._previous = "picture"
         else:
-            block = self._begin("scene")
+            block = self._begin("scene", example=self._example())
         block.scene = name
         prefix = f"{self._chapter.number} " if name in self._chapter.scene_names() else ""
-        lines = scene_lines(prefix + name, scene, is_answered=bool(block.quiz))
+        lines = scene_lines(prefix + name, scene, quiz_line)
         block.add(lines, STEP_S * (1 + count_key_presses(scene)))
+        block.add_note(self._paragraphs)  # those after a quiz may give away its answer
+        self._paragraphs = []
+        self._previous = "picture"
+        self._shown = block
 
-    def _answers_last_quiz(self, scene: str) -> bool:
-        if not self._blocks or self._blocks[-1].kind != "quiz":
-            return False
-        options = self._chapter.quiz(self._blocks[-1].quiz).options
+    def _quiz_answered_by(self, scene: str) -> Block | None:
+        """The latest quiz, if the scene answers it. Diagrams between the two then follow both."""
+        block = next((one for one in reversed(self._blocks) if one.kind != "diagram"), None)
+        if block is None or block.kind != "quiz":
+            return None
+        options = self._chapter.quiz(block.quiz).options
         refutes = any(isinstance(one, Wrong) and one.refuted_by == scene for one in options)
-        return refutes or not self._paragraphs
+        is_adjacent = block is self._blocks[-1] and not self._paragraphs
+        return block if refutes or is_adjacent else None
 
 
 def is_attempt(heading: str) -> bool:
@@ -296,14 +308,14 @@ def _figure_line(chapter: Chapter, cell: lesson.Cell) -> str:
     return f"figure: {chapter.number} {figure.caption}"
 
 
-def scene_lines(name: str, scene: Scene, *, is_answered: bool = False) -> list[str]:
-    """Return a scene's notes, commands and captions. After a quiz, it does not ask again."""
+def scene_lines(name: str, scene: Scene, quiz_line: str = "") -> list[str]:
+    """Return a scene's notes, commands and captions. A quiz replaces its own question."""
     lines = [f"scene: {name}"]
-    if is_answered:
+    if quiz_line:
         sentences = excerpts.SENTENCE_GAP.split(scene.question)
         situation = [sentence for sentence in sentences if sentence.endswith(".")]
-        opening = " ".join(situation) or f"{scene.title or 'Here is a run'}."
-        lines.append(f"question: {opening} Watch what happens.")
+        opening = " ".join(situation) or "This is the starting point."
+        lines += [f"question: {opening}", quiz_line + PREDICT_SUFFIX]
     for line in scene.body:
         if line.symbol == "#":
             lines.append(f"# {line.text}")

@@ -8,18 +8,20 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain, pairwise
+from itertools import chain, dropwhile, pairwise
 from typing import Literal, NamedTuple
 
+from learnetcd_lectures.parts import MAX_POINTS_ABOVE_IMAGE
 from learnetcd_lessons.content import lesson
 
 MAX_POINTS = 4
 MIN_CARD_LENGTH = 60
-MAX_CARD_LENGTH = 430
-MAX_POINT_LENGTH = 200
+MAX_CARD_LENGTH = 360
+MAX_POINT_LENGTH = 180
+MAX_LENGTH_ABOVE_FIGURE = 210
 MAX_NOTE_LENGTH = 520
 """All lengths are in characters."""
-OPENING_LENGTHS = (200, 130, 70)
+OPENING_LENGTHS = (100, 60)
 """How much of each paragraph to quote. The first of these with which a card is not overfull."""
 
 ASIDE = re.compile(r"\s+\((?:[^()]{25,}|[^()]*[Cc]hapters? \d[^()]*)\)")
@@ -33,18 +35,23 @@ READER_ONLY = re.compile(
     r"`learnetcd|`[^\w`]`|`lesson\.|\bwe `|^let's|\b(press|type|click|pane|screen|terminals?|"
     r"notebook|browser|this page|yourself|your own|your etcd|your `\w+|simulator|go on|go through|"
     r"play with|chapters?|sections?|exercises?|cells?|build-along|TUI|player|prompt|skip to|"
-    r"you'll|you have (?:read|written)|try to|look at the|pictures?|we draw|card shows|predict)\b",
+    r"you'll|you have (?:read|written)|try to|look at the|(?<!first )pictures?|"
+    r"we draw|card shows|predict)\b",
     re.I,
 )
 """Matches sentences that address a reader at a computer, and so do not suit a class."""
 REFERS_BACK = re.compile(
     r"(It|Its|They|Their|Th(?:is|at|ese|ose)|Such|Both|So|But|Yet|Then|Instead|Otherwise|She|He|Nor)\b"
-    r"|.*\bsuch an? "
+    r"|(?:In t|T)he (?:second|other|latter)\b|\w+ing (?:it|them)\b|.*\bsuch an? "
 )
 """Matches the start of a sentence that needs the one before it."""
 ANNOUNCES = re.compile(r"\b(here|th[ie]se?|we|now|following|two|three|four|five|six)\b|`", re.I)
 """Matches a sentence that, before a colon, only announces a cell, a list or a table."""
 POINTS_AT_PAGE = re.compile(r"Here(?: is| are|'s| it is)|.*\b(above|below)[.,:]")
+EXAMPLE = re.compile(r"(?:Here|We|Let's)\b(.{25,}):")
+"""Matches a sentence that sets up a scene or a cell. A shorter one only points at it."""
+SHORT_NAME = re.compile(r"(?<!\})`([a-z]{1,2})`")
+"""Matches code that would read as a word, such as the key `a`. Cards have only one font."""
 
 Detail = Literal["brief", "normal", "full"]
 
@@ -59,6 +66,12 @@ class CardText(NamedTuple):
     def is_sparse(self) -> bool:
         """Whether it says too little for a card of its own."""
         return sum(map(len, self.points)) < MIN_CARD_LENGTH
+
+    @property
+    def fits_above_figure(self) -> bool:
+        """Whether it leaves a figure enough room."""
+        is_short = sum(map(len, self.points)) <= MAX_LENGTH_ABOVE_FIGURE
+        return is_short and len(self.points) <= MAX_POINTS_ABOVE_IMAGE
 
 
 def is_rule(paragraph: str) -> bool:
@@ -101,8 +114,13 @@ def fill_cards(paragraphs: Sequence[str], detail: Detail) -> list[CardText]:
     """Distribute the paragraphs' points over cards. There is at least one, which may be empty."""
     cards = [CardText([], [])]
     for paragraph, points in select_points(paragraphs, detail).items():
-        if points and not cards[-1].is_sparse and not _fits([*cards[-1].points, *points]):
+        together = [*cards[-1].points, *points]
+        # The outcome of an attempt makes sense only below what was attempted.
+        has_room = len(together) <= MAX_POINTS if detail == "full" else _fits(together)
+        if points and not cards[-1].is_sparse and not has_room:
             cards.append(CardText([], []))
+        if not cards[-1].points and not is_essential(paragraph):
+            points = list(dropwhile(REFERS_BACK.match, points))
         cards[-1].points.extend(points)
         cards[-1].paragraphs.append(paragraph)
     return cards
@@ -131,14 +149,19 @@ def _excerpts(sentences: Sequence[str], opening_length: int) -> Iterator[str]:
         return
     first, *others = passages
     while others and len(plain_text(first)) < opening_length:
+        is_too_long = len(plain_text(first + others[0])) > MAX_POINT_LENGTH
+        if is_too_long and len(first) >= MIN_CARD_LENGTH:
+            break
         first += f" {others.pop(0)}"
-    opening = plain_text(first)
-    if connective := CONNECTIVE.match(opening):
-        opening = capitalized(opening[connective.end() :])
-    yield opening
+    yield _without_connective(plain_text(first))
     for passage in others:
         if defines_term(passage):
             yield plain_text(passage)
+
+
+def _without_connective(text: str) -> str:
+    connective = CONNECTIVE.match(text)
+    return capitalized(text[connective.end() :]) if connective else text
 
 
 def _passages(sentences: Sequence[str]) -> list[str]:
@@ -171,11 +194,22 @@ def without_code(paragraph: str) -> str:
     return " ".join(one for one in sentences if "`" not in one or defines_term(one))
 
 
-def adapt_for_speech(paragraphs: Sequence[str]) -> str:
-    """As many of the paragraphs' first sentences as fit in a speaker's note."""
+def find_example(paragraph: str) -> str:
+    """A paragraph's last sentence as a point, if that sets up an example, or else ""."""
+    text = ASIDE.sub("", " ".join(lesson.without_claims(paragraph).split()))
+    match = EXAMPLE.fullmatch(SENTENCE_GAP.split(text)[-1])
+    if match is None or READER_ONLY.search(match[1]):
+        return ""
+    return plain_text(CLAUSE_ON_CODE.sub(".", match[0].removesuffix(":") + "."))
+
+
+def adapt_for_speech(paragraphs: Sequence[str], already_said: str = "") -> str:
+    """As many of the paragraphs' new sentences as fit in a speaker's note."""
     speech = ""
     for paragraph in paragraphs:
         for sentence in map(plain_text, _sentences(paragraph)):
+            if _without_connective(sentence).lower() in already_said.lower():
+                continue
             if len(speech) + len(sentence) > MAX_NOTE_LENGTH:
                 return speech
             speech = f"{speech} {sentence}".lstrip()
@@ -204,6 +238,7 @@ def _sentences(paragraph: str) -> list[str]:
 def plain_text(markdown: str) -> str:
     """One line, without markup."""
     text = LINK.sub(r"\1", " ".join(markdown.split()))
+    text = SHORT_NAME.sub(r"“\1”", text)
     return lesson.format_for_terminal(text).replace("`", "")
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from rich.syntax import Syntax
 
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, did_you_mean
 from learnetcd.util.text import read_text
 from learnetcd_lectures.figures.chapter_figures import chapter_figures, find_figure
 from learnetcd_lectures.figures.image import Image, read_image
@@ -39,10 +39,17 @@ def load_image(source: FigureSource, folder: Path) -> Image:
             return _load_listing(source, folder)
         return load_picture(source.name, folder)
     except OSError as error:
-        raise UserError(
-            f"{error.filename} cannot be read: {error.strerror}. "
-            "Give its path from the lecture's folder."
-        ) from None
+        path = Path(error.filename or source.name)
+        advice = _suggest_file(path) or "Give its path from the lecture's folder."
+        raise UserError(f"{path} cannot be read: {error.strerror}. {advice}") from None
+
+
+def _suggest_file(path: Path) -> str:
+    try:
+        names = [other.name for other in path.parent.iterdir()]
+    except OSError:
+        return ""
+    return "" if path.name in names else did_you_mean(path.name, names)
 
 
 def load_picture(name: str, folder: Path) -> Image:

@@ -30,7 +30,7 @@ def notes_at(parts: Sequence[Part], position: int) -> tuple[str, str]:
     # A note is shown one part early. The first part has no predecessor, so it also shows its own.
     # So does a question that is followed directly by its answer, which has no note.
     part = parts[position]
-    keeps_note = position == 0 or (isinstance(part, QuestionPart) and not part.is_prediction)
+    keeps_note = position == 0 or (isinstance(part, QuestionPart) and part.is_answered_at_once)
     own = part.speaker_note if keeps_note else ""
     next_note = parts[position + 1].speaker_note if position + 1 < len(parts) else ""
     later = next((part.speaker_note for part in parts[position + 2 :] if part.speaker_note), "")

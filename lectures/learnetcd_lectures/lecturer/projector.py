@@ -102,7 +102,8 @@ def _build_slide(presentation: Presentation) -> dict[str, Any]:
         return _build_card(part)
     if presentation.is_at_quiz and isinstance(part, QuestionPart | AnswerPart):
         return {"kind": "quiz", "title": part.question.text, "points": part.question.options}
-    if presentation.open_question is not None or isinstance(part, AnswerPart):
+    question = presentation.open_question
+    if (question and not question.hides_picture) or isinstance(part, AnswerPart):
         return {"kind": "question"}
     return {"kind": "stage"}
 

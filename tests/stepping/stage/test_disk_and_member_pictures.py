@@ -183,3 +183,15 @@ def test_a_peer_in_the_majority_is_not_called_cut_off(groups: str, label: str):
 def test_new_records_fill_the_free_space_and_the_others_stay_in_place():
     texts = [text for text, _ in tiles(chapter_board(23, "reused-space"), "file")]
     assert texts[:6] == ["a=1", "x=6", "x=7", "free", "free", "x=5"]
+
+
+def test_a_defragmentation_shows_no_earlier_request():
+    beats = Stage(played(chapter_by_number(23).scene("reused-space"))).beats()
+    clients = [[row.label for row in beat.board.rows if row.card] for beat in beats]
+    assert clients == [["App"], ["Operator"], ["App"], []]
+
+
+def test_a_read_of_the_past_highlights_the_tombstone_that_it_finds():
+    beats = Stage(played(chapter_by_number(23).scene("two-lives"))).beats()
+    (beat,) = (beat for beat in beats if "tombstone" in beat.caption)
+    assert [tile.text for tile in beat.board.tiles if tile.id in beat.subjects] == ["deleted"]

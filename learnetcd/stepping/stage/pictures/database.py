@@ -39,13 +39,22 @@ def draw(context: BeatContext) -> Board:
     tiles = _record_tiles(member, _place_records(context, id_))
     columns = max(MIN_COLUMNS, len(tiles))
     parts: list[Part] = [*_database_rows(member, group)]
-    if request := contents.current_request(context, contents.recent_requests(context.world)):
+    request = contents.current_request(context, contents.recent_requests(context.world))
+    # Beside a defragmentation, an earlier request would look like its cause.
+    if request and not (_has_shrunk(context, id_) and request.asked_in <= context.before.step):
         parts.append(contents.client_row(context, request, contents.response_label(request)))
     quota = member.config.quota_bytes
     capacity = _record_capacity(quota)
     if member.v3.database_bytes and 0 < capacity <= columns:
         parts.append(Marker("quota", "file", capacity - 1, "divider", f"quota: {quota:,} bytes"))
     return build_board("record", map(str, range(1, columns + 1)), [*parts, *tiles])
+
+
+def _has_shrunk(context: BeatContext, id_: int) -> bool:
+    if id_ not in context.before.alive_ids:
+        return False
+    old_size = context.before.member(id_).v3.database_bytes
+    return context.world.member(id_).v3.database_bytes < old_size
 
 
 def _database_rows(member: Member, group: str) -> list[BoardRow]:

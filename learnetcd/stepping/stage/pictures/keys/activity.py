@@ -129,6 +129,10 @@ class ClientActivityDrawing:
             if any(beliefs.is_superseded(store, version) for version in read.seen):
                 tone = "bad"
         self._draw_arrows(read.seen, label, tone, is_outgoing=False)
+        if read.requested_revision and read.keys:  # a tombstone explains a missing key
+            versions = store.history(read.keys.low)
+            past = [old for old in versions if old.revision <= read.requested_revision]
+            self._evidence += [old.id for old in past[:1] if old.value is None]
 
     def _draw_transaction(self, exchange: Exchange, txn: TxnRequest) -> None:
         """Spell out a transaction that is new, the latest to fail, or the cause of that failure."""
