@@ -50,6 +50,7 @@ def draw_listing(code: str, language: str) -> Image:
         viewBox=f"0 0 {width:.0f} {height}",
         font_family=MONO,
         font_size=FONT_SIZE,
+        **{"xml:space": "preserve"},  # or librsvg drops a line's indentation
     )
     return Image(SVG, svg.encode(), code)
 
