@@ -8,6 +8,7 @@ from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd_lessons.terminal.pages import played
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.stage_page import StagePage
+from tests.paths import ROOT
 
 SCENE = """\
 claim: The later write wins.
@@ -136,3 +137,18 @@ def test_the_code_opens_beside_the_boxes_in_a_laptops_notebook(page: Page):
     view.press(*["Next"] * 7)
     expect(view.panel).to_contain_text("respond_if_waiting")
     expect(view.panel).to_be_in_viewport(ratio=0.99)
+
+
+def test_an_earlier_request_never_shows_a_shorter_wait_than_a_later_one(page: Page):
+    scene = ROOT / "lessons/learnetcd_lessons/chapters/who_waits_for_whom/scenes/apply-queue.txt"
+    page.emulate_media(reduced_motion="reduce")
+    page.clock.install(time=0)
+    view = StagePage(page, played(parse(scene.stem, scene.read_text("utf-8"))))
+    view.press("Next", "Next")
+    page.emulate_media(reduced_motion="no-preference")
+    page.clock.pause_at(3600)
+    view.press("Next")
+    page.clock.run_for(800)
+    waits = view.stage.locator(".board .pill.active").all_text_contents()
+    assert sorted(waits) == ["2.5 s", "2.6 s"]
+    assert PAGE_ERRORS == []

@@ -86,6 +86,11 @@ APPLY_QUEUE = Reason(
     "wait with them, but Raft and serializable reads do not.",
     "etcd 3.7 server/etcdserver/server.go",
 )
+APPLY_BATCH = Reason(
+    "apply",
+    "The simulated applier takes all queued entries as one batch. So later writes wait less, and a "
+    "waiting read sees them too.",
+)
 CONSISTENT_INDEX = Reason(
     "backend",
     "A member that starts from its database applies only the entries after its consistent index.",

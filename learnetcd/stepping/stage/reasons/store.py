@@ -28,6 +28,11 @@ WRITE = Reason(
     "A member responds to a write only after it has applied the committed entry to its store.",
     f"Raft §5.3; {V3_SERVER}",
 )
+CONCURRENT = Reason(
+    "write",
+    "Each request waits in its own handler, so one event can end the wait of several.",
+    V3_SERVER,
+)
 TRANSACTION = Reason(
     "transaction",
     "A transaction compares and then runs one branch as a single step, so no other write can come "

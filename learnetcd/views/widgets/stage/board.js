@@ -38,6 +38,8 @@ export function boardShapes(before, after, { stored, effect }, time) {
   const changesAt = ({ id, look }, isNew) => {
     if (id.startsWith("head")) return isNew || !look.startsWith("card") ? MOVE_MS / 3 : effect;
     if (/^(title|group|axis)/.test(id)) return MOVE_MS / 3;
+    // A waiting time must be current before a new arrow's label appears beside it.
+    if (id.startsWith("label [") && !isNew) return 0;
     return /^(notes|bar|marker)/.test(id) ? effect : stored;
   };
   /** Cursors follow their events, and the present follows its tile. @param {string} look */

@@ -150,6 +150,8 @@ CONCERNS = [
     # Requests
     Concern("followers forward writes", f"{SENDS}|waits? for"),
     Concern("wait in a queue for the applier", "queues|has not applied"),
+    Concern("takes all queued entries", "one batch", "ApplyCommitted"),
+    Concern("waits in its own handler", r"responds to \d+ requests"),
     Concern("cannot accept the write", "drop", "ProposalDropped"),
     Concern("responds to a write only after", f"{SUCCEEDS}|creates the directory", ANSWERED),
     Concern("tombstone|No key matches", "delete|OK", ANSWERED),

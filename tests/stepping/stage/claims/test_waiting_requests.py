@@ -7,10 +7,13 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.formatting import payload_text
+from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.menu import menu_items
 from learnetcd.views.controller.menu.search import find_items
+from learnetcd_lessons.terminal.pages import played
 from tests.board_checks import defects
+from tests.paths import ROOT
 from tests.tiers import IS_LONG
 
 
@@ -94,6 +97,59 @@ def test_back_returns_to_that_window_after_a_typed_put(open_player):
     assert world_of(controller).machine(2).loaded.skipped == {2}
 
 
+def queue_puts(controller, number):
+    controller.do("more", "applier S1 slow 3000")
+    for value in range(1, number + 1):
+        controller.do("put", f"x={value}")
+        controller.do("next_beat")
+    return controller
+
+
+@pytest.mark.parametrize(("puts", "newest"), [(5, ["x=4", "x=5"]), (7, ["3 more", "x=7"])])
+def test_a_long_queue_shows_its_newest_entry_and_ends_as_one_batch(open_player, puts, newest):
+    controller = queue_puts(open_player(), puts)
+    board = controller.stage.view().beat.board
+    queued = [tile.text for tile in board.tiles if tile.row == "apply queue"]
+    assert queued == ["x=1", "x=2", "x=3", *newest]
+    assert [arrow.label for arrow in board.arrows if arrow.tone == "bad"] == ["apply"]
+    controller.do("next_beat")
+    beat = controller.stage.view().beat
+    assert f"one batch, and responds to {puts} requests" in beat.caption
+    assert f"{puts - len(statuses(controller))} more answered" in beat.board.description
+
+
+def test_a_crash_shows_what_the_waiting_clients_got(open_player):
+    controller = queue_puts(open_player(), 5)
+    controller.do("more", "crash S1")
+    assert "1 more: no response" in controller.stage.show("member").beat.board.description
+    for _ in range(4):
+        board = controller.stage.show("member").beat.board
+        assert statuses(controller) == ["got no response"] * 4
+        assert [tile.text for tile in board.tiles] == ["erased"]
+        assert not list(defects(board))
+        controller.do("next_beat")
+
+
+def test_the_path_in_a_crashed_member_stays_faded(open_player):
+    controller = open_player()
+    controller.do("more", "crash S1")
+    for _ in range(4):
+        controller.do("next_beat")
+        beat = controller.stage.show("member").beat
+        assert beat.subjects
+        assert "Raft append" in {tile.id for tile in beat.board.tiles} - set(beat.subjects)
+
+
+def test_the_two_second_read_keeps_its_picture_and_its_writer():
+    scenes = ROOT / "lessons/learnetcd_lessons/chapters/who_waits_for_whom/scenes"
+    controller = Controller(played(parse("read", (scenes / "slow-backend.txt").read_text("utf-8"))))
+    for cards in (1, 2, 3, 3):
+        rows = controller.stage.view().beat.board.rows
+        assert rows[0].label == "Ann: put x=2"
+        assert [row.id for row in rows[cards:]] == ["store", "apply queue", "Raft", "WAL"]
+        controller.do("next_beat")
+
+
 # -- random runs ----------------------------------------------------------------------------------
 
 FAULTS = (
@@ -162,6 +218,10 @@ def check_counts(beat, world, before, member):
     assert len({tile.first for tile in board.tiles}) == len(board.tiles)
     if responses := number(r"responds to (\d+) requests", beat.caption):
         assert responses == sum(one.answered_in > before for one in own)
+        with_cards = sum(
+            one.answered_in > before and f"request {one.request_id}" in labels for one in own
+        )
+        assert responses == with_cards + number(r"(\d+) more answered", board.description)
 
 
 def check_card(row, board, world, member):
