@@ -39,6 +39,7 @@ def drawn_text(chapter, name):
         (3, "yes-to-everybody", ["A safety rule is turned off. A member votes for every"]),
         (8, "fig8", ["b, term 1", "leader, term 1; cut off", "S2 votes for S3"]),
         (10, "value-comes-back", ["put owner=bob", "if owner is eve", "revision is 2 (it is 4)"]),
+        (2, "store-last", ["S2 commits x=green", "S1 discards x=blue", "under way"]),
         (20, "too-old", ["S3: crashed", "an empty column is a write"]),
     ],
 )

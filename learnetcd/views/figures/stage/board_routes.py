@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -10,6 +10,7 @@ from learnetcd.stepping.stage.board import Board, BoardArrow, Marker
 from learnetcd.views.figures.stage.board_layout import (
     AXIS_Y,
     GUTTER,
+    ON_PAPER,
     TILE_GAP,
     SvgBoardLayout,
     between,
@@ -44,11 +45,24 @@ def _route(
     if arrow.source in tiles and arrow.target in tiles:
         source = tiles[arrow.source]
         target = tiles[arrow.target]
+        if layout.spacing is ON_PAPER and (detour := _detour(source, target, tiles.values())):
+            return detour
         if arrow.starts_vertically:  # the opposite route ends vertically, so follow it backward
             return _route_between_tiles(target, source)[::-1]
         return _route_between_tiles(source, target)
     points = _route_tile_to_row(board, layout, arrow, tiles)
     return points if arrow.source in tiles else points[::-1]
+
+
+def _detour(source: PixelBox, target: PixelBox, tiles: Iterable[PixelBox]) -> list[Point]:
+    """Go around the right of any tiles that lie between two of one column."""
+    straight = between(source.x - 1, source.y, source.x + 1, target.y)
+    passed = [tile for tile in tiles if tile.overlaps(straight)]
+    if target not in passed or len(passed) <= 2:
+        return []
+    x = max(tile.x + tile.width / 2 for tile in passed) + GUTTER
+    start, end = (tile.x + tile.width / 2 for tile in (source, target))
+    return [(start, source.y), (x, source.y), (x, target.y), (end + 2, target.y)]
 
 
 def _route_between_rows(layout: SvgBoardLayout, arrow: BoardArrow) -> list[Point]:
@@ -127,6 +141,8 @@ def place_labels(
     placed: dict[str, PixelBox] = {}
     for part, candidates in _labels_to_place(board, layout, routes):
         lines = [box for owner, boxes in strokes.items() if owner != part for box in boxes]
+        if layout.spacing is ON_PAPER:  # a label would hide all of a short vertical arrow
+            lines += (box for box in strokes.get(part, ()) if box.height > box.width)
         inside = [_keep_inside(box, layout.width) for box in candidates]
         placed[part] = _least_overlapping(inside, taken, lines)
         taken.append(placed[part])

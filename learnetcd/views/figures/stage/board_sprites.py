@@ -27,6 +27,7 @@ from learnetcd.views.figures.stage.board_layout import (
     AXIS_Y,
     GROUP_TITLE,
     MARGIN,
+    ON_PAPER,
     RING_WIDTH,
     Spacing,
     SvgBoardLayout,
@@ -110,7 +111,8 @@ def board_sprites(
         if place.notes:
             markup = draw_notes(row, place.notes, layout.spacing)
             shapes[_notes_id(row.id)] = Sprite(Level.ROW, markup, place.notes)
-    for tile in board.tiles_in_focus(subjects):
+    # On paper, a key says what a fill means, so it must not vary with the focus.
+    for tile in board.tiles if layout.spacing is ON_PAPER else board.tiles_in_focus(subjects):
         shapes[tile.id] = Sprite(Level.TILE, draw_tile(tile, layout.tile(tile)), layout.tile(tile))
     for marker in board.markers:
         shapes[marker.id] = _marker_sprite(marker, board, layout)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from itertools import pairwise, product
 from typing import NamedTuple
 
 from learnetcd.stepping.stage import Beat
@@ -24,7 +23,7 @@ from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, FAULT, I
 from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.stage.stage_still import assemble
 from learnetcd.views.figures.svg import Markup, element
-from learnetcd.views.figures.whole_scene.remarks import cluster_news, new_conditions
+from learnetcd.views.figures.whole_scene.remarks import cluster_news, new_conditions, undrawn_events
 from learnetcd.views.figures.whole_scene.shapes import line, rectangle
 from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT, WIDTH, Sheet, Step
 
@@ -34,11 +33,16 @@ BOARD_WIDTH = 600
 CROWDED_WIDTH = 680
 """It then has 6 points, which is still better than a second page."""
 
+GLOSSES = {
+    "catch up": "wait for the store, if it is still behind",
+    "Watch cache": "the apiserver's copy of the objects",
+}
+
 
 class Panel(NamedTuple):
-    """The board after a step, or after the last of several."""
+    """The board after a step."""
 
-    steps: tuple[Step, ...]
+    step: Step
     board: Board
     previous: Beat
 
@@ -51,45 +55,25 @@ class Panel(NamedTuple):
 
     @property
     def subjects(self) -> set[str]:
-        """The IDs of the parts that its captions are about."""
-        return {subject for step in self.steps for subject in step.beat.subjects}
+        """The IDs of the parts that its caption is about."""
+        return {*self.step.beat.subjects}
 
 
 def board_panels(opening: Beat, steps: Sequence[Step], max_height: float) -> list[Sheet]:
     """Try to fit the panels on one page. If they exceed even `max_height`, draw two sheets."""
     beats = [opening, *(step.beat for step in steps)]
     panels = [
-        Panel((step,), step.beat.board, previous)
+        Panel(step, step.beat.board, previous)
         for previous, step in zip(beats, steps, strict=False)
         if step.beat.board
     ]
-    for width, attempt in product((BOARD_WIDTH, CROWDED_WIDTH), _shorter_and_shorter(panels)):
-        for is_brief in (False, True):
-            if (sheet := _draw(attempt, width, is_brief=is_brief)).y <= MAX_HEIGHT:
-                return [sheet]
+    for width, is_brief in ((BOARD_WIDTH, False), (BOARD_WIDTH, True), (CROWDED_WIDTH, True)):
+        if (sheet := _draw(panels, width, is_brief=is_brief)).y <= MAX_HEIGHT:
+            return [sheet]
     if (sheet := _draw(panels, is_brief=True)).y <= max_height:
         return [sheet]
     half = (len(panels) + 1) // 2
     return [_draw(part, is_brief=True) for part in (panels[:half], panels[half:]) if part]
-
-
-def _shorter_and_shorter(panels: list[Panel]) -> Iterator[list[Panel]]:
-    """Yield the panels, and then merge one after another into a successor that shows its news."""
-    yield panels
-    for position, (first, second) in enumerate(pairwise(panels)):
-        has_cluster_changed = cluster_news(second.steps[-1].beat.after, second.previous.after)
-        if not has_cluster_changed and _is_still_shown(first, second.board):
-            merged = second._replace(steps=first.steps + second.steps, previous=first.previous)
-            yield from _shorter_and_shorter([*panels[:position], merged, *panels[position + 2 :]])
-            return
-
-
-def _is_still_shown(panel: Panel, later: Board) -> bool:
-    if later.request:  # it is enough that the request's path has only grown
-        stages = [{(tile.id, tile.text) for tile in board.tiles} for board in (panel.board, later)]
-        is_same = later.request == panel.board.request
-        return is_same and stages[0] <= stages[1] and not panel.steps[-1].is_decisive
-    return all(part in later.parts for part in panel.news)
 
 
 def _draw(panels: Sequence[Panel], width: float = BOARD_WIDTH, *, is_brief: bool) -> Sheet:
@@ -105,12 +89,13 @@ def _draw(panels: Sequence[Panel], width: float = BOARD_WIDTH, *, is_brief: bool
         axis = (whole.columns, layout.edges)
         # The numbers of a request's stages would be mistaken for those of the steps.
         board = replace(whole, axis="", columns=()) if is_repeated or whole.request else whole
-        frame = panel.steps[-1].beat.after
+        frame = panel.step.beat.after
         previous = None if panel is panels[0] else panel.previous.after
-        with sheet.beside(*panel.steps):
+        with sheet.beside(panel.step):
             for condition in new_conditions(frame, previous):
                 sheet.add_remark(condition, ink=FAULT)
             sheet.add_remark(cluster_news(frame, previous))
+            sheet.add_remark("; ".join(undrawn_events(panel.step.beat, panel.board)))
             top = _top(board)
             subjects = panel.subjects | {part.id for part in panel.news}
             shapes = assemble(
@@ -154,8 +139,7 @@ def _trimmed(panel: Panel, *, is_brief: bool) -> Board:
     if board.request and is_brief:
         concerned -= {row.id for row in board.rows if not (row.card or row.notes)} - {STORE}
         concerned -= {row.id for row in board.rows if row.card and NOT_INVOLVED in row.notes}
-    has_advanced = board.request and any(tile.id in ids for tile in board.tiles)
-    if has_advanced or not is_brief:
+    if board.request or not is_brief:
         concerned |= occupied
     if not is_brief:
         concerned |= {row.id for row in board.rows if not row.card or row.card.ring} | {
@@ -215,6 +199,15 @@ def _key(board: Board) -> Iterator[tuple[str, Markup]]:
     if is_log:
         yield "known to be committed", rectangle(sample, COMMITTED)
         yield "not yet", rectangle(sample, ENTRY)
+        yield "hollow: not on disk", rectangle(sample, WHITE, INK)
+    elif board.request:
+        yield "done", rectangle(sample, ENTRY)
+        yield "under way", rectangle(sample, WHITE, ENTRY)
+    elif board.axis in ("revision", "resourceVersion", "record"):
+        yield "current version", rectangle(sample, COMMITTED)
+        yield "earlier version", rectangle(sample, WHITE, COMMITTED)
+    names = {tile.text for tile in board.tiles} | {row.label for row in board.rows}
+    yield from ((f"{name}: {GLOSSES[name]}", Markup()) for name in GLOSSES if name in names)
     if any(tile.style == "dashed" for tile in board.tiles):
         yield "no longer stored", rectangle(sample, WHITE, DIM, stroke_dasharray="2 1.5")
     cursors = {one.row for one in board.lines if one.is_cursor}

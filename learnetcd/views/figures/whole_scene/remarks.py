@@ -6,8 +6,11 @@ from collections.abc import Iterator
 
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.stepping.stage import Beat, Frame
+from learnetcd.stepping.stage.board import Board
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.notes import build_note
 from learnetcd.stepping.stage.frames.marks import RULE_OFF
+from learnetcd.stepping.stage.occurrences import Change, Transit
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
 
 COUNTED = {"votes": "votes", "commit": "copies", "read": "replies"}
@@ -42,6 +45,22 @@ def cluster_news(frame: Frame, previous: Frame | None) -> str:
 def _cluster(frame: Frame) -> str:
     members = ", ".join(f"{member.name}: {member.status}" for member in frame.members)
     return "; ".join(filter(None, (members, Backdrop.of(frame).describe_network())))
+
+
+def undrawn_events(beat: Beat, board: Board) -> Iterator[str]:
+    """What a board cannot show: a client's pause, or other requests than the one it follows."""
+    followed = " ".join(line.text for row in board.rows[:1] for line in row.texts)
+    for item in beat.occurrences:
+        match item:
+            case Change(kind="paused" | "resumed", party=str(client)):
+                yield f"{client}: {item.kind}"
+            case Transit(phase="sent", sender=str(client), receiver=int(member)) if board.request:
+                if item.id != f"request-{board.request}":
+                    yield f"{client} sends “{item.label}” to {beat.after.name(member)}"
+            case Change(kind="saved" | "committed" | "discarded", party=int(member)):
+                is_other = item.object not in followed and item.object != "no-op"
+                if board.request and (is_other or item.kind == "discarded"):
+                    yield f"{beat.after.name(member)} {build_note(item).text.lstrip('✓ ')}"
 
 
 def author_labels(beat: Beat) -> list[tuple[str, str]]:

@@ -68,14 +68,13 @@ class Sheet:
         self._papers = [(0.0, WHITE)]
 
     @contextmanager
-    def beside(self, *steps: Step, footnote: str = "") -> Iterator[None]:
-        """Put captions in the margin, beside whatever the block draws."""
+    def beside(self, step: Step, footnote: str = "") -> Iterator[None]:
+        """Put a caption in the margin, beside whatever the block draws."""
         top = self.y
-        paper = TINT.light if any(step.is_decisive for step in steps) else WHITE
+        paper = TINT.light if step.is_decisive else WHITE
         self._papers.append((top, paper))
-        self.y = bottom = top + PADDING
-        for step in steps:
-            bottom = self._add_caption(step, bottom) + 1
+        self.y = top + PADDING
+        bottom = self._add_caption(step, self.y) + 1
         if footnote:
             at = (CAPTION_LEFT, bottom + 4)
             self.shapes.append(text(at, footnote, DIM, anchor="start", italic=True))

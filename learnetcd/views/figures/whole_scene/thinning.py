@@ -21,7 +21,7 @@ KEPT_AT_EACH_END = 4
 
 AFTERMATH = ("learned-commit", "followed", "saw-old-term", "rejected-old-term", "entered-term")
 """These are drawn only in a step in which nothing else happens."""
-DETAILS = (*AFTERMATH, "pre-voted", "appended")
+DETAILS = (*AFTERMATH, "pre-voted", "has-voted", "appended")
 """An abridged step omits these."""
 QUIET_MESSAGES = ("heartbeat", "other", *REPLIES)
 """These are drawn only for their effects."""
@@ -48,6 +48,8 @@ def abridged(rows: Sequence[DiagramRow], beat: Beat, order: Sequence[int]) -> li
 
     def stays(mark: Mark) -> bool:
         if isinstance(mark, Arrow):
+            if (mark.kind, mark.ending) == ("ballot", "lost"):  # or that vote would seem to count
+                return True
             # An earlier caption has told of these requests for votes.
             return _has_client(mark) or (mark.kind == "vote-request" and mark.id not in own)
         return not (isinstance(mark, Note) and mark.kind in DETAILS)

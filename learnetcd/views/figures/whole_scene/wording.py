@@ -15,7 +15,7 @@ from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
 MAX_LABEL_LENGTH = 32
 
 BY_KIND = {"heartbeat-reply": "reply", "ballot": "yes", "crossed-ballot": "no", "ack": "ack"}
-PLURALS = {"heartbeat": "heartbeats", "reply": "replies"}
+PLURALS = {"heartbeat": "{} heartbeats", "reply": "replies"}
 BY_PATTERN = {
     r"♥.*": "heartbeat",
     r"have (\d+)\?": r"have entry \1?",
@@ -46,7 +46,7 @@ class Wording:
         elif arrow.kind == "response" and arrow.receiver != "client":  # its lane says whose it is
             label = label.partition(" (to ")[0]
         if arrow.repeats > 1 and label in PLURALS:  # a times sign would look like a loss
-            return f"{arrow.repeats} {PLURALS[label]}"
+            return PLURALS[label].format(arrow.repeats)
         # A scene that hides terms is for beginners, who know only one kind of read.
         read_kind = self._read_kinds.get(arrow.id, "") if self._shows_terms else ""
         remark = "(stale)" if arrow.id in self.stale else arrow.remark
@@ -75,6 +75,11 @@ class Wording:
                 return f"{change.tally} confirm the leader"
             case "reconfigured" if change.tally:
                 return f"a majority is {change.tally}"
+            case "started" if any(
+                one.id == note.party and one.status == "crashed" and one.term
+                for one in beat.before.members
+            ):
+                return "restarts, reads its disk"
             case "learned-commit":
                 return _plain(note.text.replace("learns ✓", "commits", 1))
             case "forced" | "stepped-down":
