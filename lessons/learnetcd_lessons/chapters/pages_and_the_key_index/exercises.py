@@ -64,7 +64,7 @@ nothing is left of the key, the result is therefore `[[]]`.
 AFTER_COMPACTION = Quiz(
     name="after_compaction",
     question="A compaction discards four of a database's six records. You then put two more. How "
-    "large is the file now?",
+    "large is the file right after those puts?",
     options=(
         Right(
             "It is exactly as large as it was before the compaction.",
