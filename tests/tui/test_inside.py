@@ -109,8 +109,34 @@ def test_a_snapshot_outlives_a_crash_in_an_idle_picture_and_ends_the_recovery():
         assert "store: erased" in user.screen
         assert "snapshot: x=1" in user.screen
         await user.type("U", "right")
-        assert "S2 has caught up" in user.screen
+        assert "S2 now waits for an election" in user.screen
+        assert "not the term or the vote" in user.screen
         await user.type("right")
         assert "[Memory]" in user.screen
 
     use(app_after_election(), scenario, SMALL)
+
+
+def test_the_footer_names_the_member_in_memory_as_the_one_to_crash():
+    async def scenario(user):
+        await user.type("U", "shift+tab")
+        assert "K crash S1" in user.screen
+        await user.type("K")
+        assert "S1's memory (crashed)" in user.screen
+
+    app = app_after_election()
+    app.controller.do("more", "crash S1")
+    use(app, scenario, LARGE)
+
+
+def test_the_words_about_a_part_of_a_recovery_do_not_wait_for_its_arrow():
+    player = app_after_election().player
+    player.do("more", "reboot S1")
+    player.show_picture("disk")
+    player.state()
+    player.animates = True
+    player.next()
+    state = player.state()
+    assert "reads its WAL" in state.view.beat.caption
+    assert state.is_moving
+    assert not state.is_in_flight

@@ -114,3 +114,61 @@ def test_without_a_selection_a_crash_aims_at_the_member_in_memory():
     controller.deselect()
     members = controller.stage.view().beat.after.members
     assert key_defaults.aimed_member(controller, "crash", members) == 1
+
+
+def caption(controller):
+    return controller.boxes.view_with_aside().beat.caption
+
+
+@pytest.mark.parametrize(
+    ("writes", "text", "sources"),
+    [
+        ((), "cannot use its snapshot", []),
+        (("y=2", "z=3"), "old snapshot: x=1", ["snapshot prefix"]),
+    ],
+)
+def test_a_restart_says_why_it_ignores_a_snapshot(writes, text, sources):
+    puts = [command for write in writes for command in (f"put S2 {write}", "settle")]
+    controller = after(*puts, "run 300 ms", "reboot S1", snapshot_entries=1)
+    assert text in caption(controller)
+    assert "does not mark committed" in caption(controller)
+    board = controller.boxes.view().beat.board
+    assert "unused" in [tile.text for tile in board.tiles]
+    assert [arrow.source for arrow in board.arrows] == sources
+
+
+def test_a_member_that_never_voted_restarts_without_a_vote():
+    controller = Controller(Session(new_cluster()))
+    controller.do("crash")
+    controller.do("restart")
+    assert "nothing in its WAL" in caption(controller)
+
+
+def test_the_asides_explain_the_check_marks_and_the_wait_for_an_fsync():
+    controller = after("crash S2", "run 3000 ms", "put S1 y=2", "settle", "restart S2")
+    told = " ".join(caption(controller) for _ in boxes(controller))
+    for text in ("✓ here marks", "waiting for its fsync", "first be synced", "fsync has finished"):
+        assert text in told
+
+
+def test_the_step_before_a_restart_has_the_same_columns_and_leaders_log():
+    def layout():
+        board = controller.boxes.view().beat.board
+        return board.columns, [tile for tile in board.tiles if tile.row == "peer"]
+
+    controller = after(*MISSED_WRITE, "restart S1")
+    restarted = layout()
+    controller.boxes.back()
+    assert layout() == restarted
+    assert "before S1 restarts" in controller.notice
+    press_next(controller)
+    assert controller.boxes.lit.name == "load"
+
+
+def test_the_browser_says_once_that_a_typed_command_has_changed_the_picture():
+    bridge = StageBridge(Controller(Session(new_cluster())))
+    bridge.controller.session.act("elect S2")
+    bridge.execute({"do": "run", "words": "etcdctl put x 1"})
+    assert "The picture is now Data" in bridge.script()["notice"]
+    bridge.execute({"do": "run", "words": "etcdctl put x 2"})
+    assert not bridge.script()["notice"]

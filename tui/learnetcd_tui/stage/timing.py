@@ -6,10 +6,12 @@ A beat plays hop by hop. During a hop, timers drain and arrows grow; then the cl
 from __future__ import annotations
 
 from bisect import bisect_left
+from dataclasses import replace
 
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.board import group_new_arrows
 from learnetcd.stepping.stage.model import Hop
+from learnetcd.stepping.stage.pictures.disk import is_memory
 
 DRAIN_S = 0.8
 """The longest time for which timers are seen draining."""
@@ -58,7 +60,9 @@ def _drain_seconds(hop: Hop) -> float:
 def landing_s(beat: Beat) -> float:
     """When the picture shows what the caption reports."""
     if beat.board:
-        return duration_s(beat)
+        # A part of a recovery shows its tiles at once, and only its arrow grows.
+        is_drawn = is_memory(beat.board) and beat.board_before == replace(beat.board, arrows=())
+        return 0.0 if is_drawn else duration_s(beat)
     steps = [hop.after.step for hop in beat.hops]
     decisive = bisect_left(steps, beat.caption_step or beat.after.step)
     return sum(hop_seconds(beat)[: decisive + 1])

@@ -191,7 +191,7 @@ def _restart(member: int, span: Span) -> Caption:
         return say("{who} cannot restart from its disk.", NO_REASON, who=who)
     raft = world.member(member).raft
     role = "learner" if raft.configuration.is_learner(member) else "follower"
-    template = "{who} restarts as a {role}, " + _describe_recovery(raft.log)
+    template = "{who} restarts as a {role}, " + _describe_recovery(raft.log, raft.term, raft.vote)
     reason = faults.RESTART.given(disks.describe_recovery(raft))
     if world.machine(member).loaded:
         reason = disks.CONSISTENT_INDEX._replace(topic="restart")
@@ -204,11 +204,13 @@ def _restart(member: int, span: Span) -> Caption:
     return say(template, reason, who=who, role=role, label=f"{who.name} restarts")
 
 
-def _describe_recovery(log: RaftLog) -> str:
+def _describe_recovery(log: RaftLog, term: int, vote: int) -> str:
     """The end of a sentence about a restart."""
     entries = describe_entries(log.first_index, log.last_index)
     if not log.last_index:
-        return "with the term and vote from its WAL."
+        if not term:
+            return "with nothing in its WAL yet."
+        return f"with the {'term and vote' if vote else 'term'} from its WAL."
     if not log.snapshot_index:
         return f"and loads {entries} from its WAL."
     if log.last_index == log.snapshot_index:

@@ -10,6 +10,7 @@ from learnetcd.stepping.stage.steps import Step
 
 SHOWS_ELECTION = "The picture is now Cluster, because the members need a leader."
 SHOWS_TIMERS = "The picture is now Cluster, which shows the election timers."
+SHOWS_EFFECT = "The picture is now {}, which shows what commands do."
 SHOWS_NEWS = "The picture is now Cluster, which shows faults and elections."
 
 

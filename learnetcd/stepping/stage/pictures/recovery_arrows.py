@@ -13,6 +13,9 @@ from learnetcd.stepping.stage.pictures.request_stages import TracedStage
 SAVED = ("snapshot", "database")
 STORES = ("store", "v2 store")
 
+UNUSED_SNAPSHOT = "snapshot unused"
+"""The ID of a tile from which nothing is loaded."""
+
 ROWS = {
     "load": (SAVED, STORES),
     "read": (("WAL",), ("log",)),
@@ -47,7 +50,7 @@ def _tiles_of(board: Board, box: TracedStage, rows: Sequence[str]) -> list[Tile]
     """The tiles on some rows that stand for the entries of a box, from left to right."""
     tiles = sorted((tile for tile in board.tiles if tile.row in rows), key=lambda tile: tile.first)
     if box.name in ("load", "elect"):  # a database may reach beyond the snapshot
-        return tiles
+        return [tile for tile in tiles if tile.id != UNUSED_SNAPSHOT]
     offset = int(board.columns[0])
     first = box.indexes.start - offset
     end = box.indexes.stop - offset

@@ -1,4 +1,4 @@
-"""What is said about each box of a recovery. At 80 columns, each text fits on one line.
+"""What is said about each box of a recovery. At 80 columns, no line of a text wraps.
 
 read the WAL                                                    the label of the arrow
 S2 reads its WAL: term 1, its vote for S1, and entry 5.         the caption
@@ -10,13 +10,14 @@ from __future__ import annotations
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.recovery import latest_recovery
 from learnetcd.stepping.stage.pictures.request_stages import TracedStage
 from learnetcd.stepping.stage.pictures.request_story import Story
-from learnetcd.stepping.stage.pictures.wal import has_torn_record
+from learnetcd.stepping.stage.pictures.wal import has_torn_record, read_wal
 from learnetcd.stepping.stage.reasons import Reason, disks
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.stepping.stage.sentence import compose
@@ -29,6 +30,12 @@ CATCH_UP = Reason(
     "The leader keeps sending a follower entries until their logs match, so a restarted member "
     "gets whatever it has missed or lost.",
     "Raft §5.3",
+)
+UNUSED_SNAPSHOT = Reason(
+    "restart",
+    "A member loads a snapshot only if the commit index in its WAL has reached it, because a crash "
+    "may have interrupted the save. It gets the same keys back from its WAL or from the leader.",
+    "etcd 3.4 wal/wal.go",
 )
 
 
@@ -56,7 +63,7 @@ def tell(box: TracedStage, context: BeatContext) -> Story:
         case replication.EntriesAccepted(leader=leader):
             return _fetch(member, box, leader)
         case storage.EntryApplied():
-            return _apply(world, member, box)
+            return _apply(context, member, box)
         case replication.SnapshotAccepted(leader=leader):
             sender = member_name(leader)
             caption = f"{sender} has discarded entries that {name} lacks, so it sends its snapshot."
@@ -80,9 +87,19 @@ def _load(world: World, member: Member, box: TracedStage) -> Story:
         if index := loaded.store.consistent_index:
             aside = f"Its consistent index says that this covers the entries up to {index}."
         return Story(caption, disks.CONSISTENT_INDEX, "load the database", aside)
+    if (newest := read_wal(world, member.id).snapshot.index) >= box.indexes.stop:
+        caption = f"{name} restarts. It cannot use its snapshot, so its store starts empty."
+        aside = (
+            f"The newest snapshot ends at entry {newest}, which the WAL does not mark committed."
+        )
+        if not box.indexes:
+            return Story(caption, UNUSED_SNAPSHOT, aside=aside.replace("newest ", ""))
+        caption = compose(template, name=name, file="old snapshot", keys=_keys(member))
+        return Story(caption, UNUSED_SNAPSHOT, "load the snapshot", aside)
     if box.indexes:
         caption = compose(template, name=name, file="snapshot", keys=_keys(member))
         aside = f"The crash erased its memory. The snapshot covers {_entries(box)}."
+        aside += "\nRecovery skips that part of the WAL, so the picture leaves it out."
         return Story(caption, disks.RECOVERY, "load the snapshot", aside)
     caption = f"{name} restarts. It has no snapshot to load, so its store starts empty."
     return Story(caption, disks.RECOVERY, aside="The crash erased its memory, but not its disk.")
@@ -101,11 +118,14 @@ def _read(
     if has_torn_record(context.before, member.id):
         aside = "It discards the torn record at the end."
     elif not box.indexes:
-        aside = f"There is nothing to apply. {_describe_lag(context.world, member)}"
+        aside = "The WAL row shows only entries, not the term or the vote."
+        aside += f"\nThere is nothing to apply. {_describe_lag(context.world, member)}"
     elif known in box.indexes:
         aside = f"The WAL also says that the entries up to {known} are committed (✓)."
     else:
         aside = "It can apply nothing yet, because the WAL does not say what is committed."
+    if known < min(event.last_index, GroundTruth(context.world).commit_index):
+        aside += "\nUnlike in Cluster, ✓ here marks only what a member knows to be committed."
     return Story(caption, disks.RECOVERY, "read the WAL", aside)
 
 
@@ -129,10 +149,13 @@ def _fetch(member: Member, box: TracedStage, leader: int) -> Story:
     aside = f"{name} adds new entries to its log and its WAL, as every follower does."
     if (known := member.raft.log.commit_index) > member.applied_index:
         aside = f"{name} also knows now that the entries up to {known} are committed (✓)."
+    if member.raft.log.durable_index < box.indexes[-1]:
+        aside += "\nAn entry with a round outline is still waiting for its fsync."
     return Story(caption, CATCH_UP, f"send {_entries(box)}", aside)
 
 
-def _apply(world: World, member: Member, box: TracedStage) -> Story:
+def _apply(context: BeatContext, member: Member, box: TracedStage) -> Story:
+    world = context.world
     name = member_name(member.id)
     aside = _describe_lag(world, member)
     if box.name == "skip":
@@ -145,6 +168,15 @@ def _apply(world: World, member: Member, box: TracedStage) -> Story:
     loaded = world.machine(member.id).loaded
     if loaded and loaded.store.consistent_index == box.indexes[0] - 1 > 0:
         aside = f"Its consistent index covers the earlier ones. {aside}"
+    log = member.raft.log
+    old = (
+        context.before.machine(member.id).member if member.id in context.before.member_ids else None
+    )
+    if log.durable_index <= member.applied_index < log.commit_index:
+        waiting = member.applied_index + 1
+        aside += f"\nEntry {waiting} is committed, but must first be synced to {name}'s WAL."
+    elif old and old.raft.log.durable_index < box.indexes[-1] <= log.durable_index:
+        aside += f"\nIts fsync has finished, so its WAL is synced up to entry {log.durable_index}."
     return Story(caption, reasons.REPLAY, "apply", aside)
 
 
@@ -154,6 +186,8 @@ def _describe_lag(world: World, member: Member) -> str:
         return f"{name} is still behind."
     if member.applied_index < member.raft.log.last_index:
         return "The rest is not committed yet."
+    if not world_queries.has_leader(world):
+        return f"{name} now waits for an election."
     return f"{name} has caught up."
 
 

@@ -11,6 +11,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage.pictures.request_path import find_entry
+from learnetcd.stepping.stage.pictures.wal import read_wal
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller
 from tests.stepping.stage.test_disk_and_member_pictures import assert_well_formed
@@ -115,7 +116,10 @@ def check_recovery(text, box, timeline, member):
         assert int(match[1]) == member.raft.term
     if "can apply nothing yet" in text:
         assert log.commit_index == member.applied_index
+    if "no snapshot" in text:
+        assert not read_wal(timeline.world, member.id).snapshot.index
     if "has caught up" in text:
+        assert world_queries.has_leader(timeline.world)
         assert member.applied_index == committed
     if "still behind" in text:
         assert member.applied_index < committed
