@@ -86,7 +86,7 @@ def test_memory_is_offered_after_a_restart_without_joining_the_cycle():
 def test_memory_counts_the_entries_in_the_apply_queue():
     controller = after("put S2 y=2", "run until S2 committed 3")
     key_defaults.show_picture(controller, "disk")
-    assert "1 in the apply queue" in texts(controller)
+    assert "apply queue: 1 entry" in texts(controller)
 
 
 def test_a_restart_from_the_browsers_menu_starts_the_walk():

@@ -92,7 +92,7 @@ def check_memory(board, world, member):
             assert pairs_in(tile.text) <= keys_of(member)
             assert index == max(member.applied_index, int(board.columns[0]))
     for note in rows["store"].notes:
-        if match := re.fullmatch(r"(\d+) in the apply queue", note.text):
+        if match := re.fullmatch(r"apply queue: (\d+) entr\w+", note.text):
             assert int(match[1]) == len(member.apply_queue)
 
 
