@@ -67,9 +67,9 @@ A story about who tells whom what is a *sequence diagram*:
 """
 
 KEY = """\
-Each client and each member has a vertical line. An arrow is a message, which starts at its dot, and
-a box is something that happens inside a member. A count such as “2 of 3” says how many of the
-voting members agreed.
+Each member and each named client has a vertical line. An arrow is a message, which starts at its
+dot, and a box is something that happens inside a member. A count such as “2 of 3” says how many of
+the voting members agreed, including the one that counts.
 
 On each line, boxes and arrowheads are in the order of the run, but distances are not to scale. An
 arrow slants or bends where its time on the way matters; a level one may have left earlier than it

@@ -40,6 +40,9 @@ def drawn_text(chapter, name):
         (8, "fig8", ["b, term 1", "leader, term 1; cut off", "S2 votes for S3"]),
         (10, "value-comes-back", ["put owner=bob", "if owner is eve", "revision is 2 (it is 4)"]),
         (2, "store-last", ["S2 commits x=green", "S1 discards x=blue", "under way"]),
+        (9, "read-new-leader", ["The logs at the start", "unnamed clients share one line"]),
+        (5, "paid-twice", ["S1 commits the log entry: 2 of 3 copies"]),
+        (23, "reused-space", ["At the start", "x=4"]),
         (20, "too-old", ["S3: crashed", "an empty column is a write"]),
     ],
 )
@@ -53,6 +56,16 @@ def test_a_figure_has_each_caption_and_what_decides_the_story(chapter, name, fac
 @pytest.mark.parametrize(("chapter", "name"), [(3, "split"), (4, "nearest-two"), (24, "one-loop")])
 def test_a_sequence_diagram_keeps_the_order_of_events(chapter, name):
     assert_diagram_keeps_the_order(open_scene(chapter, name))
+
+
+def test_a_candidate_votes_for_itself_but_not_in_a_pre_vote():
+    assert drawn_text(3, "yes-to-everybody").count("votes for itself") == 2
+    assert "votes for itself" not in drawn_text(16, "one-way-cut-pre-vote")
+
+
+def test_a_key_explains_only_the_labels_in_its_figure():
+    assert "would you vote for me?" in drawn_text(16, "one-way-cut-pre-vote")
+    assert "would you vote for me?" not in drawn_text(3, "yes-to-everybody")
 
 
 def test_the_first_figure_has_nothing_that_later_chapters_explain():

@@ -113,6 +113,8 @@ def slanted_arrows(bands: Sequence[Band]) -> Iterator[tuple[str, int]]:
                 if position == 0 and arrow.label != PLAIN_LABELS["heartbeat"]:
                     names.add(f"member-{arrow.sender}")
                 is_told = origin is not band and not names.isdisjoint(origin.step.beat.subjects)
+                # Level, a lost entry would seem to belong to the next write.
+                is_told |= origin is not band and (arrow.kind, arrow.ending) == ("entry", "lost")
                 is_clear = left_in >= level_until.get(arrow.sender, 0)
                 is_late = arrow.delay and arrow.kind != "crossed-ballot"  # a late no is still a no
                 if arrow.repeats == 1 and (is_late or (is_told and is_clear)):

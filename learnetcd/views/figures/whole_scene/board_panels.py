@@ -2,12 +2,22 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, ColumnBand, Part, Text, Tile
+from learnetcd.stepping.stage.board import (
+    Board,
+    BoardArrow,
+    BoardRow,
+    ColumnBand,
+    Line,
+    Part,
+    Text,
+    Tile,
+)
 from learnetcd.stepping.stage.pictures.request_path import STORE
 from learnetcd.stepping.stage.pictures.request_trace import NOT_INVOLVED
 from learnetcd.views.figures.stage.board_labels import fit_boards
@@ -19,24 +29,19 @@ from learnetcd.views.figures.stage.board_layout import (
     lay_out_boards,
 )
 from learnetcd.views.figures.stage.board_sprites import board_sprites
-from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, FAULT, INK, WHITE
-from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.stage.colors import FAULT
 from learnetcd.views.figures.stage.stage_still import assemble
 from learnetcd.views.figures.svg import Markup, element
+from learnetcd.views.figures.whole_scene.board_key import board_key
 from learnetcd.views.figures.whole_scene.remarks import cluster_news, new_conditions, undrawn_events
-from learnetcd.views.figures.whole_scene.shapes import line, rectangle
 from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT, WIDTH, Sheet, Step
+from learnetcd.views.figures.whole_scene.thinning import changes_in
 
 CAPTIONS_WIDTH = 108
 BOARD_WIDTH = 600
 """In pixels. A label of 13 pixels then has 7 points."""
 CROWDED_WIDTH = 680
 """It then has 6 points, which is still better than a second page."""
-
-GLOSSES = {
-    "catch up": "wait for the store, if it is still behind",
-    "Watch cache": "the apiserver's copy of the objects",
-}
 
 
 class Panel(NamedTuple):
@@ -56,7 +61,9 @@ class Panel(NamedTuple):
     @property
     def subjects(self) -> set[str]:
         """The IDs of the parts that its caption is about."""
-        return {*self.step.beat.subjects}
+        words = re.findall(r"\w+", self.step.caption)
+        named = (row.id for row in self.board.rows if row.group and row.label in words)
+        return {*self.step.beat.subjects, *named}
 
 
 def board_panels(opening: Beat, steps: Sequence[Step], max_height: float) -> list[Sheet]:
@@ -67,6 +74,10 @@ def board_panels(opening: Beat, steps: Sequence[Step], max_height: float) -> lis
         for previous, step in zip(beats, steps, strict=False)
         if step.beat.board
     ]
+    if opening.board and panels and _hides_the_start(opening.board, panels[0].board):
+        start = Panel(Step(0, opening), opening.board, opening)
+        if (sheet := _draw([start, *panels], is_brief=False)).y <= MAX_HEIGHT:
+            return [sheet]
     for width, is_brief in ((BOARD_WIDTH, False), (BOARD_WIDTH, True), (CROWDED_WIDTH, True)):
         if (sheet := _draw(panels, width, is_brief=is_brief)).y <= MAX_HEIGHT:
             return [sheet]
@@ -74,6 +85,11 @@ def board_panels(opening: Beat, steps: Sequence[Step], max_height: float) -> lis
         return [sheet]
     half = (len(panels) + 1) // 2
     return [_draw(part, is_brief=True) for part in (panels[:half], panels[half:]) if part]
+
+
+def _hides_the_start(opening: Board, first: Board) -> bool:
+    """Whether the first step removes a value, which the reader would then never see."""
+    return not {tile.text for tile in opening.tiles} <= {tile.text for tile in first.tiles}
 
 
 def _draw(panels: Sequence[Panel], width: float = BOARD_WIDTH, *, is_brief: bool) -> Sheet:
@@ -95,12 +111,10 @@ def _draw(panels: Sequence[Panel], width: float = BOARD_WIDTH, *, is_brief: bool
             for condition in new_conditions(frame, previous):
                 sheet.add_remark(condition, ink=FAULT)
             sheet.add_remark(cluster_news(frame, previous))
-            sheet.add_remark("; ".join(undrawn_events(panel.step.beat, panel.board)))
+            sheet.add_remark("; ".join(dict.fromkeys(undrawn_events(panel.step.beat, panel.board))))
             top = _top(board)
-            subjects = panel.subjects | {part.id for part in panel.news}
-            shapes = assemble(
-                board_sprites(board, layout, None, subjects if previous else ()).values()
-            )
+            # Nothing is dimmed: on paper, a pale tile looks like a hollow one.
+            shapes = assemble(board_sprites(board, layout, None).values())
             place = f"translate({CAPTIONS_WIDTH} {sheet.y:.1f}) scale({scale:.3f})"
             place += f" translate({-MARGIN / 2} {-top})"
             style = {"font_size": 13, "stroke_width": 1.5}
@@ -111,11 +125,11 @@ def _draw(panels: Sequence[Panel], width: float = BOARD_WIDTH, *, is_brief: bool
                 max((row.bottom for row in layout.rows.values()), default=top) - top
             )
         sheet.sentences.append(board.description)
-        sheet.key.update(_key(replace(panel.board, rows=board.rows)))
+        sheet.key.update(board_key(replace(panel.board, rows=board.rows)))
     if any(
         len(board.rows) < len(one.board.rows) for one, board in zip(panels, boards, strict=True)
     ):
-        sheet.key["what has not changed is pale, or left out"] = Markup()
+        sheet.key["unchanged rows are left out"] = Markup()
     sheet.finish()
     return sheet
 
@@ -130,6 +144,9 @@ def _top(board: Board) -> float:
 def _trimmed(panel: Panel, *, is_brief: bool) -> Board:
     """Drop the cards that a step does not concern, and in a brief panel all such rows."""
     board = panel.board
+    if _repeats_a_finished_request(panel):  # its path would seem to belong to this step
+        cards = tuple(row for row in board.rows[1:] if row.card)
+        board = replace(board, rows=cards or board.rows, tiles=(), arrows=())
     ids = panel.subjects | {part.id for part in panel.news}
     concerned = _rows_of([part for part in board.parts if part.id in ids], board)
     if before := panel.previous.board:
@@ -153,10 +170,32 @@ def _trimmed(panel: Panel, *, is_brief: bool) -> Board:
         board,
         rows=rows,
         tiles=tuple(_without_tick(tile) for tile in board.tiles if tile.row in kept),
-        lines=tuple(one for one in board.lines if one.row in kept),
+        lines=tuple(
+            part for one in board.lines if one.row in kept for part in _with_gap(one, board)
+        ),
         markers=tuple(marker for marker in board.markers if marker.row in kept),
         arrows=tuple(arrow for arrow in board.arrows if _rows_of([arrow], board) <= kept),
     )
+
+
+def _repeats_a_finished_request(panel: Panel) -> bool:
+    before = panel.previous.board
+    if not (before and before.request and before.request == panel.board.request):
+        return False
+    has_crash = any(change.kind == "crashed" for change in changes_in(panel.step.beat))
+    return has_crash and any(tile.text == "respond" for tile in before.tiles)
+
+
+def _with_gap(line: Line, board: Board) -> Iterator[Line]:
+    """Interrupt a watcher's line at the events that it has missed."""
+    markers = [marker for marker in board.markers if marker.row == line.row]
+    missed = [one.column for one in markers if one.style == "cross" and one.column <= line.last]
+    if not (line.is_cursor and missed):
+        yield line
+        return
+    if any(marker.column < min(missed) for marker in markers):
+        yield replace(line, id=f"{line.id} before", last=min(missed) - 1)
+    yield replace(line, first=max(missed))
 
 
 def _without_tick(tile: Tile) -> Tile:
@@ -168,6 +207,9 @@ def _on_one_line(row: BoardRow, board: Board) -> BoardRow:
     """Move a card's text beside its title, if nothing else is there."""
     is_occupied = row.notes or board.end_columns(row) or board.lane_arrows(row)
     if not (row.card and row.card.lines) or row.card.ring or is_occupied:
+        return row
+    is_crossed = any(arrow.target in {one.id for one in board.rows} for arrow in board.arrows)
+    if is_crossed or row.card.tone == "muted":  # a muted card's lines are one sentence
         return row
     words = "; ".join(one.text for one in row.card.lines)
     return replace(row, card=replace(row.card, lines=()), notes=(Text(words, row.card.tone),))
@@ -190,39 +232,3 @@ def _rows_of(parts: Collection[Part], board: Board) -> set[str]:
             case _:
                 rows.add(part.row)
     return rows
-
-
-def _key(board: Board) -> Iterator[tuple[str, Markup]]:
-    """The symbols on a board, each after its meaning."""
-    sample = PixelBox(0, 0, 10, 7)
-    is_log = board.axis == "log index"
-    if is_log:
-        yield "known to be committed", rectangle(sample, COMMITTED)
-        yield "not yet", rectangle(sample, ENTRY)
-        yield "hollow: not on disk", rectangle(sample, WHITE, INK)
-    elif board.request:
-        yield "done", rectangle(sample, ENTRY)
-        yield "under way", rectangle(sample, WHITE, ENTRY)
-    elif board.axis in ("revision", "resourceVersion", "record"):
-        yield "current version", rectangle(sample, COMMITTED)
-        yield "earlier version", rectangle(sample, WHITE, COMMITTED)
-    names = {tile.text for tile in board.tiles} | {row.label for row in board.rows}
-    yield from ((f"{name}: {GLOSSES[name]}", Markup()) for name in GLOSSES if name in names)
-    if any(tile.style == "dashed" for tile in board.tiles):
-        yield "no longer stored", rectangle(sample, WHITE, DIM, stroke_dasharray="2 1.5")
-    cursors = {one.row for one in board.lines if one.is_cursor}
-    for row in (row for row in board.rows if row.id in cursors):
-        meaning = "acknowledged" if is_log else "watched" if row.card else "applied"
-        cursor = line((-5, 0), (5, 0), INK, 2) + line((5, -3.5), (5, 3.5), INK, 2)
-        yield f"{meaning} up to here", Markup(cursor)
-    for marker in (marker for marker in board.markers if marker.style == "dot"):
-        meaning = "an event arrives" if marker.row in cursors else "the request takes effect"
-        yield meaning, element("circle", cx=2, r=3, fill=DIM)
-    if any(row.card and row.card.ring and row.card.ring.text.endswith("s") for row in board.rows):
-        yield "time left", element("circle", cx=2, r=3, fill="none", stroke=ENTRY)
-    if board.axis in ("revision", "resourceVersion") and (
-        used := {tile.first for tile in board.tiles}
-    ):
-        present = max(filter(board.is_present, range(len(board.columns))), default=0)
-        if not used.issuperset(range(min(used), present + 1)):
-            yield "an empty column is a write to a key that is not drawn", Markup()

@@ -169,24 +169,37 @@ def _replies(beat: Beat) -> Iterator[str]:
             yield f"{sender} votes no"
         elif sent.kind == "reject" and "reject" in beat.caption:
             yield f"{sender} replies “{sent.label.lstrip('✗ ')}”"
+        elif sent.kind == "ack" and "acknowledg" in beat.caption:
+            yield f"{sender} sends its acknowledgment to {receiver}"
         elif sent.kind == "response":
             yield f"{receiver} gets “{sent.label.partition(' (to ')[0]}”"
 
 
-def add_final_logs(sheet: Sheet, frame: Frame, x: Mapping[Party, float], lane_width: float) -> None:
-    """Draw the end of each log below its lifeline, without the no-ops, if the logs differ."""
-    logs = [
+def _logs_without_no_ops(frame: Frame) -> list[dict[int, str]]:
+    return [
         {tile.index: tile.text for tile in one.log if tile.text != "no-op"}
         for one in frame.members
         if one.last_index or (one.up and not one.membership)
     ]
-    if all(log == logs[0] for log in logs):
+
+
+def logs_differ(frame: Frame) -> bool:
+    """Whether the members' logs differ in more than their no-ops."""
+    logs = _logs_without_no_ops(frame)
+    return any(log != logs[0] for log in logs)
+
+
+def add_logs(
+    sheet: Sheet, when: str, frame: Frame, x: Mapping[Party, float], lane_width: float
+) -> None:
+    """Draw the end of each log in its member's lane, without the no-ops."""
+    indexes = sorted({index for log in _logs_without_no_ops(frame) for index in log})
+    if not indexes:
         return
-    sheet.shapes.append(
-        text((CAPTION_LEFT, sheet.y + 6), "The logs at the end", DIM, anchor="start")
-    )
+    title = f"The {'logs' if len(indexes) <= MAX_FINAL_ENTRIES else 'newest entries'} {when}"
+    sheet.shapes.append(text((CAPTION_LEFT, sheet.y + 6), title, DIM, anchor="start"))
     sheet.key[KNOWN_COMMITTED] = _cell(SAMPLE, WHITE, is_marked=True)
-    for index in sorted({index for log in logs for index in log})[-MAX_FINAL_ENTRIES:]:
+    for index in indexes[-MAX_FINAL_ENTRIES:]:
         for member in frame.members:
             if tile := member.tile_at(index):
                 box = PixelBox(x[member.id], sheet.y + 6, min(lane_width - 4, 58), CELL_HEIGHT)

@@ -48,8 +48,9 @@ def _cluster(frame: Frame) -> str:
 
 
 def undrawn_events(beat: Beat, board: Board) -> Iterator[str]:
-    """What a board cannot show: a client's pause, or other requests than the one it follows."""
+    """What a board cannot show: a pause, other requests, or a caption's vote or commit."""
     followed = " ".join(line.text for row in board.rows[:1] for line in row.texts)
+    tells_of_commit = "commit" in beat.caption and not board.request and board.axis != "log index"
     for item in beat.occurrences:
         match item:
             case Change(kind="paused" | "resumed", party=str(client)):
@@ -57,6 +58,10 @@ def undrawn_events(beat: Beat, board: Board) -> Iterator[str]:
             case Transit(phase="sent", sender=str(client), receiver=int(member)) if board.request:
                 if item.id != f"request-{board.request}":
                     yield f"{client} sends “{item.label}” to {beat.after.name(member)}"
+            case Change(kind="voted", party=int(member)) if "vote" in beat.caption:
+                yield f"{beat.after.name(member)} {build_note(item).text}"
+            case Change(kind="committed", party=int(member)) if tells_of_commit:
+                yield f"{beat.after.name(member)} commits the log entry: {item.tally} copies"
             case Change(kind="saved" | "committed" | "discarded", party=int(member)):
                 is_other = item.object not in followed and item.object != "no-op"
                 if board.request and (is_other or item.kind == "discarded"):

@@ -26,7 +26,7 @@ from learnetcd.views.figures.whole_scene.bands import (
     slanted_arrows,
 )
 from learnetcd.views.figures.whole_scene.lifelines import Lifelines
-from learnetcd.views.figures.whole_scene.log_panels import add_final_logs
+from learnetcd.views.figures.whole_scene.log_panels import add_logs, logs_differ
 from learnetcd.views.figures.whole_scene.shapes import (
     SMALL_SIZE,
     cross,
@@ -107,6 +107,8 @@ class Diagram:
             sheet.shapes.append(text((x, sheet.y + 7), self._name(lane), size=9, bold=True))
         sheet.y += 11
         self._add_roles(frame)
+        if any(isinstance(lane, str) for lane in self._x) or logs_differ(frame):
+            add_logs(sheet, "at the start", frame, self._x, self._lane_width)
         self._lifelines.show_frame(frame, sheet.y)
         if faults := Backdrop.of(frame).describe_network(self._order):
             self._add_divider(faults, FAULT)
@@ -122,8 +124,9 @@ class Diagram:
     def _add_foot(self) -> None:
         sheet = self.sheet
         self._add_roles(self._end)
-        if any(note.kind in ("saved", "discarded") for note in self.notes):
-            add_final_logs(sheet, self._end, self._x, self._lane_width)
+        kinds = {note.kind for note in self.notes}
+        if "discarded" in kinds or ("saved" in kinds and logs_differ(self._end)):
+            add_logs(sheet, "at the end", self._end, self._x, self._lane_width)
         sheet.key = self._lifelines.key() | sheet.key
         arrows = draw_arrows(self.strokes, sheet)
         sheet.finish([*self._lifelines.draw(), *arrows])
@@ -138,6 +141,7 @@ class Diagram:
                 if not any(isinstance(mark, Note) and mark.kind == "saved" for mark in row.marks):
                     self._add_departures(min((mark.step for mark in row.marks), default=row.step))
                 self._add_row(row, beat)
+                self._add_own_votes(row)
             self._add_remarks(band, previous)
             self._add_departures(beat.last + 1)
         self._lifelines.show_frame(beat.after, self.sheet.y)
@@ -189,6 +193,17 @@ class Diagram:
                 self._add_arrows(row)
                 return  # an arrow may have been moved, along with its backdrop
         self._lifelines.show(row.backdrop, middle)
+
+    def _add_own_votes(self, row: DiagramRow) -> None:
+        """A candidate's vote for itself is no message, but its tally includes it."""
+        notes = [mark for mark in row.marks if isinstance(mark, Note)]
+        candidates = [note.party for note in notes if self._wording.is_candidacy(note)]
+        words = "votes for itself" if len(candidates) == 1 or self._lane_width > 64 else "own vote"
+        for party in candidates:
+            self._add_box(self._x[party], words, WHITE, VOTE, bold=False, has_disk=True)
+            self.sheet.sentences.append(f"{self._name(party)}: votes for itself.")
+        if candidates:
+            self.sheet.y += ROW_HEIGHT
 
     def _add_divider(self, description: str, ink: str) -> None:
         """Only words: a line across the lanes would seem to cut all of them."""

@@ -15,6 +15,7 @@ from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.stage.stage_sprites import SANS
 from learnetcd.views.figures.stage.stage_still import placed
 from learnetcd.views.figures.svg import Markup, element
+from learnetcd.views.figures.whole_scene.glosses import glosses_for
 from learnetcd.views.figures.whole_scene.shapes import (
     LABEL_SIZE,
     SMALL_SIZE,
@@ -34,6 +35,7 @@ CAPTION_LEFT = 18
 CAPTION_SIZE = 8.5
 LEADING = 10.2
 PADDING = 3
+BULLET = element("circle", cx=-4, r=1, fill=DIM)
 TINT = recede(PALETTE["entry"], 0.08)
 
 
@@ -65,6 +67,7 @@ class Sheet:
         self.sentences: list[str] = []
         """The same content for a reader who cannot see it."""
         self._background: list[Markup] = []
+        self._captions: list[Markup] = []
         self._papers = [(0.0, WHITE)]
 
     @contextmanager
@@ -88,14 +91,14 @@ class Sheet:
         """Return the caption's bottom."""
         y, bold = top + LEADING / 2, step.is_decisive
         if bold:
-            self.shapes.append(element("circle", cx=8.5, cy=y, r=5.8, fill=ENTRY))
+            self._captions.append(element("circle", cx=8.5, cy=y, r=5.8, fill=ENTRY))
         if step.number:
             ink = WHITE if bold else DIM
-            self.shapes.append(text((8.5, y), str(step.number), ink, size=8, bold=True))
+            self._captions.append(text((8.5, y), str(step.number), ink, size=8, bold=True))
         lines = wrap(step.caption, self.margin - CAPTION_LEFT - 5, CAPTION_SIZE, bold=bold)
         for row, words in enumerate(lines):
             at = (CAPTION_LEFT, y + row * LEADING)
-            self.shapes.append(text(at, words, size=CAPTION_SIZE, bold=bold, anchor="start"))
+            self._captions.append(text(at, words, size=CAPTION_SIZE, bold=bold, anchor="start"))
         self.sentences.append(
             f"Step {step.number}. {step.caption}" if step.number else f"{step.caption}:"
         )
@@ -125,14 +128,16 @@ class Sheet:
     def finish(self, underlay: Sequence[Markup] = ()) -> None:
         """Put some shapes behind all others, and add the key."""
         self.shapes[:0] = underlay
+        self.key |= dict.fromkeys(glosses_for("".join(self.shapes)), Markup())
+        self.shapes[:0] = self._captions
         x = float(WIDTH)
-        for meaning, symbol in self.key.items():
-            indent = 13 if symbol else 0
+        for meaning, symbol in sorted(self.key.items(), key=lambda item: not item[1]):
+            indent = 13 if symbol else 5
             width = indent + width_of(meaning, SMALL_SIZE)
             if x + width > WIDTH:
                 x, self.y = 4, self.y + LEADING
             y = self.y - 2
-            self.shapes.append(placed(PixelBox(x + 5, y), symbol))
+            self.shapes.append(placed(PixelBox(x + 5, y), symbol or BULLET))
             self.shapes.append(text((x + indent, y), meaning, DIM, size=SMALL_SIZE, anchor="start"))
             x += width + 10
         self.y += 4

@@ -52,6 +52,12 @@ class Wording:
         remark = "(stale)" if arrow.id in self.stale else arrow.remark
         return f"{read_kind} {_plain(label)} {remark}".strip()
 
+    def is_candidacy(self, note: Note) -> bool:
+        """Whether a member votes for itself. A forced pre-vote has no term, and is no vote."""
+        if note.kind == "forced":
+            return bool(self._changes[note.id].term)
+        return note.kind in ("timed-out", "campaigned")
+
     def of_note(self, note: Note, beat: Beat) -> str:
         """A note's text, with the count that decided it."""
         change = self._changes[note.id]

@@ -1,0 +1,64 @@
+"""The key to the symbols on a board."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from learnetcd.stepping.stage.board import Board
+from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, FAULT, INK, WHITE
+from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.svg import Markup, element
+from learnetcd.views.figures.whole_scene.shapes import line, rectangle
+
+
+def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
+    """The symbols on a board, each after its meaning."""
+    sample = PixelBox(0, 0, 10, 7)
+    is_log = board.axis == "log index"
+    if is_log:
+        yield "known to be committed", rectangle(sample, COMMITTED)
+        yield "not yet, or forgotten in a crash", rectangle(sample, ENTRY)
+        yield "hollow: not on disk, or the store in memory", rectangle(sample, WHITE, INK)
+    elif board.request:
+        yield "done", rectangle(sample, ENTRY)
+        yield "under way", rectangle(sample, WHITE, ENTRY)
+        if any(tile.tone == "good" for tile in board.tiles):
+            yield "done, and committed", rectangle(sample, COMMITTED)
+    elif board.axis.startswith("time"):
+        yield "the key's current value", rectangle(sample, WHITE, COMMITTED)
+        yield "a request under way", rectangle(sample, WHITE, ENTRY)
+        yield "a request, from sending to response", rectangle(sample, COMMITTED)
+        if board.arrows:
+            yield "an arrow leads from an old value to the read that returned it", Markup()
+    elif board.axis in ("revision", "resourceVersion", "record"):
+        yield "current version", rectangle(sample, COMMITTED)
+        yield "earlier version", rectangle(sample, WHITE, COMMITTED)
+    elif any(row.label.startswith("apply queue") for row in board.rows):
+        yield "what a client waits for, and how long so far", line((-5, 0), (5, 0), ENTRY, 1.5)
+        yield "slow or blocked", line((-5, 0), (5, 0), FAULT, 1.5)
+        yield "a response", line((-5, 0), (5, 0), COMMITTED, 1.5)
+        yield "a committed entry", rectangle(sample, COMMITTED)
+        yield "the store's keys", rectangle(sample, WHITE, COMMITTED)
+    if any(tile.style == "dashed" for tile in board.tiles):
+        yield "no longer stored", rectangle(sample, WHITE, DIM, stroke_dasharray="2 1.5")
+    cursors = {one.row for one in board.lines if one.is_cursor}
+    for row in (row for row in board.rows if row.id in cursors):
+        meaning = "acknowledged" if is_log else "watched" if row.card else "applied"
+        cursor = line((-5, 0), (5, 0), INK, 2) + line((5, -3.5), (5, 3.5), INK, 2)
+        yield f"{meaning} up to here", Markup(cursor)
+    for marker in (marker for marker in board.markers if marker.style == "dot"):
+        meaning = "an event arrives" if marker.row in cursors else "the request takes effect"
+        yield meaning, element("circle", cx=2, r=3, fill=DIM)
+    for ring in (row.card.ring for row in board.rows if row.card and row.card.ring):
+        if ring.text.endswith("s"):
+            yield "time left", element("circle", cx=2, r=3, fill="none", stroke=ENTRY)
+        if ring.text == "?":
+            yield "?: no leader is counting down", Markup()
+        if ring.was is not None:
+            yield "a tick on a ring: the time left just before it was reset", Markup()
+    if board.axis in ("revision", "resourceVersion") and (
+        used := {tile.first for tile in board.tiles}
+    ):
+        present = max(filter(board.is_present, range(len(board.columns))), default=0)
+        if not used.issuperset(range(min(used), present + 1)):
+            yield "an empty column is a write to a key that is not drawn", Markup()
