@@ -54,9 +54,19 @@ def test_a_chapter_asks_a_quiz_before_the_scene_that_answers_it():
     asked = set()
     for number in CHAPTERS:
         lines = lecture_text(number)[1].splitlines()
-        names = [line.split()[-1] for line in lines if line.startswith(("scene: ", "quiz: "))]
+        names = [
+            line.removesuffix(" predict").split()[-1]
+            for line in lines
+            if line.startswith(("scene: ", "quiz: "))
+        ]
         for quiz in PREDICTIONS.keys() & names:
-            assert PREDICTIONS[quiz] in names[names.index(quiz) :], quiz
+            # The scene has opened, but has taken no step.
+            parts = rehearsed_lecture(str(number)).parts
+            opening = [
+                getattr(part, "scene", "").endswith(PREDICTIONS[quiz]) for part in parts
+            ].index(True)
+            assert names[names.index(quiz) - 1] == PREDICTIONS[quiz], quiz
+            assert parts[opening + 1].defers_answer, quiz
             asked.add(quiz)
     assert asked == PREDICTIONS.keys()
 

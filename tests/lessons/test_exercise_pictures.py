@@ -24,7 +24,12 @@ ROUNDS = [
     *(round_ for question in QUESTIONS for round_ in (question.before, question.after)),
 ]
 BOARD_ROUNDS = [round_ for round_ in ROUNDS if round_.picture != "raft"]
-AXES = {"store": ">revision<", "kubernetes": ">resourceVersion<", "disk S2": ">log index<"}
+AXES = {
+    "member": "apply queue",
+    "store": ">revision<",
+    "kubernetes": ">resourceVersion<",
+    "disk S2": ">log index<",
+}
 
 
 def test_a_question_that_starts_from_a_fault_shows_raft():
@@ -54,7 +59,7 @@ def test_the_still_image_of_a_question_shows_its_board():
         for round_ in exercise.rounds:
             if round_ in BOARD_ROUNDS:
                 still, _ = static_questions(replace(exercise, rounds=(round_,)))
-                label = AXES[round_.picture]
+                label = AXES[round_.picture.split()[0]]
                 if "api v2" in round_.setup:
                     label = ">v2 etcd index<"
                 assert label in "".join(still["image/svg+xml"]), round_.question

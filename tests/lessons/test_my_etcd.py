@@ -208,10 +208,10 @@ def test_next_leads_through_the_four_notebooks(lesson_folder):
 
 
 def test_a_section_includes_its_subsections(capsys):
-    assert main(["lesson", "12", "--section", "Truncating", "--text"]) == 0
+    assert main(["lesson", "19", "--section", "A drill", "--text"]) == 0
     out = capsys.readouterr().out
-    assert "what does a restart replay?" in out
-    assert "Catching up" not in out
+    assert "### Taking a backup" in out
+    assert "Further reading" not in out
 
 
 def test_a_missing_await_is_reported_at_its_line(lesson_folder):
