@@ -28,7 +28,7 @@ AXES = {
     "member": "apply queue",
     "store": ">revision<",
     "kubernetes": ">resourceVersion<",
-    "disk S2": ">log index<",
+    "disk": ">log index<",
 }
 
 

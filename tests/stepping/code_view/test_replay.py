@@ -125,7 +125,7 @@ def test_a_browser_gets_code_only_while_a_pane_is_open():
         ("one-write", "append", "append_as_leader"),
         ("one-write", "stored", "append_entries"),
         ("one-write", "commit", "advance_commit"),
-        ("restart-replays", "restart", "__init__"),
+        ("restart-replays", "restart", "recover"),
     ],
 )
 def test_a_branch_for_a_lesson_is_omitted_unless_it_ran(scene, kind, function):
