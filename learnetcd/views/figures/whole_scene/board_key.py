@@ -17,7 +17,7 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
     is_log = board.axis == "log index"
     if is_log:
         yield "known to be committed", rectangle(sample, COMMITTED)
-        yield "not yet, or forgotten in a crash", rectangle(sample, ENTRY)
+        yield "not known yet, or not since a crash", rectangle(sample, ENTRY)
         yield "hollow: not on disk, or the store in memory", rectangle(sample, WHITE, INK)
     elif board.request:
         yield "done", rectangle(sample, ENTRY)
@@ -39,6 +39,7 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
         yield "a response", line((-5, 0), (5, 0), COMMITTED, 1.5)
         yield "a committed entry", rectangle(sample, COMMITTED)
         yield "the store's keys", rectangle(sample, WHITE, COMMITTED)
+        yield "an empty row: no request is waiting there", Markup()
     if any(tile.style == "dashed" for tile in board.tiles):
         yield "no longer stored", rectangle(sample, WHITE, DIM, stroke_dasharray="2 1.5")
     cursors = {one.row for one in board.lines if one.is_cursor}
