@@ -105,7 +105,8 @@ PAGES: dict[str, Any] = {
 def test_the_status_of_a_real_etcd_is_built_from_its_endpoints():
     status = parse_status(PAGES)
     assert (status["id"], status["role"], status["term"], status["leader"]) == (10, "leader", 3, 10)
-    assert (status["commit_index"], status["applied_index"], status["votes_needed"]) == (9, 8, 2)
+    assert (status["commit_index"], status["votes_needed"]) == (9, 2)
+    assert status["applied_index"] == 0  # unknown: Raft's own figure counts queued entries
     assert [peer["mode"] for peer in status["peers"]] == ["probe"]
     assert [key["path"] for key in status["keyspace"]["keys"]] == ["/d", "/d/x"]
     assert status["keyspace"]["keys"][1]["value"] == "1\\x1b[2J"
