@@ -31,7 +31,7 @@ EXPLANATIONS = {
     r"election timers? of (S\d)": ["election_started_at = "],
     r"(S\d) sends a heartbeat": ["send(Heartbeat("],
     r"S3 still acts as leader": ["election_started_at = "],  # a hint, in place of a heartbeat
-    r"(S\d) restarts": ["Follower()", "RaftLog(stored)", "self.term = ", "self.vote = "],
+    r"(S\d) restarts": ["Raft(member_id, config, stored"],
     r"(S\d) (?:accepts|learns of term)": ["message.term > self.term", "become_follower("],
     r"(S\d) discards": ["terms_conflict:", "log.append("],
     r"(S\d) sends a snapshot": ["send(InstallSnapshot("],
