@@ -35,13 +35,14 @@ def member_items(world: World, member: int) -> Iterator[MenuItem]:
         return
     if world.alive(member):
         yield from _running_items(world, member)
-        yield from _store_items(world, member)
         yield from _clock_items(world, member)
         yield from gate_items(member, machine.held)
     else:
         yield from _stopped_items(world, member)
     if machine.has_data:
         yield from _disk_items(world, member)
+    if world.alive(member):
+        yield from _store_items(world, member)
 
 
 def _running_items(world: World, member: int) -> Iterator[MenuItem]:
