@@ -130,6 +130,17 @@ def test_a_crash_shows_what_the_waiting_clients_got(open_player):
         controller.do("next_beat")
 
 
+@pytest.mark.parametrize("crash", [("crash",), ("more", "crash S1"), ("etcdctl", "crash S1")])
+def test_a_crash_loses_the_write_that_waits_for_an_fsync(open_player, crash):
+    controller = open_player()
+    controller.do("more", "disk S1 slow 400")
+    controller.do("put", "x=1")
+    controller.do("put", "x=2")
+    assert statuses(controller)[0] == "waits for an fsync"
+    controller.do(*crash)
+    assert controller.stage.view().beat.caption == "S1 crashes before its fsync, and loses x=1."
+
+
 def test_the_path_in_a_crashed_member_stays_faded(open_player):
     controller = open_player()
     controller.do("more", "crash S1")
