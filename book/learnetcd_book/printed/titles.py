@@ -29,7 +29,7 @@ def without_title(svg: str, title: str) -> str:
     for line in lines:
         line.setAttribute("display", "none")
     room = LINE_HEIGHT * len(lines)
-    return _cropped(root, top=room * is_first, bottom=room * is_last)
+    return _cropped(root, top=room if is_first else 0, bottom=room if is_last else 0)
 
 
 def _parse(svg: str) -> minidom.Element:

@@ -53,7 +53,9 @@ def build_bands(
             earlier[kind] >= FULL_ELECTIONS[kind] for kind in FULL_ELECTIONS.keys() & kinds
         )
         limit = MAX_REPEATED_ROWS if is_repeat else max_rows
-        is_long = len(packed) > limit + EXTRA_DECISIVE_ROWS * step.is_decisive
+        if step.is_decisive:
+            limit += EXTRA_DECISIVE_ROWS
+        is_long = len(packed) > limit
         bands.append(Band(step, abridged(rows, step.beat, order) if is_long else packed, is_long))
         earlier.update({*kinds})
     return bands

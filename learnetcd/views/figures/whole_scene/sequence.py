@@ -41,6 +41,7 @@ from learnetcd.views.figures.whole_scene.wording import Wording, network_words
 
 ROW_HEIGHT = 12.5
 NOTE_HEIGHT = 10.4
+DISK_WIDTH = 8
 FAN_SPREAD = 5.5
 CLIENT_LANE = 0.6
 """As a fraction of a member's lane."""
@@ -133,7 +134,8 @@ class Diagram:
 
     def _add_band(self, band: Band, previous: Beat) -> None:
         beat = band.step.beat
-        with self.sheet.beside(band.step, footnote="(messages left out)" * band.is_abridged):
+        footnote = "(messages left out)" if band.is_abridged else ""
+        with self.sheet.beside(band.step, footnote):
             for condition in remarks.new_conditions(beat.after, previous.after):
                 self.sheet.add_remark(condition, self._middle, FAULT)
             for row in band.rows:
@@ -216,8 +218,9 @@ class Diagram:
         words = self._wording.of_note(note, beat)
         self.sheet.sentences.append(f"{self._name(note.party)}: {words}.")
         has_disk = note.kind in ON_DISK
-        if not is_alone and width_of(words) + 8 * has_disk + 7 > self._lane_width:
-            fits = note.kind == "saved" and width_of(note.object) + 15 < self._lane_width
+        room = self._lane_width - 7 - (DISK_WIDTH if has_disk else 0)
+        if not is_alone and width_of(words) > room:
+            fits = note.kind == "saved" and width_of(note.object) < room
             words = note.object if fits else note.short_text.strip("✓ ")
         tone = "plain" if note.kind == "confirmed-read" else note.tone  # the read may yet be wrong
         fill, ink = SOLID_NOTES.get(tone, (WHITE, NOTE_INKS.get(tone, INK)))
@@ -238,7 +241,8 @@ class Diagram:
         has_disk: bool = False,
         **style: str,
     ) -> PixelBox:
-        sheet, indent = self.sheet, 8 * has_disk
+        sheet = self.sheet
+        indent = DISK_WIDTH if has_disk else 0
         width = width_of(words, bold=bold) + indent + 6
         box = sheet.inside(PixelBox(x, sheet.y + ROW_HEIGHT / 2, width, NOTE_HEIGHT))
         sheet.shapes.append(rectangle(box, fill, ink, rx=2, **style))
