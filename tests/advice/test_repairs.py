@@ -170,15 +170,18 @@ def test_the_corruption_checks_find_a_member_whose_value_differs(cluster):
 
 
 def test_a_member_starts_with_the_printed_timings_but_not_with_a_short_timeout_alone(cluster):
-    cluster.stop(3)
+    cluster.stop(1, 2, 3)
     assert not cluster.members[3].succeeds("bash member.sh --election-timeout=150")
     refusal = span("errors", "Startup errors with sound files", "should be")
     assert refusal.replace("…", "5") in cluster.members[3].output()
     for interval in (30, 200):
         flags = span(19, "01:10: An unstable leader", f"--heartbeat-interval={interval}")
-        cluster.members[3].start(f"bash member.sh {flags}")
-        cluster.wait_until_ready(3)
-        cluster.stop(3)
+        # All get the flags, as in the chapter. Without PreVote, a lagging member with a much
+        # shorter timeout than its peers keeps resetting their timers, and nobody is elected.
+        for member in cluster.members.values():
+            member.start(f"bash member.sh {flags}")
+        cluster.wait_until_ready(1, 2, 3)
+        cluster.stop(1, 2, 3)
 
 
 def test_peers_that_accept_no_connections_work_until_the_third_member_stops(cluster):
