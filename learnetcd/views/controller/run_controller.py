@@ -81,6 +81,13 @@ class RunController:
         """The member that keys act on, which is the leader unless another is selected."""
         return self.selected_member or default_member(self.frame.members)
 
+    def target_of(self, verb: str) -> int:
+        """The member that the key for an action acts on. A restart needs a crashed one."""
+        down = [member.id for member in self.frame.members if member.status == "crashed"]
+        if verb == "restart" and down and self.target_member not in down:
+            return down[0]
+        return self.target_member
+
     @property
     def _selected_message(self) -> str:
         return self.selected.name if self.selected and self.selected.kind == "flight" else ""

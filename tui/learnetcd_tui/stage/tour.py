@@ -20,6 +20,7 @@ def next_tour_hint(frame: Frame) -> str:
     down = [member for member in frame.members if member.status == "crashed"]
     tiles = (tile for member in frame.members for tile in member.log)
     has_written = any(tile.state == "committed" and tile.text != "no-op" for tile in tiles)
+    has_written |= any(member.snapshot_index for member in frame.members)  # it replaces the tiles
     is_waiting = any(client.state == "waiting" for client in frame.clients)
     is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)
     if 2 * len(down) >= len(frame.members):
@@ -41,6 +42,8 @@ def next_tour_hint(frame: Frame) -> str:
         return f"Tour {step}: a new leader first commits an empty entry, a no-op. Press →."
     if not has_written:
         return "Tour 2/4: press Shift-P, then Enter, to write a key."
+    if len(down) > 1:
+        return "Tour: a majority is still running. Press Shift-U to restart a member."
     if down and is_first_leader:
         return f"Tour 3/4: a majority works without {down[0].name}. Press Shift-U to restart it."
     if down:
