@@ -43,6 +43,7 @@ function form(command, ...children) {
 // --- a show of hands ---
 
 const counts = Object.assign(document.createElement("input"), { required: true, autocomplete: "off" });
+counts.oninvalid = () => counts.select(); // so that the next attempt replaces this one
 const countsLabel = element("span", "");
 const countsForm = form(
   () => ({ do: "counts", words: counts.value }),

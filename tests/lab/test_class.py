@@ -241,6 +241,7 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     for _ in range(5):
         click("Next")
     expect(page.locator("#hands")).to_be_visible()
+    page.keyboard.type("4 19\n")  # too few counts, which the next attempt replaces
     page.keyboard.type("4 19 2\n\n ")
     expect(page.locator(".detour")).to_contain_text("The vote is open")
     expect(projector.locator("#answers")).to_have_text("25 answers")
