@@ -85,7 +85,9 @@ def trio_tasks() -> str:
 
 def inside() -> str:
     """The SVG of a write's boxes."""
-    setup = default_setup().with_knobs(snapshot_entries=1, keep_entries=0)
+    setup = default_setup().with_knobs(
+        snapshot_entries=1, keep_entries=0, remember_commit_index=True
+    )
     application = Application(Controller(Session(new_cluster(setup))), animates=False)
     while "learn from the leader" not in application.player.stage.view().beat.caption:
         application.player.next()

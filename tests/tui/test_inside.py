@@ -1,9 +1,15 @@
 """The picture Inside in the TUI: its boxes, their code, and `--snapshot-count`."""
 
+from itertools import permutations
+
 import pytest
 
 from learnetcd.cli.parser import build_parser
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.controller.controller import Controller
+from learnetcd_tui.app import Application
 from learnetcd_tui.options import open_session
+from learnetcd_tui.stage.tour import next_tour_hint
 from tests.tui.screen_helpers import ELECTION, LARGE, SMALL, new_app
 from tests.tui.terminal_user import use
 
@@ -75,6 +81,39 @@ def test_the_snapshot_count_applies_to_a_new_cluster():
     for command in ("put S1 x=2", "settle"):
         session.act(command)
     assert session.history.timeline.world.member(1).snapshot_index == 3
+
+
+@pytest.mark.parametrize("presses", range(6, 11))
+def test_a_restart_loads_a_snapshot_exactly_if_the_picture_has_shown_it(presses):
+    async def scenario(user):
+        await user.type(*ELECTION, "P", "enter", "tab", *["right"] * presses)
+        is_saved = "snapshot: x=1" in user.screen
+        assert is_saved == (presses >= 8)
+        await user.type("K", "U")
+        assert ("from its snapshot: x=1" if is_saved else "no snapshot to load") in user.screen
+
+    session = open_session(build_parser().parse_args(["tui", "--snapshot-count", "1"]))
+    use(Application(Controller(session), animates=False), scenario, SMALL)
+
+
+@pytest.mark.parametrize(("first", "last"), list(permutations("123", 2)))
+def test_a_restart_undoes_the_last_crash_unless_another_member_is_selected(first, last):
+    async def scenario(user):
+        await user.type(first, "K", last, "K", "escape")
+        assert f"U restart S{last}" in user.screen
+        await user.type("U")
+        assert f"S{last} restarts" in user.screen
+        await user.type(last, "K", first, "U")
+        assert f"S{first} restarts" in user.screen
+
+    use(app_after_election(), scenario, SMALL)
+
+
+def test_the_tour_counts_a_write_that_is_only_in_the_snapshots():
+    session = open_session(build_parser().parse_args(["tui", "--snapshot-count", "1"]))
+    for command in ("elect S1", "put S1 x=1", "run 300 ms"):
+        session.act(command)
+    assert "crash the leader" in next_tour_hint(Stage(session).view().beat.after)
 
 
 def test_during_the_tour_a_member_that_is_selected_at_a_box_gets_the_next_write():

@@ -144,6 +144,8 @@ def _open_simulation(
         setup = default_setup(given.pop("members", 3), **given)
         if snapshot_count:  # etcd also keeps 5,000 earlier entries, which would hide every effect
             setup = setup.with_knobs(snapshot_entries=snapshot_count, keep_entries=0)
+            # A restart ignores a snapshot unless the commit index on disk has reached it.
+            setup = setup.with_knobs(remember_commit_index=True)
         return Session(new_cluster(setup))
     api = SCENE_API if args.scene else V3
     return Session.open(

@@ -75,7 +75,7 @@ def test_each_press_adds_one_box_with_its_data_its_part_and_its_function():
         ("not committed: 1 counted, 2 needed", "WAL", "save"),
         ("2 of 3 counted", "Raft", "advance_commit"),
         ("store: x=1", "store", "put"),
-        ("snapshot: due in 1", "HTTP server", "respond_if_waiting"),
+        ("snapshot: due now", "HTTP server", "respond_if_waiting"),
         ("snapshot: x=1", "snapshot", "take_if_due"),
     ]
     seen = []
@@ -213,6 +213,17 @@ def test_a_single_step_lights_the_box_that_it_completes():
     press_next(controller, 2)
     controller.do("step")
     assert lit(controller) == "S1 fsync"
+
+
+def test_idle_time_does_not_swallow_the_box_of_a_snapshot():
+    controller = walking(snapshot_entries=1)
+    press_next(controller, 20)
+    backward = []
+    while lit(controller) != WRITE[0]:
+        controller.boxes.back()
+        backward.append(lit(controller))
+    assert "snapshot save" in backward
+    assert list(boxes(controller)) == [*WRITE, "snapshot save"]
 
 
 def test_back_never_stops_within_the_action_that_takes_a_snapshot():

@@ -160,9 +160,7 @@ def _trace_entry(path: RequestPath, record: ClientRecord, entry: Entry) -> Reque
     if state < APPLIED:
         return path
     path = path.then(STORE, APPLY, "apply")
-    member = path.world.machine(path.id).member
-    covered = member.snapshot_index if member else read_wal(path.world, path.id).snapshot.index
-    if covered >= entry.index:
+    if read_wal(path.world, path.id).snapshot.index >= entry.index:
         return path.then(SNAPSHOT, APPLY, "save", is_branch=True)
     return path
 
