@@ -84,6 +84,7 @@ def test_running_the_notebook_again_keeps_a_solution_from_the_editor(
     result = repr(run_cell(f"{WRONG}{CHECK}"))
     assert result.startswith("Done")
     assert "3_grant_vote.py is newer than this cell" in result
+    assert "copy it from the file" in result
     assert path.read_text() == SOLUTION
 
     result = run_cell(f"# edited\n{WRONG}{CHECK}")

@@ -148,7 +148,7 @@ def save_and_grade(
         result = _SaveResult(copy_and_replace(path, text))
     elif is_stub or folder.checksum(text) == last_save.checksum:  # only the file changed
         note = f"{path.name} is newer than this cell, so the file was checked instead."
-        result = _SaveResult(note)
+        result = _SaveResult(f"{note} To edit that code here, copy it from the file into the cell.")
     else:
         result = _save_changed_cell(
             path, text, grade, last_save, regrade=regrade, is_resuming=is_resuming
