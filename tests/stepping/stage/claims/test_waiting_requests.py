@@ -145,10 +145,10 @@ def test_the_path_in_a_crashed_member_stays_faded(open_player):
     controller = open_player()
     controller.do("more", "crash S1")
     for _ in range(4):
-        controller.do("next_beat")
         beat = controller.stage.show("member").beat
         assert beat.subjects
         assert "Raft append" in {tile.id for tile in beat.board.tiles} - set(beat.subjects)
+        controller.do("next_beat")
 
 
 def test_the_two_second_read_keeps_its_picture_and_its_writer():
