@@ -231,6 +231,7 @@ def test_back_never_stops_within_the_action_that_takes_a_snapshot():
     press_next(controller, len(WRITE))
     controller.do("more", "take snapshot")
     assert controller.boxes.view().beat.caption.startswith("As you asked")
+    assert "entry 3, a no-op" in controller.boxes.aside
     timeline = controller.session.history.timeline
     for _ in range(4):
         assert timeline.world.config(2).keep_entries > 0
