@@ -141,6 +141,7 @@ def test_a_clicker_controls_a_lecture_on_the_projector(
         page.keyboard.press("PageDown")
     expect(page.locator("#options li")).to_have_text(["AS1", "BS2", "CS3"])
     expect(page.locator(".meter")).to_have_count(0)
+    expect(page.locator(".milliseconds").first).to_contain_text("ms left")
     expect(page.locator("#hands")).to_contain_text("4 19 2")
     assert room.projectors.is_connected
     page.keyboard.press("p")
