@@ -1,4 +1,4 @@
-"""Bands: the rows that stand beside each caption, and the arrows that slant across captions."""
+"""Bands: the rows next to each caption, and the arrows that slant across captions."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def _join_lost_messages(all_rows: list[list[DiagramRow]]) -> None:
 def slanted_arrows(bands: Sequence[Band]) -> Iterator[tuple[str, int]]:
     """The messages that begin above their rows, each with the simulator's step in which it left.
 
-    A row shows an arrival, but a caption often tells of the sending, a step earlier.
+    A row shows an arrival, but a caption often describes the sending, a step earlier.
     """
     sent = {one.id: (one.step, band) for band in bands for one in sent_in(band.step.beat)}
     # An arrow that left before its sender's last level one arrived would seem to be overtaken.
