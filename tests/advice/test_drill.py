@@ -6,7 +6,7 @@ Each printed command runs once, and waits only for what the text tells the reade
 import pytest
 
 from tests.advice.printed import blocks, span
-from tests.advice.tls_cluster import CHECK, HEALTH, REPLACING, RESTORING
+from tests.advice.tls_cluster import CHECK, HEALTH, REPLACING, RESTORING, hashes, shows_equal_hashes
 from tests.waiting import wait_until
 
 UPGRADE = "A rolling upgrade"
@@ -48,7 +48,9 @@ def lose_the_quorum_and_restore(cluster, token="second"):
         member.run(restore.replace("second", token))
     cluster.start(1, 2, 3)
     cluster.wait_until_ready(1, 2, 3)
-    assert cluster.finish(check).startswith("greeting\nhello\n")
+    output = cluster.finish(check)
+    assert output.startswith("greeting\nhello\n")
+    assert shows_equal_hashes(output)
     after = cluster.status(1)["header"]
     assert after["cluster_id"] != before["cluster_id"]
     assert (after["revision"] > before["revision"]) == (cluster.version != "3.4")
@@ -94,6 +96,27 @@ def test_the_whole_drill_succeeds_and_can_be_repeated(cluster, programs, has_use
         assert cluster.value("greeting", number) == "hello"
         stranger = f"ETCDCTL_CERT=s1.crt ETCDCTL_KEY=s1.key etcdctl --endpoints $S{number} get x"
         assert cluster.operator.succeeds(stranger) != has_users
+
+
+def test_only_the_hashes_reveal_an_older_backup_and_a_second_restore_repairs_it(cluster):
+    restore, check = map(cluster.for_version, blocks(19, RESTORING))
+    compare = span(19, "Revisions after a restore", "etcdctl endpoint hashkv")
+
+    def restore_all(commands):
+        cluster.stop(1, 2, 3)
+        for member in cluster.members.values():
+            member.run(commands)
+        cluster.start(1, 2, 3)
+        cluster.wait_until_ready(1, 2, 3)
+        found = hashes(cluster.finish(check))
+        assert hashes(cluster.operator.run(f"{compare} --endpoints $S1")) == found
+        return found, [cluster.value("greeting", number) for number in cluster.members]
+
+    cluster.back_up_unequally()
+    (first, second, third), values = restore_all(restore.replace("backup.db", "$NAME.db"))
+    assert values == ["newer", "newer", "hello"]
+    assert first == second != third
+    assert restore_all(restore.replace("second", "third")) == ([first] * 3, ["newer"] * 3)
 
 
 def test_a_compaction_outlasts_the_default_timeout(cluster):

@@ -3,9 +3,9 @@
 import re
 
 from tests.advice.printed import listings
-from tests.advice.tls_cluster import CHECK, shows_one_cluster
+from tests.advice.tls_cluster import CHECK, shows_equal_hashes, shows_one_cluster
 
-_, RESTORE, NODE_CHECK = listings(20, "Restoring etcd with kubeadm")
+_, RESTORE, NODE_CHECK, COMPARISON = listings(20, "Restoring etcd with kubeadm")
 PATHS = {
     "/opt/backup/etcd.db": "backup.db",
     "/var/lib/etcd-restored": "$NAME.restored",
@@ -31,11 +31,23 @@ def restore_each(cluster, listing):
     cluster.wait_until_ready(1, 2, 3)
 
 
-def test_three_restored_nodes_form_one_cluster(cluster):
-    restore_each(cluster, RESTORE)
+def check_each(cluster):
     check = with_local_paths(NODE_CHECK)
     cluster.finish("".join(f"NAME=s{number} IP=$IP{number}\n{check}" for number in (1, 2, 3)))
+
+
+def test_three_restored_nodes_form_one_cluster(cluster):
+    restore_each(cluster, RESTORE)
+    check_each(cluster)
+    assert shows_equal_hashes(cluster.operator.run(COMPARISON))
     assert [cluster.value("greeting", number) for number in cluster.members] == ["hello"] * 3
+
+
+def test_only_the_hashes_reveal_a_node_with_an_older_backup(cluster):
+    cluster.back_up_unequally()
+    restore_each(cluster, RESTORE.replace("/opt/backup/etcd.db", "$NAME.db"))
+    check_each(cluster)
+    assert not shows_equal_hashes(cluster.operator.run(COMPARISON))
 
 
 def test_without_the_membership_flags_only_the_ids_and_lists_show_three_clusters(cluster):

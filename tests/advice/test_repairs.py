@@ -68,9 +68,11 @@ def test_a_survivor_starts_a_new_cluster_and_must_not_keep_the_flag(cluster):
     assert cluster.operator.repeat(HEALTH).count("is healthy") == 1
 
 
-def test_a_survivors_database_can_be_restored_like_a_backup(cluster):
+def test_a_stopped_members_database_can_be_restored_and_undoes_a_later_deletion(cluster):
     restore, check = map(cluster.for_version, blocks(19, RESTORING))
-    cluster.stop(2, 3, 1)
+    cluster.stop(1)
+    cluster.operator.repeat("etcdctl --endpoints $S2 del greeting")
+    cluster.stop(2, 3)
     cluster.operator.run(f"cp s1.etcd/{span('errors', RECOVERING, 'member/snap/db')} backup.db")
     skip = span("errors", RECOVERING, "--skip-hash-check")
     for member in cluster.members.values():

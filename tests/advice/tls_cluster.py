@@ -26,6 +26,16 @@ def shows_one_cluster(output: str) -> bool:
     return len(set(ids)) == 3 and sorted(listed) == sorted(expected * 3)
 
 
+def hashes(output: str) -> list[str]:
+    """What `endpoint hashkv` printed for each member, in the order of their addresses."""
+    return [value for _, value in sorted(re.findall(r"^(https://\S+), (\d+)$", output, re.M))]
+
+
+def shows_equal_hashes(output: str) -> bool:
+    first, second, third = hashes(output)
+    return first == second == third
+
+
 class TlsCluster:
     """The operator's terminal, and one for each member."""
 
@@ -61,6 +71,13 @@ class TlsCluster:
     def back_up(self) -> None:
         (commands,) = blocks(19, BACKING_UP)
         self.finish(self.for_version(commands))
+
+    def back_up_unequally(self) -> None:
+        """Give each member a file, `$NAME.db`. That of s3 is older than the others'."""
+        self.back_up()
+        self.operator.run("cp backup.db s3.db; etcdctl --endpoints $S1 put greeting newer")
+        self.back_up()
+        self.operator.run("cp backup.db s1.db; cp backup.db s2.db")
 
     def for_version(self, commands: str) -> str:
         """Change commands as the drill says for etcd 3.4.23."""

@@ -413,8 +413,8 @@ DELETED_BY_MISTAKE = Quiz(
     "the three members has an earlier snapshot on its disk. How do you get the keys back?",
     options=(
         Right(
-            "Only from a copy that somebody saved outside the cluster.",
-            why="a member's own snapshot is always followed by the log, which has the deletion",
+            "From a copy that has not received the deletion, such as a backup.",
+            why="a running member's snapshot is followed by the log, which has the deletion",
         ),
         Wrong(
             "Restart the members, so that each loads its snapshot.",
