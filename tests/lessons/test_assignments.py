@@ -15,8 +15,9 @@ import yaml
 from learnetcd.cli import main
 from learnetcd_lessons.assignments import predictions, services
 from learnetcd_lessons.assignments.assignment import Assignment, read_assignment
-from learnetcd_lessons.assignments.handout import personal_questions, write_handouts
+from learnetcd_lessons.assignments.handout import FILE, personal_questions, write_handouts
 from learnetcd_lessons.assignments.originality import review_program
+from learnetcd_lessons.assignments.retired_questions import RETIRED_IN
 from learnetcd_lessons.assignments.scoring import earned_share
 from learnetcd_lessons.checks import fault_seeds
 from learnetcd_lessons.checks.exercise import Code
@@ -157,6 +158,34 @@ def test_an_assigned_quiz_counts_the_questions_that_it_hands_out(chapter, tmp_pa
     folder.write(folder.path_of(tmp_path, id_), sheet)
     count = len(answer_sheet.answer_lines(sheet))
     assert grade(tmp_path, id_, is_assigned=True).score == f"0 of {count}"
+
+
+def test_deleting_a_retired_question_earns_nothing_or_is_flagged(tmp_path, capsys):
+    path = tmp_path / "hw.toml"
+    path.write_text('students = ["old", "new", "unknown"]\n[points]\n8.quiz = 10')
+    versions = {"old": "0.12.0", "new": "0.13.0", "unknown": ""}
+    sheet = answer_sheet.with_answer(folder.initial_text("8.quiz"), 3, correct_letter("8.quiz", 3))
+    handouts = list(write_handouts(read_assignment(path), tmp_path))
+    for handout in handouts:
+        folder.write(folder.path_of(handout, "8.quiz"), sheet)
+        record = json.loads((handout / FILE).read_text()) | {"version": versions[handout.name]}
+        (handout / FILE).write_text(json.dumps(record))
+    main(["lesson", "results", f"--assignment={path}", "--allow-no-sandbox", *map(str, handouts)])
+    rows = csv.DictReader(capsys.readouterr().out.splitlines())
+    found = {row["student"]: (row["points"], "lacks question 1" in row["flags"]) for row in rows}
+    assert found == {"old": ("5", True), "new": ("10", False), "unknown": ("10", True)}
+
+
+def test_each_retired_question_that_was_ever_assigned_has_its_version():
+    retired = {
+        (f"{chapter.number}.quiz", number)
+        for chapter in chapters()
+        for number, quiz in enumerate(chapter.quizzes, 1)
+        if chapter.is_retired(quiz)
+    }
+    never_assigned = {("1.quiz", 2), ("8.quiz", 2), ("16.quiz", 4)}
+    listed = {(id_, number) for id_, numbers in RETIRED_IN.items() for number in numbers}
+    assert listed == retired - never_assigned
 
 
 # --- what varies by student -----------------------------------------------------------------------

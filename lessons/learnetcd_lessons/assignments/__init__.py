@@ -5,5 +5,6 @@
 
 Modules, in reading order: `assignment`, `roster_table`, `roster`, `predictions`, `handout`,
 `student_check`, `services`, `unpacking`, `sender`, `submission`, `packages`, `sandbox`,
-`originality`, `submission_process`, `runner`, `changed_tests`, `scoring`, `results`.
+`originality`, `submission_process`, `runner`, `changed_tests`, `retired_questions`, `scoring`,
+`results`.
 """

@@ -19,10 +19,13 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from learnetcd.errors import UserError
+from learnetcd.util.text import read_text
+from learnetcd.util.versions import release_numbers
 from learnetcd_lessons.assignments import handout, originality, predictions, submission
 from learnetcd_lessons.assignments.assignment import Assignment, exercise_label
 from learnetcd_lessons.assignments.changed_tests import handout_note
 from learnetcd_lessons.assignments.predictions import TOPICS
+from learnetcd_lessons.assignments.retired_questions import missing_questions
 from learnetcd_lessons.assignments.runner import CheckedExercise, check_exercises
 from learnetcd_lessons.assignments.sandbox import Sandbox
 from learnetcd_lessons.assignments.sender import Sender, identify_sender
@@ -170,12 +173,31 @@ def grade_assignment(
             result = predictions.grade_sheet(predictions.sheet_path(copy, id_), questions)
             checked[id_] = CheckedExercise.from_result(result)
         elif id_.endswith(QUIZ):
-            checked[id_] = CheckedExercise.from_result(grader.grade(copy, id_, is_assigned=True))
+            checked[id_] = _check_quiz(copy, id_, submission.handout_version(files) or "")
         grade = award(id_, checked[id_], weight, progress)
         flags = (*grade.flags, *work_by_id[id_].flags, *_version_flags(grade, files))
         grades.append(replace(grade, flags=flags))
     lab = _read_lab(copy, sandboxed_ids)
     return Report(name, sender.name, tuple(grades), sender.flags, lab=lab)
+
+
+def _check_quiz(copy: Path, id_: str, version: str) -> CheckedExercise:
+    """Grade the questions that `version` handed out. If it is unknown, flag those in doubt."""
+    result = grader.grade(copy, id_, is_assigned=True)
+    if not result.score:
+        return CheckedExercise.from_result(result)
+    missing = missing_questions(id_, read_text(path_of(copy, id_), "answer"), version)
+    if not missing:
+        return CheckedExercise.from_result(result)
+    flag = f"the sheet lacks question {' and '.join(map(str, missing))}"
+    if release_numbers(version):
+        flag += ", which was handed out"
+        correct, count = map(int, result.score.split(" of "))
+        score = f"{correct} of {count + len(missing)}"
+        result = ExerciseResult(False, f"{score} correct: {flag}.", score=score)
+    else:
+        flag += ", which older versions hand out"
+    return replace(CheckedExercise.from_result(result), flags=(flag,))
 
 
 def _version_flags(grade: ExerciseGrade, files: Files) -> list[str]:
