@@ -10,7 +10,8 @@ package.
 object, so there is never a second copy of a class, and adds a module's aliases when it is imported.
 Type checkers find old paths through generated stubs (`packaging/old_path_stubs.py`).
 
-Modules, in reading order: `moved`, `renamed`, `finder`, `aliases`, `command_line`, `scenes`.
+Modules, in reading order: `moved`, `renamed`, `finder`, `aliases`, `command_line`, `scenes`,
+`hosts`.
 The subpackage `figures` has the figures that only such programs still draw.
 
 A new package must not take the name of a moved module, or its path would be resolved forever.
