@@ -63,6 +63,33 @@ def test_an_exported_ca_does_not_keep_a_plain_etcd_from_being_observed(
     assert "it does not use TLS; use http://" in capsys.readouterr().err
 
 
+@pytest.mark.parametrize("api", ["v2", "v3"])
+def test_a_script_may_pipe_its_password_or_export_it(api, folder, start_etcd, monkeypatch, capsys):
+    url = start_etcd(folder / "etcd", "--bcrypt-cost=4", "--enable-v2").url
+    for line in ("user add root:n", "auth enable"):  # the password is also a key
+        if api == "v3":
+            etcdctl(url, *line.split())
+        else:
+            assert main(["ctl", "--endpoints", url, *line.split()]) == 0
+    if api == "v2":
+        assert main(["ctl", "--endpoints", url, "-u", "root:n", "role", "remove", "guest"]) == 0
+
+    def narration(exported, script):
+        monkeypatch.setenv("ETCDCTL_PASSWORD", exported)
+        monkeypatch.setattr(sys, "stdin", io.StringIO(script))
+        assert main(["tui", "--narrate", "--attach", url, "-u", "root"]) == 0
+        return capsys.readouterr().out
+
+    for exported, script in [("n", "F1\n"), ("other", "n\nF1\n"), ("n", "hunter2\nF1\n")]:
+        output = narration(exported, script)
+        assert "check --user" not in output
+        assert "hunter2" not in output
+        assert "quit" in output  # from the list of keys
+    output = narration("other", "hunter2\n")
+    assert "check --user" in output
+    assert "hunter2" not in output
+
+
 @pytest.mark.parametrize("token", ["etcd-cluster", "second"])
 def test_the_keys_return_after_a_restore_with_a_new_login(token, folder, start_etcd):
     etcd = start_etcd(folder / "etcd")

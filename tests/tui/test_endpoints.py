@@ -2,12 +2,16 @@
 
 import io
 import os
+import ssl
 import sys
+import threading
+from http.server import HTTPServer
 
 import pytest
 
 from learnetcd.cli import main
 from learnetcd.errors import UserError
+from learnetcd.etcd.net.credentials import Credentials
 from learnetcd_tui import attach_options, options
 from tests.certificates import pki
 from tests.stepping.session.real.test_attached import NonEtcdHandler, mock_server
@@ -81,12 +85,45 @@ def test_a_v2_user_flag_asks_for_the_password_although_one_is_exported(settings,
 @pytest.mark.parametrize(
     "flags", ["--ca-file ca.pem", "--cert-file client.pem --key-file client-key.pem"]
 )
-def test_a_v2_tls_flag_ignores_the_tls_variables_of_v3(flags, settings):
+def test_a_v2_tls_flag_ignores_v3_variables_that_do_not_help(flags, settings):
     line = f"127.0.0.1:1 {flags}"
     expected = settings(line)
     exported = {"CACERT": "no", "CERT": "no", "KEY": "no", "INSECURE_SKIP_TLS_VERIFY": "true"}
     assert settings(line, **exported) == expected
     assert not settings(f"{line} --insecure-skip-tls-verify")[1].verifies_server
+
+
+@pytest.fixture(scope="module")
+def secure_url():
+    """A server that requires a client certificate."""
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=pki() / "ca.pem")
+    context.load_cert_chain(pki() / "server.pem", pki() / "server-key.pem")
+    context.verify_mode = ssl.CERT_REQUIRED
+    with HTTPServer(("127.0.0.1", 0), NonEtcdHandler) as server:
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield f"https://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
+@pytest.mark.parametrize(
+    "flags",
+    [
+        "--ca-file ca.pem",
+        "--cert-file client.pem",
+        "--cert-file client.pem --key-file client-key.pem",
+    ],
+)
+def test_the_variables_of_v3_supply_what_a_v2_tls_flag_lacks(flags, secure_url, settings):
+    exported = {"CACERT": "ca.pem", "CERT": "client.pem", "KEY": "client-key.pem"}
+    assert settings(f"{secure_url} {flags}", **exported)[1] == Credentials(*exported.values())
+
+
+def test_no_variable_overrides_a_ca_file_that_rejects_the_server(secure_url, settings):
+    exported = {"CACERT": "ca.pem", "CERT": "client.pem", "KEY": "client-key.pem"}
+    line = f"{secure_url} --ca-file client.pem"
+    _, credentials = settings(line, **exported, INSECURE_SKIP_TLS_VERIFY="true")
+    assert (credentials.ca_file, credentials.verifies_server) == ("client.pem", True)
 
 
 @pytest.mark.usefixtures("settings")

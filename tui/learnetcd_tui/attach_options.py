@@ -3,7 +3,8 @@
     --ca-file   ETCDCTL_CA_FILE   --cacert   ETCDCTL_CACERT       the first that is set wins
 
 A v3 variable may have been exported for another cluster, so it is ignored if the server can be
-reached only without it. It is also ignored beside a v2 flag for the same purpose, TLS or the login.
+reached only without it. Beside a v2 flag for the same purpose, TLS or the login, it is only a
+fallback: scripts exist that combine the two, and others that rely on the flag alone.
 """
 
 from __future__ import annotations
@@ -12,13 +13,15 @@ import os
 import re
 import sys
 from argparse import Namespace
+from contextlib import suppress
 from dataclasses import replace
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.etcdctl.credentials import credential_env_vars, env_var_for_flag
 from learnetcd.etcd.etcdctl.flags import parse_bool
 from learnetcd.etcd.net.credentials import Credentials, credentials_from_environment
-from learnetcd.etcd.server.observe import tls_probe
+from learnetcd.etcd.server.observe import login_probe, tls_probe
+from learnetcd_tui.narrate import is_command
 from learnetcd_tui.options import is_server_url
 
 DEFAULT_ENDPOINT = "127.0.0.1:2379"
@@ -28,33 +31,78 @@ V3_LOGIN_OPTIONS = ("user", "password")
 
 
 def connection_settings(args: Namespace) -> tuple[list[str], Credentials]:
-    """Return the servers' URLs, and the credentials to present to them."""
+    """Return the servers' URLs, and the credentials to present to them.
+
+    A script's first line may be read as its password. If it is a command, it goes to `args.unread`.
+    """
     endpoints = _endpoints(args)
     addresses = [endpoint for endpoint in endpoints if _is_address(endpoint)]
-    skips_verification = bool(parse_bool(_value(args, "insecure_skip_tls_verify")))
     demands_tls = _value(args, "ca_file") or _value(args, "cert_file") or args.cacert or args.cert
-    suggests_tls = skips_verification or _value(args, "cacert") or _value(args, "cert")
+    suggests_tls = _skips_verification(args) or _value(args, "cacert") or _value(args, "cert")
     is_downgraded = bool(suggests_tls) and not demands_tls and tls_probe.are_plain(addresses)
     scheme = "https" if (demands_tls or suggests_tls) and not is_downgraded else "http"
     urls = [f"{scheme}://{one}" if one in addresses else one for one in endpoints]
     secure_urls = [url for url in urls if url.lower().startswith("https:")]
 
-    settings = {"username": _user(args, is_downgraded=is_downgraded)}
+    certificates = _choose_certificates(args, secure_urls)
+    user = _user(args, is_downgraded=is_downgraded)
+    login = _load({"username": user})
+    credentials = replace(certificates, username=login.username, password=login.password)
+
+    exported = os.environ.get(env_var_for_flag("password"))
+    was_asked = user and ":" not in user
+    if was_asked and exported and exported != login.password:
+        is_accepted = login_probe.accepts_password(urls, credentials)
+        # Any other line may be a wrong password, which an error about its keys would print.
+        if not is_accepted and not sys.stdin.isatty() and is_command(login.password):
+            args.unread = login.password
+            is_accepted = False
+        if is_accepted is False:
+            credentials = replace(credentials, password=exported)
+    return urls, credentials
+
+
+def _choose_certificates(args: Namespace, secure_urls: list[str]) -> Credentials:
+    """Add the v3 variables to a v2 flag only if the servers cannot be reached without them."""
+    combined = Namespace(**vars(args))
+    for name in V3_TLS_OPTIONS:
+        setattr(combined, name, getattr(args, name) or os.environ.get(env_var_for_flag(name)))
+    if _value(args, "ca_file") or args.cacert:  # a variable must not turn off that verification
+        combined.insecure_skip_tls_verify = args.insecure_skip_tls_verify
+    if any(getattr(combined, name) and not _value(args, name) for name in V3_TLS_OPTIONS):
+        for options in (args, combined):
+            with suppress(UserError):
+                certificates = _certificates(options, secure_urls)
+                if login_probe.accepts_certificates(secure_urls, certificates):
+                    return certificates
+    return _certificates(args, secure_urls)
+
+
+def _certificates(args: Namespace, secure_urls: list[str]) -> Credentials:
+    files = {}
     for v2_name, v3_name in V3_FILES.items():
-        settings[v2_name] = _value(args, v2_name)
-        if secure_urls and not settings[v2_name]:
-            settings[v2_name] = _value(args, v3_name)
-    variables = {env_var_for_flag(name): value for name, value in settings.items()}
+        files[v2_name] = _value(args, v2_name)
+        if secure_urls and not files[v2_name]:
+            files[v2_name] = _value(args, v3_name)
     try:
-        credentials = credentials_from_environment(credential_env_vars(variables, {}))
+        certificates = replace(_load(files), verifies_server=not _skips_verification(args))
     except UserError as error:
         raise UserError(f"{error}{_name_variables(args, str(error))}") from None
-    credentials = replace(credentials, verifies_server=not skips_verification)
 
-    is_ca_exported = credentials.ca_file and not (_value(args, "ca_file") or args.cacert)
-    if is_ca_exported and tls_probe.needs_system_ca(secure_urls[0], credentials.files):
-        credentials = replace(credentials, ca_file="")
-    return urls, credentials
+    is_ca_exported = certificates.ca_file and not (_value(args, "ca_file") or args.cacert)
+    if is_ca_exported and tls_probe.needs_system_ca(secure_urls[0], certificates.files):
+        return replace(certificates, ca_file="")
+    return certificates
+
+
+def _load(settings: dict[str, str]) -> Credentials:
+    """Check the files among these v2 flags, and ask for a missing password."""
+    variables = {env_var_for_flag(name): value for name, value in settings.items()}
+    return credentials_from_environment(credential_env_vars(variables, {}))
+
+
+def _skips_verification(args: Namespace) -> bool:
+    return bool(parse_bool(_value(args, "insecure_skip_tls_verify")))
 
 
 def _endpoints(args: Namespace) -> list[str]:

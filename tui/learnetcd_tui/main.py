@@ -13,6 +13,7 @@ import signal
 import sys
 import time
 from collections.abc import Callable, Sequence
+from itertools import chain
 from pkgutil import resolve_name
 from typing import TYPE_CHECKING
 
@@ -71,7 +72,7 @@ def run(args: argparse.Namespace) -> int:
     breakpoints = refusing_breakpoints("lesson check") if args.own else contextlib.nullcontext()
     with breakpoints, contextlib.closing(open_session(args)) as session:
         if args.narrate:
-            return run_narrated(session)
+            return run_narrated(session, getattr(args, "unread", ""))
         return run_on_screen(
             session,
             light=args.light,
@@ -110,14 +111,14 @@ def create_controller(session: ReadableSession) -> Controller:
     return Controller(session, SavedScore(user_state_path("learnetcd") / "score.json"))
 
 
-def run_narrated(session: ReadableSession) -> int:
-    """Read commands from stdin and print the narration."""
+def run_narrated(session: ReadableSession, first_line: str = "") -> int:
+    """Execute `first_line` and then the commands from stdin, and print the narration."""
     from learnetcd_tui.narrate import narrate
 
     try:
         narrate(
             create_controller(session),
-            map(normalize_newlines, sys.stdin),
+            map(normalize_newlines, chain([first_line], sys.stdin)),
             lambda text: print(printable(text), flush=True),
         )
     except KeyboardInterrupt:

@@ -75,6 +75,15 @@ def execute_line(controller: Controller, line: str, emit: Callable[[str], None])
         emit(str(error))
 
 
+def is_command(line: str) -> bool:
+    """Whether `narrate` would understand a line."""
+    try:
+        list(parse_keys(line.strip()))
+    except UserError:
+        return line.strip() in QUIT_COMMANDS
+    return True
+
+
 def parse_keys(line: str) -> Iterator[tuple[Key, str]]:
     """Yield a line's keys with their arguments: `P x=1` is one key, and `2 K` is two."""
     while line:

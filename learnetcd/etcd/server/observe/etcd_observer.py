@@ -63,8 +63,15 @@ PROBLEMS = "problems"
 class EtcdObserver:
     """What is known about one server. The login and the keys outlast a broken connection."""
 
-    def __init__(self, endpoint: Endpoint, on_key_change: Callable[[bytes], None]) -> None:
+    def __init__(
+        self,
+        endpoint: Endpoint,
+        on_key_change: Callable[[bytes], None],
+        on_gap: Callable[[int], None],
+    ) -> None:
+        """`on_gap` gets the number of revisions that passed while there was no watch."""
         self._endpoint = endpoint
+        self._on_gap = on_gap
         self._on_key_change = on_key_change
         self._forget_member()
         self._pages: dict[str, Json] = {}
@@ -189,7 +196,9 @@ class EtcdObserver:
             raise RejectionError(IS_LEARNER)
         await self._check_access()  # a read explains a rejection better than a watch does
         async with self._gateway.watch() as (revision, stream), trio.open_nursery() as nursery:
+            missed = self._v3_keys.revisions_missed(revision)
             await self._v3_keys.catch_up(self._gateway, revision)
+            self._on_gap(missed)
             self._has_read(RANGE)
             nursery.start_soon(self._notice_authentication)
             async for line in stream:

@@ -49,6 +49,10 @@ class V3Keys(KnownKeys):
         self._revision = 0
         self._listed_at = 0
 
+    def revisions_missed(self, revision: int) -> int:
+        """How many revisions lie between the last watch and one that starts after `revision`."""
+        return max(revision - self._revision, 0) if self._revision else 0
+
     async def catch_up(self, gateway: Gateway, revision: int) -> None:
         """Bring the keys up to date for a new watch, which starts after `revision`."""
         if revision == self._revision:

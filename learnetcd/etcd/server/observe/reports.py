@@ -52,6 +52,8 @@ class Report:
     events: Sequence[Arrival] = ()
     skipped: int = 0
     """How many events were left out, because there were too many."""
+    missed: int = 0
+    """How many revisions passed while the watch was interrupted, as by a compaction."""
     responses: Mapping[str, Json] = field(default_factory=dict)
     """The response for each path."""
     error: str = ""
@@ -65,6 +67,7 @@ class EventBuffer:
     def __init__(self) -> None:
         self.lines: list[tuple[int, bytes]] = []
         self.skipped = 0
+        self.missed = 0
 
     def add_trace_line(self, at_ms: int, line: bytes) -> None:
         """Keep an event. On overflow, drop all but the elections: a part of a write misleads."""

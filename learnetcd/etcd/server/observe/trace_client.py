@@ -98,7 +98,9 @@ class Attachment:
 
     async def _keep_watching(self, server: WatchedServer) -> None:
         endpoint = self._endpoints[server.url]
-        observer = EtcdObserver(endpoint, partial(self._on_key_change, server))
+        observer = EtcdObserver(
+            endpoint, partial(self._on_key_change, server), partial(self._on_gap, server)
+        )
         while True:
             problem: BaseException = NoResponseError("it closed the connection")
             try:
@@ -169,7 +171,9 @@ class Attachment:
             except OBSERVATION_ERRORS:
                 events.skipped += 1
         server.error = report.error
-        self._on_report(replace(report, events=arrivals, skipped=events.skipped))
+        self._on_report(
+            replace(report, events=arrivals, skipped=events.skipped, missed=events.missed)
+        )
         self.update_count += 1
         if all(server.error != NO_RESPONSE_YET for server in self.servers):
             self._all_polled.set()
@@ -206,6 +210,9 @@ class Attachment:
 
     def _on_key_change(self, server: WatchedServer, line: bytes) -> None:
         server.events.add_key_change(self._now_ms(), line)
+
+    def _on_gap(self, server: WatchedServer, revisions: int) -> None:
+        server.events.missed += revisions
 
     # -- holding ------------------------------------------------------------------------------
 

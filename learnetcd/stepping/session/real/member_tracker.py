@@ -180,6 +180,10 @@ class MemberTracker:
         name = before.name
         if not report.error:
             yield from status_changes(before, self._reported)
+        if report.missed:
+            what = count(report.missed, "revision")
+            text = f"The watch on {name} was interrupted, and missed the changes of {what}."
+            yield observation("Skipped", text, count=report.missed)
         if report.skipped:
             what = count(report.skipped, "event" if self.view.reports_log else "key change")
             text = f"Skipped {what} of {name}, which came too fast to show."

@@ -131,12 +131,14 @@ def test_the_keys_are_listed_once_and_then_follow_the_watch():
     assert (etcd.requests[LIST], etcd.requests[AUTHENTICATE], etcd.requests[HEALTH]) == (1, 0, 0)
 
 
-def test_a_compacted_watch_goes_on_without_listing_the_keys_again():
+def test_a_compacted_watch_reports_its_gap_and_goes_on_without_listing_the_keys_again():
     etcd = Etcd()
     with attached_to(etcd) as session:
         etcd.kv = kv("a", "9", 9)
         etcd.watch_results.put({"canceled": True, "compact_revision": 8})
         wait(session, lambda: keys_of(session) == {"a": "9"})
+        wait(session, lambda: "missed the changes of 7 revisions" in narration_text(session))
+        assert narration_text(session).count("missed") == 1
         assert "unreachable" not in narration_text(session)
     assert etcd.requests[LIST] == 1
 
