@@ -71,6 +71,7 @@ QUICK = (
     *ETCD_UNITS,
     # Cheap tests of the other parts, including each view, the lessons and the lectures.
     "book/test_manual.py",
+    "checks/test_mutants.py::test_a_mutant_applies",
     "cli/test_help.py",
     "cli/test_old_command_line.py",
     "etcd/conformance/",
