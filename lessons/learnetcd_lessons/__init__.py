@@ -12,6 +12,7 @@ explanation of Raft; the sentences that describe a run come from the rules that 
 |---|---|
 | `content` | chapters and learning paths |
 | `chapters` | the text and exercises of each chapter |
+| `maps` | the figures that show a member on one page |
 | `checks` | the kinds of exercises, and how an attempt is run |
 | `grading` | the learner's folder, results and progress |
 | `assignments` | exercises for credit: handouts, the sandbox and a class's points |

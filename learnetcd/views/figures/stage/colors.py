@@ -53,6 +53,17 @@ DARK = dict([*PALETTE.values(), *OUTLINES.values(), PALETTE["ink"], PALETTE["sur
 """Maps light colors to dark ones. Each `Color` is such a pair, and later pairs take precedence."""
 
 
+def dark_theme(drawing: Markup, css_class: str, *extra: palette.Color) -> Markup:
+    """Return the style that darkens a drawing of this class, if the reader prefers that."""
+    rules = "".join(
+        f'.{css_class} [{part}="{light}"]{{{part}:{dark}}}'
+        for light, dark in (*DARK.items(), *extra)
+        for part in ("fill", "stroke")
+        if f'{part}="{light}"' in drawing
+    )
+    return Markup(f"<style>@media(prefers-color-scheme:dark){{{rules}}}</style>")
+
+
 def in_focus(markup: Markup, element: str, subjects: Collection[str]) -> Markup:
     """Return the markup, receded if there are `subjects` and the ID `element` is not among them."""
     if not subjects or element in subjects:
