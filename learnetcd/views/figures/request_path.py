@@ -45,6 +45,7 @@ from learnetcd.views.figures.svg import (
     group,
     outlined,
     picture,
+    width_of,
 )
 
 HTTP, STORE, RAFT, WAL = PARTS = ("HTTP", "Store", "Raft", "WAL")
@@ -148,8 +149,11 @@ def _work_of_event(event: TraceEvent, request: int, index: int) -> Iterator[_Wor
 
 LEFT = 70
 TOP = 78
-COLUMN = 168
+MIN_COLUMN = 168
+GAP = 12
 LINE = 22
+ACTION_LEFT = 34
+ACTION_SIZE = 14
 
 
 def request_path(session: Session, request: int, last: int) -> Figure:
@@ -186,9 +190,11 @@ def _draw_path(title: str, text: str, members: list[int], stages: tuple[RequestS
     cells: dict[tuple[int, str], list[RequestStage]] = defaultdict(list)
     for stage in stages:
         cells[stage.member, stage.part].append(stage)
+    longest = max((width_of(stage.action, ACTION_SIZE) for stage in stages), default=0)
+    column = max(MIN_COLUMN, ACTION_LEFT + longest + 2 * GAP)
     inside = [draw_text(16, 22, title)]
     inside += [
-        draw_text(LEFT + COLUMN * (index + 0.5) - 6, TOP - 22, member_name(member), at="middle")
+        draw_text(LEFT + column * (index + 0.5) - 6, TOP - 22, member_name(member), at="middle")
         for index, member in enumerate(members)
     ]
     y = float(TOP)
@@ -196,14 +202,18 @@ def _draw_path(title: str, text: str, members: list[int], stages: tuple[RequestS
         height = LINE * max(1, *(len(cells[member, part]) for member in members)) + 12
         inside.append(draw_text(16, y + height / 2, part, "dim"))
         for index, member in enumerate(members):
-            inside.append(_draw_component(LEFT + COLUMN * index, y, height, cells[member, part]))
+            x = LEFT + column * index
+            inside.append(_draw_component(x, y, column - GAP, height, cells[member, part]))
         y += height + 10
-    return picture(LEFT + COLUMN * len(members) + 6, y + 4, title, text, *inside)
+    width = max(LEFT + column * len(members) + 6, width_of(title) + 32)
+    return picture(width, y + 4, title, text, *inside)
 
 
-def _draw_component(x: float, y: float, height: float, stages: list[RequestStage]) -> Markup:
+def _draw_component(
+    x: float, y: float, width: float, height: float, stages: list[RequestStage]
+) -> Markup:
     """Draw one component of one member, highlighted if it has stages and dimmed otherwise."""
-    bounds = {"x": x, "y": y, "width": COLUMN - 12, "height": height, "rx": 6}
+    bounds = {"x": x, "y": y, "width": width, "height": height, "rx": 6}
     if not stages:
         return group(outlined("rect", "rule", 0, stroke_dasharray="3 4", **bounds))
     labels = []
@@ -211,6 +221,6 @@ def _draw_component(x: float, y: float, height: float, stages: list[RequestStage
         middle = y + 6 + LINE * (index + 0.5)
         labels += [
             draw_text(x + 24, middle, str(stage.number), "durable", at="end"),
-            draw_text(x + 34, middle, stage.action, size=14),
+            draw_text(x + ACTION_LEFT, middle, stage.action, size=ACTION_SIZE),
         ]
     return group(outlined("rect", "durable", 0.18, stroke_width=2, **bounds), *labels)

@@ -1,11 +1,14 @@
 """The path of a request: the right parts are lit, for writes and for reads."""
 
+from xml.etree import ElementTree
+
 import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.figures.exports import ExportRequest, export
-from learnetcd.views.figures.request_path import request_stages
+from learnetcd.views.figures.request_path import ACTION_SIZE, request_stages
+from learnetcd.views.figures.svg import width_of
 from tests.views.figures.drawings import parse_svg
 
 
@@ -67,3 +70,14 @@ def test_the_path_of_an_unknown_request_is_an_error():
     session.act("put S1 x=1")
     with pytest.raises(UserError, match="c9"):
         export(session, ExportRequest("text", "path", subject="c9"))
+
+
+@pytest.mark.parametrize("command", ["v3 get S1 x", "v3 get S2 x", "put S2 y=2"])
+def test_every_label_fits_in_its_box(command):
+    svg = export(session_after_request(command), ExportRequest("svg", "path"))
+    groups = ElementTree.fromstring(svg).findall(".//{*}g")
+    labels = [(one.find("{*}rect"), text) for one in groups for text in one.findall("{*}text")]
+    assert labels
+    for box, text in labels:
+        end = float(text.get("x")) + width_of(text.text, ACTION_SIZE)
+        assert end < float(box.get("x")) + float(box.get("width")), text.text

@@ -58,6 +58,12 @@ def test_a_sequence_diagram_keeps_the_order_of_events(chapter, name):
     assert_diagram_keeps_the_order(open_scene(chapter, name))
 
 
+def test_the_text_of_a_table_names_entries_that_have_no_command():
+    text = preview(open_scene(8, "figure-8c").session).text
+    assert "S1 has entry 1 of term 1; entry 2 of term 2" in text
+    assert "()" not in text
+
+
 def test_a_candidate_votes_for_itself_but_not_in_a_pre_vote():
     assert drawn_text(3, "yes-to-everybody").count("votes for itself") == 2
     assert "votes for itself" not in drawn_text(16, "one-way-cut-pre-vote")

@@ -89,6 +89,11 @@ def _entry(cell: LogCell) -> str:
     return f"{command}, term {cell.term}" if command else f"term {cell.term}"
 
 
+def _describe_entry(cell: LogCell) -> str:
+    """In a sentence, "term 2" alone would seem to be the member's term."""
+    return _entry(cell) if cell.text else f"entry {cell.index} of term {cell.term}"
+
+
 def _add_cells(sheet: Sheet, row: LogRow, grid: LogGrid, columns: Mapping[int, PixelBox]) -> None:
     for cell in (cell for cell in row.cells if cell.index in columns):
         box = columns[cell.index]._replace(y=sheet.y + ROW_HEIGHT / 2)
@@ -133,8 +138,9 @@ def _add_member(sheet: Sheet, row: LogRow, left: float, *, shows_next: bool) -> 
         sheet.shapes.append(text((left, sheet.y + ROW_HEIGHT / 2), words, ink, anchor="start"))
         sheet.y += 8.5
     sheet.y += ROW_HEIGHT - 8.5
-    log = "; ".join(_entry(cell) for cell in row.cells if cell.term)
-    sheet.sentences.append(f"{row.name} ({status}) has {log or 'no entries'}.")
+    log = "; ".join(_describe_entry(cell) for cell in row.cells if cell.term)
+    who = f"{row.name} ({status})" if status else row.name
+    sheet.sentences.append(f"{who} has {log or 'no entries'}.")
 
 
 def _note(row: LogRow, beat: Beat) -> str:
