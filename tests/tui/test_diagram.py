@@ -133,7 +133,7 @@ def test_each_side_is_together_and_a_wall_stops_messages():
 
 
 @pytest.mark.parametrize("edition", ["full", "tiny"])
-def test_the_order_of_the_lanes_follows_the_run_so_far(edition):
+def test_the_lanes_are_out_of_order_only_during_a_partition(edition):
     if edition == "full":
         run = played(7, "cut 2|13", "heal", 3)
     else:
@@ -141,8 +141,11 @@ def test_the_order_of_the_lanes_follows_the_run_so_far(edition):
         run.perform(Command("partition", groups=(("S2",),)))
         for verb in ("heal", "next", "next", "next"):
             run.perform(Command(verb))
+    assert lane_names(run) == ["S1", "S2", "S3"]
+    run.seek([stop.kind for stop in run.view().stops].index("heal"))
+    assert any("healed (the members are back in order)" in row for row in rows_of(run))
+    run.back()
     assert lane_names(run) == ["S2", "S1", "S3"]
-    run.seek([stop.kind for stop in run.view().stops].index("partition"))
     assert any("S2 | S1 S3 (S2 is now drawn on the left)" in row for row in rows_of(run))
     run.back()
     assert lane_names(run) == ["S1", "S2", "S3"]

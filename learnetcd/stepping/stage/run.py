@@ -16,7 +16,7 @@ from typing import Any, Literal, NamedTuple, Protocol
 from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage.code import NO_CODE
-from learnetcd.stepping.stage.model import Beat, Layer, StageView, Stop, partitions_in
+from learnetcd.stepping.stage.model import Beat, Layer, StageView, Stop
 
 Verb = Literal[
     "step",
@@ -141,7 +141,6 @@ class Film(Run):
             stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self._beats),
             can_go_back=self._number > 0,
             at_end=self._number == len(self._beats) - 1,
-            partitions=partitions_in(self._beats[: self._number]),
         )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:

@@ -19,7 +19,7 @@ from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.simulator.network import describe_cut, parse_cut
 from learnetcd.stepping.stage.code import NO_CODE
-from learnetcd.stepping.stage.model import Beat, Layer, Member, StageView, Stop, partitions_in
+from learnetcd.stepping.stage.model import Beat, Layer, Member, StageView, Stop
 from learnetcd.stepping.stage.run import Action, Bookmark, Run, Topic
 from learnetcd.stepping.tiny_cluster.beats.recorder import Recorder
 from learnetcd.stepping.tiny_cluster.beats.stops import with_stops
@@ -144,7 +144,6 @@ class TinyRun(Run):
             stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self.beats()),
             can_go_back=self.number > 0,
             at_end=self.number == len(self.moments) - 1,
-            partitions=partitions_in(self.beats(last=self.number - 1)),
         )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:

@@ -1,8 +1,8 @@
 """The order of the members' lanes, in which each side of a partition is together.
 
-    S1  S2  S3      isolate S2      S2 ╏ S1  S3      heal      S2  S1  S3
+    S1  S2  S3      isolate S2      S2 ╏ S1  S3      heal      S1  S2  S3
 
-Lanes move only when a partition does not fit their order, so it depends on the run so far.
+Lanes leave the order of the other pictures only while a partition does not fit it.
 """
 
 from __future__ import annotations
@@ -54,6 +54,8 @@ def describe_move(before: Sequence[int], after: Sequence[int], backdrop: Backdro
     """`S2 is now drawn on the left`; empty if no lane has moved."""
     if before == after:
         return ""
+    if list(after) == sorted(after):
+        return "the members are back in order"
     left = backdrop.side_of(after[0])
     if set(left) == set(before[: len(left)]):
         return "each side is now drawn together"

@@ -10,7 +10,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from itertools import combinations, groupby
+from itertools import combinations
 
 from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.stepping.session.views import ClusterView, MemberView
@@ -168,12 +168,6 @@ def links_between(ids: Iterable[int], cuts: Collection[tuple[int, int]]) -> tupl
         Link(a, b, a_to_b=(a, b) not in cuts, b_to_a=(b, a) not in cuts)
         for a, b in combinations(sorted(ids), 2)
     )
-
-
-def partitions_of(worlds: Iterable[World]) -> tuple[Sides, ...]:
-    """The successive partitions of some worlds."""
-    networks = groupby((world.member_ids, world.cuts) for world in worlds if world.cuts)
-    return tuple(connected_components(ids, links_between(ids, cuts)) for (ids, cuts), _ in networks)
 
 
 def connected_components(ids: Sequence[int], links: Sequence[Link]) -> Sides:
