@@ -18,7 +18,12 @@ from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.menu import FILTERS, menu_items
 from learnetcd.views.controller.menu.common import ALL, LIST_ALL, common_items
 from learnetcd.views.controller.menu.item import Group, MenuItem
-from learnetcd.views.controller.menu.obstacles import is_supported, item_obstacle, typed_obstacle
+from learnetcd.views.controller.menu.obstacles import (
+    describe_unknown_member,
+    is_supported,
+    item_obstacle,
+    typed_obstacle,
+)
 from learnetcd.views.controller.menu.search import (
     explain_no_match,
     find_items,
@@ -142,7 +147,10 @@ class Menu:
         # Enter must not perform an action that is merely similar. It gets the parser's advice if
         # the text may be a mistyped command, and otherwise does nothing.
         command = typed if self.filter_name or is_scene_command(typed) else ""
-        no_match = MenuItem(Group.MEMBER, command, "", obstacle=explain_no_match(typed, similar))
+        obstacle = describe_unknown_member(self.controller, typed) or explain_no_match(
+            typed, similar
+        )
+        no_match = MenuItem(Group.MEMBER, command, "", obstacle=obstacle)
         return [no_match, *(related or similar)]
 
     def _related(self, typed: str) -> list[MenuItem]:

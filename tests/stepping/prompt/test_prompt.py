@@ -69,6 +69,8 @@ def test_the_controller_shows_the_output_as_its_notice(session):
     [
         ("etcdctl gte x", 'Error: unknown command "gte"', "Did you mean 'get'?"),
         ("pt x", "pt: command not found", "Did you mean 'put'?"),
+        ("timeout S1", "timeout: command not found", "Did you mean 'time out S1'?"),
+        ("crsh s2", "crsh: command not found", "Did you mean 'crash S2'?"),
         ("undo", "undo: command not found", "go back to an earlier step"),
         ("reset", "reset: command not found", "go back to an earlier step"),
         ("set x 1", "set: command not found", "`export ETCDCTL_API=2`"),

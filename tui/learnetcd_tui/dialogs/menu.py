@@ -74,7 +74,8 @@ class MenuDialog(PickerDialog[MenuItem]):
         return Content.assemble(f" {text}", (command, "bold" if is_key else "dim"))
 
     def _fits(self, item: MenuItem) -> bool:
-        return width_of(f" {item.text}  {item.command}") <= self.text_width
+        command = "" if item.obstacle else item.command
+        return width_of(f" {item.text}  {command}") <= self.text_width
 
     def on_option_list_option_highlighted(self, event: OptionList.OptionHighlighted) -> None:
         """Show the item's details, and whatever did not fit in its line."""

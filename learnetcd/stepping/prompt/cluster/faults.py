@@ -18,6 +18,7 @@ from learnetcd.stepping.prompt.shell.syntax import ShellError
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Cut
 from learnetcd.stepping.simulator.language import scene_commands
+from learnetcd.stepping.simulator.language.corrections import find_correction
 from learnetcd.stepping.simulator.language.time_commands import settle_remark
 from learnetcd.stepping.simulator.world import World
 
@@ -47,10 +48,19 @@ def is_fault(words: Sequence[str]) -> bool:
     return FAULT.fullmatch(" ".join(words)) is not None
 
 
+def suggest_command(words: Sequence[str]) -> str:
+    """Suggest the scene command that a line about a member misspells, as `timeout S1` does."""
+    line = " ".join(words)
+    if not re.search(r"\b[Ss]\d", line):
+        return ""
+    corrected = find_correction(line, scene_commands.GRAMMAR)
+    return f"Did you mean {corrected!r}?" if corrected else ""
+
+
 def run(context: Context, words: Sequence[str]) -> Steps[int]:
     """Cause a fault as one command of a line, as in `crash S1; sleep 3`."""
     line = " ".join(words)
-    if not _is_valid(line):
+    if not _is_valid(line) and not scene_commands.IMPOSSIBLE_MEMBER.search(line):
         raise ShellError(f"expected a fault such as {EXAMPLES}, found `{line}`")
     try:
         decisions = scene_commands.parse(line).plan(context.scheduler.world)

@@ -93,7 +93,7 @@ def _run_program(context: Context, words: list[str], builtin: Builtin | None) ->
 def _report_unknown_command(context: Context, words: list[str]) -> int:
     """Fail as `sh` does, or end the whole line if later commands may depend on this one."""
     name = words[0]
-    advice = hints.unknown_command_hint(name)
+    advice = faults.suggest_command(words) or hints.unknown_command_hint(name)
     if hints.is_shell_builtin(words) or not isinstance(context.stdout, Terminal):
         raise UnsupportedError(f"`{name}`", advice)
     context.stderr.write(f"{name}: command not found\n")

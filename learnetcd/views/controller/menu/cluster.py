@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import partial
-from itertools import islice
 
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import member_name
@@ -80,8 +79,10 @@ def _v3_request_items(world: World, member: int, key: str) -> Iterator[MenuItem]
         f"v3 lease {name} grant 10",
         f"grant a 10 s lease at {who}",
         "lease ttl create expire attach key",
+        detail="Once it is granted, /attach adds a key that expires with it.",
     )
-    for lease_id, _ in islice(world.member(member).v3.store.leases.by_id, 1):
+    lease_ids = (id_ for id_, _ in world.member(member).v3.store.leases.by_id)
+    if lease_id := max(lease_ids, default=0):  # the newest, unless clients have chosen the IDs
         text = f"attach {key} to a lease at {who}"
         yield item(f"v3 put {name} {key}=1 lease:{lease_id}", text, "lease key write")
         yield item(

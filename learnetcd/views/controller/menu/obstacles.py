@@ -56,3 +56,12 @@ def typed_obstacle(controller: Controller, typed: str) -> str:
     if named := REQUEST_TO_MEMBER.fullmatch(typed):
         return controller.obstacle("put", member=int(named[1]))
     return controller.obstacle("more", typed)
+
+
+def describe_unknown_member(controller: Controller, typed: str) -> str:
+    """Say that a search names a member that the cluster lacks, or return ""."""
+    names = [member.name for member in controller.session.view().members]
+    for name in re.findall(r"\bS\d+\b", typed.upper()):
+        if name not in map(str.upper, names):
+            return f"There is no member {name}. The members are {', '.join(names)}."
+    return ""

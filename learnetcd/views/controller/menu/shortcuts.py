@@ -38,7 +38,7 @@ KEYWORDS = {
     "home": "rewind beginning",
     "V": "split vote tie",
     "O": "rule break turn off",
-    "F": "CheckQuorum check quorum version settings",
+    "F": "CheckQuorum check quorum version settings rules real behavior",
     "?": "why reason code source",
     "A": "quiz",
     "!": "safety violation check",
