@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
+from learnetcd.etcd.raft.messages import ForwardRead
+from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import TraceEvent, membership, storage, v3
 from learnetcd.stepping.labels import join_labels, key_label, lease_label
+from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.nouns import CaptionSubject
 from learnetcd.stepping.stage.reasons import leases, requests, store
@@ -88,7 +92,10 @@ def _membership_changed(who: CaptionSubject, span: Span) -> Caption:
 def _read_confirmed(event: membership.ReadIndexGiven, who: CaptionSubject, span: Span) -> Caption:
     facts = event.verdict.facts
     reason = requests.READ_INDEX
-    if facts.lease:
+    if _is_abandoned(who.members[0], span):
+        template = "{who} confirms the read too late: its client has stopped waiting."
+        reason = requests.ABANDONED_READ
+    elif facts.lease:
         template = "{who} trusts its lease, so the read can proceed without a majority."
         reason = requests.LEASE_READ
     elif facts.confirmed:
@@ -96,3 +103,24 @@ def _read_confirmed(event: membership.ReadIndexGiven, who: CaptionSubject, span:
     else:
         template = "{who} lets the read proceed without checking that it still leads."
     return say(template, bypassed_rule("read-index", span.causes, span.after) or reason, who=who)
+
+
+def _is_abandoned(leader: int, span: Span) -> bool:
+    """Whether no client waits for the reads that a leader confirms in a span."""
+    still_held = _held_reads(span.after, leader)
+    reads = list(_held_reads(span.before, leader) - still_held)
+    for step in span.causes:
+        if step.packet and isinstance(step.packet.message, ForwardRead):
+            reads.append(step.packet.message.context)
+    clients = span.after.clients
+    return bool(reads) and all(
+        id_ in clients and clients[id_].outcome == "unknown" for id_ in reads
+    )
+
+
+def _held_reads(world: World, leader: int) -> Counter[int]:
+    """The IDs of the requests that await a majority. A member that retries adds its own again."""
+    role = world.member(leader).raft.role if world.alive(leader) else None
+    if not isinstance(role, Leader):
+        return Counter()
+    return Counter(read.context for read in role.pending_reads)

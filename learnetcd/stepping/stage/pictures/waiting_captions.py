@@ -14,6 +14,7 @@ from learnetcd.stepping.stage.pictures.waits import (
     APPLIER,
     LOCK,
     QUEUE,
+    READ_INDEX,
     Backlog,
 )
 from learnetcd.stepping.stage.reasons import disks
@@ -78,6 +79,8 @@ def _describe_wait(context: BeatContext, backlog: Backlog, moved: list[ClientRec
     alike = sum(backlog.wait_of(one).what == wait.what for one in moved)
     who = f"{request} and {count(alike - 1, 'other')} wait" if alike > 1 else f"{request} waits"
     sentence = f"At {name}, {who} for {wait.what}."
+    if wait == READ_INDEX:
+        sentence = f"At {name}, {who} for a read index: the last entry that a read must see."
     if wait == LOCK:
         return Caption(sentence, disks.BACKEND_LOCKS)
     if wait.what == APPLIER:

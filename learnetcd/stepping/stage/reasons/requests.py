@@ -21,13 +21,14 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, TxnRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest, WatchResponse
+from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.session.build_views.request_outcomes import RequestOutcomes, is_read
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.session.stale_reads import missed_change
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.server import removals
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.simulator.world_queries import role_name
+from learnetcd.stepping.simulator.world_queries import role_name, running_members
 from learnetcd.stepping.stage.frames.clients import request_summary
 from learnetcd.stepping.stage.reasons import disks, faults, leases, membership, store
 from learnetcd.stepping.stage.reasons.reason import NO_REASON, Reason, join_sentences
@@ -41,8 +42,9 @@ WRITE = Reason(
 )
 READ = Reason(
     "read",
-    "A linearizable read adds no log entry. The leader first checks that a majority still follows "
-    "it, and the member responds once it has applied what was committed by then.",
+    "A linearizable read adds no log entry. When it arrives, the leader notes its commit index, "
+    "the read index, and checks that a majority still follows it. The member responds once it has "
+    "applied its log that far.",
     "Raft §8; Thesis §6.4",
     states=("read-quorum", "own-entry-before-read"),
 )
@@ -88,6 +90,12 @@ LATE_WRITE = Reason(
     "commit",
     "The entry stayed in a log after its client stopped waiting, and is now committed.",
     "Raft §5.3, §5.4.2",
+)
+ABANDONED_READ = Reason(
+    "read-index",
+    "Raft is not told when a client gives up, so it still confirms the read. The member discards "
+    "the result.",
+    "etcd 3.4 etcdserver/v3_server.go",
 )
 UNKNOWN_READ = Reason("unknown", "The request changes no key, so it is safe to send again.")
 
@@ -257,8 +265,24 @@ def _result(record: ClientRecord, world: World, steps: Sequence[Step]) -> Reason
     ):
         return reason
     if is_read(request):
-        return serving_reason(record, world)
+        return serving_reason(record, world).given(_describe_later_commit(record, world, steps))
     return store.WRITE
+
+
+def _describe_later_commit(read: ClientRecord, world: World, steps: Sequence[Step]) -> str:
+    """Say why a linearizable read may omit a write that is now committed; "" if it omits none."""
+    if serving_reason(read, world) is not READ or GroundTruth(world).risk:
+        return ""
+    is_new = any(step.number == read.answered_in for step in steps)
+    if not (is_new and world.alive(read.member)):
+        return ""
+    logs = (member.raft.log for member in running_members(world))
+    log = max(logs, key=lambda log: log.commit_index)
+    first = max(log.first_index, world.member(read.member).applied_index + 1)
+    for index in range(first, log.commit_index + 1):
+        if (write := entry_label(log.entry(index))).pairs:
+            return f"The read arrived before {write} was committed, so it need not wait for it."
+    return ""
 
 
 def _describe_early_promotion(record: ClientRecord, world: World) -> str:
