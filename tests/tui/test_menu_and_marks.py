@@ -147,7 +147,7 @@ def test_your_own_run_has_the_pictures_that_scenes_have():
         await user.type("3")
         assert "S3's memory" in user.screen
         await user.type("escape", "p", *["right"] * 4, "/send snapshot S1\r", "right", "shift+tab")
-        assert "so it sends its snapshot" in user.screen
+        assert "so it gets a snapshot" in user.screen
         await user.type("right")
         assert "S1 saves the snapshot, and replaces its store" in user.screen
         for name, (text, _) in PICTURES.items():

@@ -8,7 +8,7 @@ Each key means what `KEYS` says. One that the run lacks raises `UserError`, and 
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
 from typing import get_args
@@ -18,8 +18,13 @@ from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.run import Action, Run, Topic, Verb
 from learnetcd.views.controller.call_walk import CallWalk
-from learnetcd.views.controller.key_defaults import default_member, isolating_groups
+from learnetcd.views.controller.key_defaults import (
+    default_member,
+    isolating_groups,
+    member_to_restart,
+)
 from learnetcd.views.controller.keys import KEYS, KEYS_BY_NAME, Key
+from learnetcd.views.controller.remarks import tiny_remark_on
 from learnetcd.views.controller.run_moves import MOVES
 from learnetcd.views.controller.run_undo import UndoHistory
 from learnetcd.views.controller.target import Target
@@ -72,6 +77,11 @@ class RunController:
         return self.run.view().beat.after
 
     @property
+    def remark(self) -> str:
+        """The line below the caption."""
+        return "" if self.is_film else tiny_remark_on(self.run.view().beat)
+
+    @property
     def selected_member(self) -> int:
         """The member of the selection, or 0."""
         return self.selected.member if self.selected else 0
@@ -84,9 +94,15 @@ class RunController:
     def target_of(self, verb: str) -> int:
         """The member that the key for an action acts on. A restart needs a crashed one."""
         down = [member.id for member in self.frame.members if member.status == "crashed"]
-        if verb == "restart" and down and self.target_member not in down:
-            return down[0]
+        if verb == "restart" and down:
+            return member_to_restart(down, self.selected_member, self._crashes())
         return self.target_member
+
+    def _crashes(self) -> Iterator[int]:
+        view = self.run.view()
+        for stop in reversed(view.stops[: view.number + 1]):
+            if stop.kind == "crash":
+                yield from self.run.beat_at(stop.step).focus
 
     @property
     def _selected_message(self) -> str:
@@ -193,7 +209,8 @@ class RunController:
         verb = VERBS[key.action]
         if verb == "partition":
             return next(one for one in self.actions() if one.verb == verb and one.question)
-        if action := self.find_action(verb, self.selected_member, self._selected_message):
+        member = self.target_of(verb) if verb == "restart" else self.selected_member
+        if action := self.find_action(verb, member, self._selected_message):
             return action
         name = self.frame.name(self.target_member)
         raise UserError(OBSTACLES.get(verb, f"That is not possible for {name} at this step."))

@@ -16,6 +16,7 @@ from learnetcd.views.controller.idle_time import pause_notice
 from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.menu.common import LIST_ALL
 from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.remarks import with_remark
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd.views.controller.run_menu import Definition, RunMenu
 from learnetcd.views.controller.target import Target
@@ -154,7 +155,7 @@ class RunBridge:
     def script(self) -> dict[str, Any]:
         """What the stage shows now."""
         run = self._run
-        view = self.controller.walk.view()
+        view = with_remark(self.controller.walk.view(), self.controller.remark)
         first = max(0, view.number - PRELOADED_BEATS)
         beats = list(run.beats(first, view.number + PRELOADED_BEATS))
         beats[view.number - first] = view.beat

@@ -315,10 +315,10 @@ def test_idle_time_ahead_does_not_swallow_the_last_boxes():
     assert list(boxes(controller)) == WRITE[-3:]
 
 
-def test_the_code_of_an_idle_picture_is_that_of_its_request():
+def test_the_code_of_an_idle_picture_is_that_of_its_heartbeats():
     controller = walking()
     press_next(controller, len(WRITE) + 3)
-    assert function(controller) == "respond_if_waiting"
+    assert function(controller) == "follow"
 
 
 def test_the_code_of_an_fsync_says_who_runs_it():

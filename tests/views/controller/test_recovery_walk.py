@@ -144,10 +144,10 @@ def test_a_member_that_never_voted_restarts_without_a_vote():
     assert "nothing in its WAL" in caption(controller)
 
 
-def test_the_asides_explain_the_check_marks_and_the_wait_for_an_fsync():
+def test_the_asides_explain_the_wait_for_an_fsync():
     controller = after("crash S2", "run 3000 ms", "put S1 y=2", "settle", "restart S2")
     told = " ".join(caption(controller) for _ in boxes(controller))
-    for text in ("✓ here marks", "waiting for its fsync", "first be synced", "fsync has finished"):
+    for text in ("waiting for its fsync", "first be synced", "fsync has finished"):
         assert text in told
 
 

@@ -24,6 +24,7 @@ from learnetcd.stepping.stage.reasons import (
     faults,
     membership,
     requests,
+    restarts,
     safety,
 )
 from learnetcd.stepping.stage.sentence import Actor, compose
@@ -195,6 +196,7 @@ def _restart(member: int, span: Span) -> Caption:
     reason = faults.RESTART.given(disks.describe_recovery(raft))
     if world.machine(member).loaded:
         reason = disks.CONSISTENT_INDEX._replace(topic="restart")
+    reason = restarts.with_differences(reason, world, member)
     if "vote-memory" in raft.config.rules.broken:
         template = "{who} restarts as a {role}, with its term and log, but no vote."
         reason = reason._replace(states=("vote-memory",))

@@ -155,7 +155,7 @@ class Arrival:
         if reply.index > world_queries.commit_index(self._world, reply.receiver):
             template = "{sender} {acknowledges} {entry}, which is not committed yet."
             return self._say(template, routine.UNDER_LOAD, entry=entry)
-        template = "{sender} {acknowledges} {entry}, which is already committed."
+        template = "{sender} {acknowledges} {entry}, which {who} has already committed."
         return self._say(template, routine.SURPLUS, entry=entry)
 
     def _heartbeat(self, heartbeat: raft.Heartbeat) -> Caption:

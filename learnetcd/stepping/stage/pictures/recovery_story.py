@@ -18,7 +18,7 @@ from learnetcd.stepping.stage.pictures.recovery import latest_recovery
 from learnetcd.stepping.stage.pictures.request_stages import TracedStage
 from learnetcd.stepping.stage.pictures.request_story import Story
 from learnetcd.stepping.stage.pictures.wal import has_torn_record, read_wal
-from learnetcd.stepping.stage.reasons import Reason, disks
+from learnetcd.stepping.stage.reasons import Reason, disks, restarts
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.stepping.stage.sentence import compose
 
@@ -46,9 +46,9 @@ def tell(box: TracedStage, context: BeatContext) -> Story:
     name = member_name(member.id)
     match box.source:
         case storage.MemberStarted() if box.name == "load":
-            return _load(world, member, box)
+            return _with_differences(_load(world, member, box), world, member)
         case storage.MemberStarted() as event:
-            return _read(context, member, box, event)
+            return _with_differences(_read(context, member, box, event), world, member)
         case elections.BecameLeader(term=term):
             caption = f"{member_name(box.member)} wins the election for term {term}."
             aside = f"Until now, no leader could tell {name} which entries are committed."
@@ -66,7 +66,7 @@ def tell(box: TracedStage, context: BeatContext) -> Story:
             return _apply(context, member, box)
         case replication.SnapshotAccepted(leader=leader):
             sender = member_name(leader)
-            caption = f"{sender} has discarded entries that {name} lacks, so it sends its snapshot."
+            caption = f"{name} lacks entries that {sender} has discarded, so it gets a snapshot."
             aside = f"It replaces {name}'s log. The store follows once the snapshot is on disk."
             return Story(caption, reasons.SNAPSHOT, "send the snapshot", aside)
         case _:
@@ -75,6 +75,10 @@ def tell(box: TracedStage, context: BeatContext) -> Story:
             return Story(
                 caption, reasons.SNAPSHOT, "install the snapshot", _describe_lag(world, member)
             )
+
+
+def _with_differences(story: Story, world: World, member: Member) -> Story:
+    return story._replace(reason=restarts.with_differences(story.reason, world, member.id))
 
 
 def _load(world: World, member: Member, box: TracedStage) -> Story:
@@ -87,22 +91,26 @@ def _load(world: World, member: Member, box: TracedStage) -> Story:
         if index := loaded.store.consistent_index:
             aside = f"Its consistent index says that this covers the entries up to {index}."
         return Story(caption, disks.CONSISTENT_INDEX, "load the database", aside)
+    loss = "The crash erased its memory, but not its disk."
+    if restarts.lacks_database(world, member.id):
+        loss = f"The crash erased its memory. {restarts.SAVED_KEYS}"
     if (newest := read_wal(world, member.id).snapshot.index) >= box.indexes.stop:
         caption = f"{name} restarts. It cannot use its snapshot, so its store starts empty."
         aside = (
             f"The newest snapshot ends at entry {newest}, which the WAL does not mark committed."
         )
+        aside += f"\n{loss}"
         if not box.indexes:
             return Story(caption, UNUSED_SNAPSHOT, aside=aside.replace("newest ", ""))
         caption = compose(template, name=name, file="old snapshot", keys=_keys(member))
         return Story(caption, UNUSED_SNAPSHOT, "load the snapshot", aside)
     if box.indexes:
         caption = compose(template, name=name, file="snapshot", keys=_keys(member))
-        aside = f"The crash erased its memory. The snapshot covers {_entries(box)}."
-        aside += "\nRecovery skips that part of the WAL, so the picture leaves it out."
+        aside = f"The snapshot covers {_entries(box)}, so that part of the WAL is not drawn."
+        aside += f"\n{loss}"
         return Story(caption, disks.RECOVERY, "load the snapshot", aside)
     caption = f"{name} restarts. It has no snapshot to load, so its store starts empty."
-    return Story(caption, disks.RECOVERY, aside="The crash erased its memory, but not its disk.")
+    return Story(caption, disks.RECOVERY, aside=loss)
 
 
 def _read(
@@ -123,9 +131,9 @@ def _read(
     elif known in box.indexes:
         aside = f"The WAL also says that the entries up to {known} are committed (✓)."
     else:
-        aside = "It can apply nothing yet, because the WAL does not say what is committed."
-    if known < min(event.last_index, GroundTruth(context.world).commit_index):
-        aside += "\nUnlike in Cluster, ✓ here marks only what a member knows to be committed."
+        aside = "It can apply nothing yet, because its WAL marks none of that as committed."
+    if restarts.forgets_commit_index(context.world, member.id):
+        aside += f"\n{restarts.SAVED_COMMIT}"
     return Story(caption, disks.RECOVERY, "read the WAL", aside)
 
 

@@ -1,0 +1,55 @@
+"""What Cluster adds to a caption in the user's own run. A scene's author says such things."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.etcd.member.request import V3MemberResponse
+from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantResponse
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage import Beat, Member, StageView
+from learnetcd.stepping.stage.reasons import restarts
+from learnetcd.stepping.stage.sentence import Sentence
+
+ATTACH_KEY = "A lease deletes its keys when it expires. To give it one, type /attach."
+
+ATTACH_WITHIN_MS = 100
+"""The suggestion lasts until the followers have the lease too, and ends before it can expire."""
+
+
+def remark_on(beat: Beat, world: World) -> str:
+    """One line about a beat that has ended in this world, or ""."""
+    if beat.kind == "restart":
+        member = _restarted_member(beat)
+        return restarts.describe_differences(world, member.id) if member else ""
+    if any(_has_new_lease(record, world) for record in world.clients.latest(1)):
+        return ATTACH_KEY
+    return ""
+
+
+def tiny_remark_on(beat: Beat) -> str:
+    """The same in the tiny edition, which has neither a database nor leases."""
+    member = _restarted_member(beat) if beat.kind == "restart" else None
+    return restarts.SAVED_COMMIT if member and member.last_index > member.commit_index else ""
+
+
+def with_remark(view: StageView, remark: str) -> StageView:
+    """Add a remark to the caption, for a player that has no line below it."""
+    if not remark:
+        return view
+    caption = Sentence(view.beat.caption, " ", remark.replace("\n", " "))
+    return replace(view, beat=replace(view.beat, caption=caption))
+
+
+def _restarted_member(beat: Beat) -> Member | None:
+    down = {member.id for member in beat.before.members if not member.up}
+    return next((one for one in beat.after.members if one.up and one.id in down), None)
+
+
+def _has_new_lease(record: ClientRecord, world: World) -> bool:
+    match record.answer:
+        case V3MemberResponse(response=LeaseGrantResponse()):
+            return world.alive(record.member) and world.now - record.answered_at <= ATTACH_WITHIN_MS
+        case _:
+            return False
