@@ -13,7 +13,8 @@ from tests.stepping.stage.claims.screen import WIDTH, card_texts
 OMISSIONS = {
     # Its sequence diagram has the messages, and `claims/diagram.py` checks that.
     # Its tally has room for a whole phrase about each pending reply.
-    "terminal": {"message", "remark", "pending"},
+    # Its stores are beside its logs, and `tui/test_stores.py` checks those.
+    "terminal": {"message", "remark", "pending", "store"},
     "still": {"redundant tag"},
     "player": {"redundant tag"},
 }
@@ -26,6 +27,9 @@ def facts(frame):
         yield "status", (member.status,)
         if frame.shows_terms and member.has_started:
             yield "term", member.term_wordings[:1]
+    for row in frame.stores.rows if frame.stores else ():
+        if row.notes:
+            yield "store", row.notes[-1:]
     for tag in frame.tags:
         yield "redundant tag" if tag.is_redundant else "tag", tag.wordings
     for meter in frame.tally:

@@ -31,6 +31,7 @@ def storyboard_to_json(session: Session) -> dict[str, Any]:
         "client_names": list(storyboard.client_names.items()),
         "goals": [goal.source() for goal in storyboard.goals],
         "shows_terms": storyboard.shows_terms,
+        "shows_stores": storyboard.shows_stores,
         # The reader may change the run, so the storyboard keeps its own copy.
         "code": session.share_code(),
         "steps": len(storyboard.decisions),
@@ -47,6 +48,7 @@ def storyboard_from_json(fields: dict[str, Any]) -> Storyboard:
         decisions=tuple(read_code(fields["code"]).decisions[: fields["steps"]]),
         goals=tuple(map(parse_goal, fields.get("goals", ()))),
         shows_terms=fields.get("shows_terms", True),
+        shows_stores=fields.get("shows_stores", False),
     )
 
 

@@ -396,10 +396,10 @@ def test_a_selected_heartbeat_of_a_round_has_one_label(width):
         assert not re.search(r"[\w♥?]▸|◂[\w?]", row)
 
 
-def test_a_forgotten_commit_index_is_shown_beside_the_check_marks():
+def test_a_member_that_has_forgotten_its_commit_index_has_no_check_marks():
     rows = rows_of(played(7, "crash S1", "restart S1"), (120, 34))
     (row,) = (row for row in rows if row.startswith(" S1 "))
-    assert re.search(r"no-op ✓ +\(1 before restart\) 0", row)
+    assert re.search(r"no-op +0", row)
 
 
 def test_healing_a_sound_network_draws_nothing():

@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.etcd.member.member import Member as RunningMember
+from learnetcd.etcd.raft.messages import ForwardProposal
 from learnetcd.etcd.raft.roles import Candidate
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.tracing.elections import (
@@ -21,6 +22,7 @@ from learnetcd.etcd.tracing.elections import (
 )
 from learnetcd.etcd.tracing.membership import ReadIndexGiven
 from learnetcd.etcd.tracing.replication import EntriesRemoved, EntryCommitted, SnapshotAccepted
+from learnetcd.stepping.session.build_views.request_outcomes import payload_request_id
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Crash, Drop, Sync
@@ -32,6 +34,7 @@ from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet
 from learnetcd.stepping.stage.labeling.key_messages import LOST_POSITION
 from learnetcd.stepping.stage.meters import read_meter, vote_meters, voters_in
 from learnetcd.stepping.stage.model import Frame, Member, Message, Meter
+from learnetcd.stepping.stage.needs import LOST_IN_TRANSIT, SENT_TO_CRASHED, Need
 from learnetcd.stepping.stage.reasons.disks import lost_indexes
 from learnetcd.stepping.stage.spans import Span
 from learnetcd.stepping.stage.steps import ACTIONS, Step
@@ -73,11 +76,13 @@ class Memory:
     defeats: tuple[Meter, ...] = ()
     """The votes of the candidates that have just given up."""
     committed: frozenset[_EntryCopy] = frozenset()
-    """The entries that a member knew to be committed before it crashed."""
+    """The entries that each member that is down knew to be committed before it crashed."""
     discarded: frozenset[_Discard] = frozenset()
     """The entries that members have overwritten, or lost with their disks."""
     lost: tuple[Message, ...] = ()
     """The latest message that each link has lost, for as long as it stays cut. No heartbeats."""
+    lost_writes: tuple[Need, ...] = ()
+    """The forwarded writes that the network has lost, for as long as their clients wait."""
     read: Meter | None = None
     """The majority that has just confirmed a leader for a read."""
     furthest: RunningMember | None = None
@@ -95,9 +100,10 @@ class Memory:
         return Memory(
             victories=self._victories_after(span),
             defeats=tuple(_defeats(span)),
-            committed=self.committed | _forgotten_commits(span.before, span.after),
+            committed=self._committed_after(span),
             discarded=self.discarded.union(_discards(span)),
             lost=self._lost_after(span),
+            lost_writes=tuple(self._lost_writes_after(span)),
             read=_confirmed_read(span),
             furthest=self._furthest_after(span),
             idle_rounds=self._idle_rounds_after(span),
@@ -173,6 +179,19 @@ class Memory:
                 if message.label and span.after.alive(message.receiver):
                     by_link[frozenset(step.packet.link)] = replace(message, position=LOST_POSITION)
         return tuple(by_link.values())
+
+    def _committed_after(self, span: Span) -> frozenset[_EntryCopy]:
+        copies = self.committed | _forgotten_commits(span.before, span.after)
+        return frozenset(copy for copy in copies if not span.after.alive(copy.member))
+
+    def _lost_writes_after(self, span: Span) -> Iterator[Need]:
+        yield from (loss for loss in self.lost_writes if loss.client in span.after.clients.pending)
+        for step in span.steps:
+            if step.is_lost and step.packet and isinstance(step.packet.message, ForwardProposal):
+                sender, receiver = step.packet.link
+                loss = LOST_IN_TRANSIT if span.after.alive(receiver) else SENT_TO_CRASHED
+                for request_id in map(payload_request_id, step.packet.message.payloads):
+                    yield loss.of(request_id, member_name(sender), member_name(receiver))
 
     def _furthest_after(self, span: Span) -> RunningMember | None:
         if not GroundTruth(span.after).is_intact:
@@ -293,7 +312,7 @@ def _with_own_losses(member: Member, discarded: Collection[_Discard]) -> Member:
 
 
 def with_earlier_commits(frame: Frame, earlier: Frame) -> Frame:
-    """Keep the check marks of the previous frame, in a run that has no `Memory`."""
+    """Keep the check marks of the members that are down, in a run that has no `Memory`."""
     committed = {
         _EntryCopy(member.id, tile.index, tile.term)
         for member in earlier.members
@@ -309,7 +328,7 @@ def _mark_committed_entries(member: Member, committed: Collection[_EntryCopy]) -
     known = [
         tile for tile in member.log if _EntryCopy(member.id, tile.index, tile.term) in committed
     ]
-    if not known:
+    if member.up or not known:  # on a running member, a mark means that it knows of the commit
         return member
     log = []
     for tile in member.log:

@@ -38,15 +38,21 @@ class Need:
 
 
 LEADER = Need(("for a leader", "election"), "Only a leader can take it further.")
+UNKNOWN_LEADER = Need(
+    ("to reach {peer}", "for {peer}"), "{peer} leads, but {member} holds it until it hears that."
+)
 MAJORITY = Need(
     ("for a majority", "majority"),
     "{peer} commits its entry once it knows that a majority has it on disk.",
 )
 COMMIT = Need(
     ("for its commit", "commit"),
-    "Its entry is from an earlier term, so a later leader will either commit or overwrite it.",
+    "The member that appended it no longer leads, so another will commit or overwrite it.",
 )
-FORWARD = Need(("to reach {peer}", "for {peer}"), "{member} takes {peer} for the leader.")
+FORWARD = Need(
+    ("to reach {peer}", "for {peer}"),
+    "Only a leader appends entries, so {member} has forwarded it.",
+)
 FSYNC = Need(("for an fsync", "fsync"), "It cannot go on until a disk has finished a write.")
 APPLY = Need(
     ("for {member} to apply", "on {member} to apply", "for {member}"),
@@ -77,7 +83,7 @@ def _lost(cause: str) -> Need:
 SENT_TO_CRASHED = _lost("{member} forwarded it to {peer}, which was down, and nobody resends it.")
 LOST_IN_TRANSIT = _lost("The network lost it on its way to {peer}, and nobody resends it.")
 RULED_OUT = _lost("A later leader's log has won over its entry, which can now never commit.")
-DROPPED = _lost("The member that had it crashed or was not the leader, and nobody resends it.")
+DROPPED = _lost("A crash or a change of leader has left no copy of it, and nobody resends it.")
 READ_DROPPED = _lost(
     "No leader has {member}'s request for a read index, and it does not ask again."
 )

@@ -33,7 +33,14 @@ READER = "You"
 MAX_LABEL_WIDTH = 56
 """A caption wraps, so only a label that would take most of a line is shortened."""
 
-IRREGULAR_VERBS = {"are": "is", "have": "has", "do": "does", "try": "tries", "retry": "retries"}
+IRREGULAR_VERBS = {
+    "apply": "applies",
+    "are": "is",
+    "have": "has",
+    "do": "does",
+    "try": "tries",
+    "retry": "retries",
+}
 
 
 @fast_dataclass(frozen=True, slots=True)

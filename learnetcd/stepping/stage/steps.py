@@ -251,8 +251,9 @@ class Tracer:
         """
         message = packet.message
         world = self.world
-        is_needed = isinstance(message, ForwardProposal) or not _has_quorum(world, packet.sender)
-        if packet.link in world.cuts and not is_needed:
+        if isinstance(message, ForwardProposal):  # unlike other messages, it is never sent again
+            return world.alive(packet.receiver) or not world.load.interval_ms
+        if packet.link in world.cuts and _has_quorum(world, packet.sender):
             return False
         is_empty = isinstance(message, AppendEntries) and not message.entries
         is_routine = is_empty or isinstance(message, Heartbeat | HeartbeatReply)

@@ -46,6 +46,10 @@ class Safety:
         worst = f"{self._lost_write or self._lost_no_op} {self._two_leaders}".strip()
         return worst or " ".join(violation.reason for violation in self.violations[:1])
 
+    def has_committed(self, command: str) -> bool:
+        """Whether any member has committed a command."""
+        return any(entry.command == command for entry, _ in self._committed.values())
+
     def is_ruled_out(self, entry: Entry) -> bool:
         """Whether an entry conflicts with a committed one."""
         if entry.index in self._committed:

@@ -37,6 +37,12 @@ class Sources:
     """What replaces the modules' `SNAPSHOT_COUNT`."""
     folds: tuple[Fold, ...] = ()
 
+    @property
+    def is_ours(self) -> bool:
+        """Whether it is the tiny edition itself, without any of a student's code."""
+        is_copy = any(Path(path).parent != FOLDER for path in self.paths.values())
+        return not (is_copy or self.raft or self.member)
+
     def line(self, path: str, number: int) -> str:
         """One line, without its indentation and its comment."""
         lines = parse_source(self.texts[path]).lines[number - 1 : number]

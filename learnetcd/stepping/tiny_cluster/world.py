@@ -82,6 +82,8 @@ class World:
         self.cut_links: set[frozenset[str]] = set()
         self.requests: list[Request] = []
         self.safety = Safety()
+        self.furthest = State("")
+        """The member that has applied the most, as it was before any crash."""
         self.now_ms = 0
         self.tick_ms = TICK_MS
         """The interval of the members' timers."""
@@ -204,7 +206,10 @@ class World:
                 machine.observe()
             if any(machine.has_run for machine in stale):  # looking at a member has stopped it
                 await wait_all_tasks_blocked()
-        self.safety.check(list(self.states.values()))
+        states = list(self.states.values())
+        self.safety.check(states)
+        running = (state for state in states if state.is_up)
+        self.furthest = max([*running, self.furthest], key=lambda state: state.applied_index)
 
     # What the machines call
 

@@ -218,12 +218,13 @@ def test_the_tally_has_the_leaders_copy_only_after_its_fsync():
     assert counted == [(), (1,)]
 
 
-def test_check_marks_survive_a_crash_and_a_restart():
+def test_check_marks_survive_a_crash_but_not_the_restart():
     run = idle_run()
-    for action in ("Crash S2", "Restart S2"):
+    for action, marked in (("Crash S2", 1), ("Restart S2", 0)):
         act(run, action)
         member = run.view().beat.after.members[1]
-        assert (member.marked_index, member.commit_index) == (1, 0)
+        assert (member.marked_index, member.commit_index) == (marked, 0)
+    assert "Entry 1 is still committed" in run.view().beat.caption
 
 
 def test_why_says_that_a_message_to_an_isolated_member_is_lost():

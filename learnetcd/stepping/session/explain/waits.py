@@ -15,7 +15,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from learnetcd.etcd.raft.config import UNLIMITED
-from learnetcd.etcd.raft.messages import ForwardProposal, ForwardRead, ForwardReadReply
+from learnetcd.etcd.raft.messages import ForwardProposal, ForwardRead, ForwardReadReply, Message
 from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import join_member_names, member_name
@@ -102,6 +102,32 @@ def explain_silence(truth: GroundTruth, member: int) -> list[Line]:
     return lines
 
 
+def forwarded_request(world: World, request_id: int) -> Message | None:
+    """A message that carries a request or its read index, whether in flight or not yet sent."""
+    messages = [packet.message for packet in world.packets()]
+    for member in world_queries.running_members(world):
+        # By etcd's rules, all of a follower's messages wait for its fsync.
+        messages += member.raft.outbox + member.raft.promises
+        messages += (message for batch in member.raft.batches for message in batch.promises)
+    return next((message for message in messages if _carries(message, request_id)), None)
+
+
+def _carries(message: Message, request_id: int) -> bool:
+    if isinstance(message, ForwardProposal):
+        return request_id in map(payload_request_id, message.payloads)
+    return isinstance(message, ForwardRead | ForwardReadReply) and message.context == request_id
+
+
+def _wait_for_message(world: World, request_id: int) -> Wait | None:
+    for packet in world.packets():
+        if _carries(packet.message, request_id):
+            return Wait(Awaited.MESSAGE, [_describe_flight(world, packet)])
+    if message := forwarded_request(world, request_id):
+        sender = member_name(message.sender)
+        return Wait(Awaited.DISK, [("-", f"{sender} holds it until its fsync completes", "")])
+    return None
+
+
 def _wait_for_entry(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
     world = outcomes.world
     logged = outcomes.find_entry(record)
@@ -135,12 +161,8 @@ def _wait_for_entry(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
 def _wait_for_append(truth: GroundTruth, record: ClientRecord) -> Wait | None:
     """Find a write that is still on its way into a leader's log."""
     world = truth.world
-    for packet in world.packets():
-        message = packet.message
-        if not isinstance(message, ForwardProposal):
-            continue
-        if record.request_id in map(payload_request_id, message.payloads):
-            return Wait(Awaited.MESSAGE, [_describe_flight(world, packet)])
+    if wait := _wait_for_message(world, record.request_id):
+        return wait
     for member in world_queries.running_members(world):
         held = [*member.held, *map(payload_request_id, member.held_for_others)]
         if record.request_id not in held:
@@ -155,12 +177,8 @@ def _wait_for_append(truth: GroundTruth, record: ClientRecord) -> Wait | None:
 
 def _wait_for_read_index(truth: GroundTruth, record: ClientRecord) -> Wait:
     world = truth.world
-    for packet in world.packets():
-        message = packet.message
-        if not isinstance(message, ForwardRead | ForwardReadReply):
-            continue
-        if message.context == record.request_id:
-            return Wait(Awaited.MESSAGE, [_describe_flight(world, packet)])
+    if wait := _wait_for_message(world, record.request_id):
+        return wait
     for member in world_queries.running_members(world):
         if record.request_id in _queued_reads(member.raft):
             return _wait_at_leader(truth, member.raft)

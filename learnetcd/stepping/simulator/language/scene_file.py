@@ -138,6 +138,7 @@ class Scene:
     """What the stage invites the reader to try."""
     incident: Incident | None = None
     shows_terms: bool = True
+    shows_stores: bool = False
     """Whether the stage draws the terms of members and entries."""
 
     @property
@@ -244,6 +245,7 @@ def parse(name: str, text: str, seed: int = 1) -> Scene:
         goals=tuple(header.conditions["goal"]),
         incident=incident,
         shows_terms=header.values.get("terms") != "hidden",
+        shows_stores=header.values.get("stores") == "shown",
     )
 
 

@@ -33,6 +33,7 @@ KEYS = (
     "question",
     "stage-title",
     "terms",
+    "stores",
     "vary",
     "alert",
     "prevention",
@@ -173,8 +174,8 @@ class Header:
                 raise unknown_name_error("picture", name, PICTURES)
             if member and not re.fullmatch("S[1-7]", member):
                 raise UserError(f"Expected a member such as S2 after {name!r}, found {member!r}.")
-        if key == "terms" and value not in ("shown", "hidden"):
-            raise UserError(f"Terms must be 'shown' or 'hidden', found {value!r}.")
+        if key in ("terms", "stores") and value not in ("shown", "hidden"):
+            raise UserError(f"{key.capitalize()} must be 'shown' or 'hidden', found {value!r}.")
         if key == "step-size" and value not in ("effect", "message"):
             raise UserError(f"The step size must be 'effect' or 'message', found {value!r}.")
 

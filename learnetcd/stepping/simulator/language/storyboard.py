@@ -90,6 +90,8 @@ class Storyboard:
     """What the stage invites the reader to try."""
     shows_terms: bool = True
     is_lecture: bool = False
+    shows_stores: bool = True
+    """Whether Raft's picture has the stores, and says what each request waits for."""
 
     def overrides_single_step(self, step: int) -> bool:
         """Whether a written caption replaces that of `.` here. A lecture may press that key."""
@@ -123,7 +125,11 @@ def build_storyboard(scene: Scene, setup: Setup) -> Storyboard:
     has_names = any(command.client for command in commands) and not scene.incident
     if not has_names and all(line.symbol != CAPTION for line in scene.body):
         return Storyboard(
-            scene.picture, scene.question, goals=scene.goals, shows_terms=scene.shows_terms
+            scene.picture,
+            scene.question,
+            goals=scene.goals,
+            shows_terms=scene.shows_terms,
+            shows_stores=scene.shows_stores,
         )
     # The `start` commands become body lines, so that they can name clients too.
     opening = [
@@ -144,6 +150,7 @@ def build_storyboard(scene: Scene, setup: Setup) -> Storyboard:
         tuple(builder.warnings),
         scene.goals,
         scene.shows_terms,
+        shows_stores=scene.shows_stores,
     )
 
 

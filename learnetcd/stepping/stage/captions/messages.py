@@ -72,6 +72,9 @@ def loss_caption(lost: Sequence[Packet], world: World) -> Caption:
         reason = faults.LOST_COPY
     elif isinstance(main.message, ForwardProposal):
         reason = faults.LOST_PROPOSAL
+        if not any(world.alive(packet.receiver) for packet in alike):
+            template = "{sender} {message} to {receivers}, which is down."
+        template += " Nobody resends it, or tells the client."
     return say(
         template,
         reason.given(_describe_loss(main, world)),

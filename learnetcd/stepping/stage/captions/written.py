@@ -72,6 +72,7 @@ WORDS = {
     "apply": r"appl(y|ies|ied)|replays",
     "ack": r"commit|majority",
     "lost-copy": r"lost|reach",
+    "lost-write": r"lost|reach",
     "lost": r"lost",
     "stored": r"(S\d|members?|three|can) stores?\b|acknowledges?\b|to disk",
     "sync": r"f?sync",

@@ -83,7 +83,7 @@ LOST_COPY = Reason(
     "Raft §5.3; etcd/raft stepLeader",
 )
 LOST_PROPOSAL = Reason(
-    "lost",
+    "lost-write",
     "A follower forwards a write only once, and does not learn that the message is lost. It is up "
     "to the client to retry.",
     "etcd/raft stepFollower",

@@ -141,7 +141,7 @@ def request_reason(record: ClientRecord, world: World, steps: Sequence[Step]) ->
         return serving_reason(record, world)._replace(topic="stale-read").given(facts)
     match record.outcome:
         case "pending":
-            return serving_reason(record, world).given(_describe_delay(record, world))
+            return serving_reason(record, world).given(describe_delay(record, world))
         case "unknown":
             return _no_response(record, world)
         case "refused":
@@ -175,7 +175,7 @@ def disconnected(record: ClientRecord, world: World) -> Reason:
     rule = "Disconnecting does not undo a write, which may still commit."
     if is_read(record.request):
         rule = "Disconnecting abandons the read, which the client can repeat at another member."
-    return Reason("disconnect", rule).given(_describe_delay(record, world))
+    return Reason("disconnect", rule).given(describe_delay(record, world))
 
 
 def serving_reason(record: ClientRecord, world: World) -> Reason:
@@ -186,7 +186,7 @@ def serving_reason(record: ClientRecord, world: World) -> Reason:
     return reason
 
 
-def _describe_delay(record: ClientRecord, world: World) -> str:
+def describe_delay(record: ClientRecord, world: World) -> str:
     """Say what keeps a response from its client; "" if nothing does."""
     if not world.clients.state_of(record.client).can_receive(record.member):
         return f"Responses from {member_name(record.member)} do not reach {record.client}."
@@ -231,7 +231,7 @@ def _describe_missing_commit(world: World, member: int) -> str:
 
 
 def _no_response(record: ClientRecord, world: World) -> Reason:
-    obstacle = _describe_delay(record, world)
+    obstacle = describe_delay(record, world)
     if not is_read(record.request):
         actual = RequestOutcomes(world).describe(record)
         return UNKNOWN_WRITE.given(obstacle, f"Actual outcome: {actual}.")

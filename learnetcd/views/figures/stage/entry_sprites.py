@@ -38,6 +38,7 @@ from learnetcd.views.figures.stage.stage_sprites import (
     text,
     value,
 )
+from learnetcd.views.figures.stage.store_sprites import store_sprites
 from learnetcd.views.figures.svg import Markup, element
 
 TERM_COLUMN = 28
@@ -69,12 +70,13 @@ def entry_sprites(
     subject_index: int = 0,
     end: Frame | None = None,
 ) -> Iterator[Sprite]:
-    """The logs below their indexes. In an animation, the columns are those of the beat's `end`."""
+    """The logs and the stores. In an animation, the columns are those of the beat's `end`."""
     if layout.first_log is None:
         return
     end = end or frame
     named = named_indexes(end, subjects, subject_index)
     yield from column_sprites(frame, layout, choose_columns(end, named, layout.first_log), subjects)
+    yield from store_sprites(frame.stores, layout)
 
 
 def choose_columns(frame: Frame, named: Sequence[int], row: PixelBox) -> list[Column]:

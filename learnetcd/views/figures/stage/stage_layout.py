@@ -36,6 +36,9 @@ LONG_ENTRY_CELLS = 24
 LONG_LOG = 5
 MIN_CLUSTER_WIDTH = 396
 """Logs with more entries than `LONG_LOG` leave three members only this much."""
+STORE_WIDTH = 102
+MIN_LOG_WIDTH = 150
+"""The stores are left out if the logs would keep less than this."""
 MIN_WIDE_WIDTH = 600
 NARROW_CLUSTER_HEIGHT = 270
 NOTE_COLUMNS = (30, 18, 12)
@@ -97,6 +100,8 @@ class RingLayout:
     labels: Collection[str]
     cluster: PixelBox
     """The area of the ring."""
+    has_stores: bool = False
+    """Whether each log leaves room for a store on its right."""
 
     def log_row(self, member: int) -> PixelBox:
         """The room for a member's entries."""
@@ -174,6 +179,7 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     ids = sorted({member.id for member in members})
     texts = [tile.text for member in members for tile in member.log]
     length = max(frame.last_index for frame in frames)
+    has_stores = any(frame.stores for frame in frames)
     is_narrow = width < MIN_WIDE_WIDTH
     if is_narrow:
         radius = 36 if len(ids) <= 3 else 25
@@ -184,15 +190,16 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
         radius = 44 if len(ids) <= 5 else 36
         has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)
         share = 0.43 if has_long_entries else 0.4
-        if length > LONG_LOG and len(ids) <= 3:
+        if (length > LONG_LOG or has_stores) and len(ids) <= 3:
             share = max(share, 1 - MIN_CLUSTER_WIDTH / width)
         cluster, panel = _wide_areas(width, len(ids), share)
     positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
     if any(frame.client for frame in frames):
         positions[CLIENT] = _client_position(cluster, list(positions.values()))
+    has_stores &= panel.width - NAME_WIDTH - STORE_WIDTH >= MIN_LOG_WIDTH
     first_log = None
     if length:
-        first_log = _first_log(panel)
+        first_log = _first_log(panel, STORE_WIDTH if has_stores else 0)
         meters_top = panel.top + INDEX_HEIGHT + panel.row_height * len(ids)
     elif is_narrow:
         meters_top = panel.top
@@ -204,7 +211,9 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     if not is_narrow and any(member.notes for member in members):
         height += 20
     labels = {label for frame in frames for label in frame.labels}
-    return RingLayout(width, height, radius, positions, first_log, meters, labels, cluster)
+    return RingLayout(
+        width, height, radius, positions, first_log, meters, labels, cluster, has_stores
+    )
 
 
 def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[PixelBox, _Panel]:
@@ -228,8 +237,8 @@ def _wide_areas(width: float, member_count: int, panel_share: float) -> tuple[Pi
     return cluster, panel
 
 
-def _first_log(panel: _Panel) -> PixelBox:
-    room = panel.width - NAME_WIDTH
+def _first_log(panel: _Panel, reserved: float) -> PixelBox:
+    room = panel.width - NAME_WIDTH - reserved
     x = panel.left + NAME_WIDTH + room / 2
     y = panel.top + INDEX_HEIGHT + panel.row_height / 2
     return PixelBox(x, y, room, panel.row_height)

@@ -120,7 +120,7 @@ CONCERNS = [
     Concern("from a slow member", "cut off|no longer reach|works again", "CutClient HealClient"),
     Concern("across a broken link", "partition|link|no longer reach", "Cut"),
     Concern("link works again|still down when it is due", "heals", "Heal"),
-    Concern("lost message|message is lost", "lost|cannot reach", "Drop Deliver"),
+    Concern("lost message|message is lost", "lost|cannot reach|Nobody resends", "Drop Deliver"),
     Concern("delay, reorder or duplicate", "delayed|duplicates", "Hold Release Duplicate"),
     Concern("keeps starting elections", "cannot win a majority", "ElectionStarted"),
     Concern("replies never arrive", "replies are lost|prevent an election"),

@@ -1,0 +1,17 @@
+"""A frame with the stores, and with what its requests wait for."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.memory import Memory
+from learnetcd.stepping.stage.model import Frame
+from learnetcd.stepping.stage.observer.needs import needs_in
+from learnetcd.stepping.stage.observer.stores import stores_in
+
+
+def with_observations(frame: Frame, world: World, memory: Memory) -> Frame:
+    """Add both to the frame of a world."""
+    stores = stores_in(frame, world, memory.furthest)
+    return replace(frame, stores=stores, needs=needs_in(frame, world, memory.lost_writes))

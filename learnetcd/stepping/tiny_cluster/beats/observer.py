@@ -1,0 +1,120 @@
+"""The tiny edition's stores, and what its requests wait for (see `stage.observer`)."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from dataclasses import replace
+
+from learnetcd.stepping.stage import Frame, needs
+from learnetcd.stepping.stage.needs import Need
+from learnetcd.stepping.stage.stores import Contents, Stores, compare_stores
+from learnetcd.stepping.tiny_cluster.beats.frames import IDS
+from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.machine import Gate
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.stepping.tiny_cluster.world import Packet, World
+
+
+def with_observations(frame: Frame, before: Frame, world: World) -> Frame:
+    """Add both to a frame that has its clients."""
+    if not world.requests:
+        return frame
+    frame = replace(frame, stores=_stores(world))
+    if not world.sources.is_ours:  # a student's code may hold or retry a request in any way
+        return frame
+    lost = {need.client: need for need in before.needs if need.is_lost}
+    waiting = {client.id for client in frame.clients if client.state == "waiting"}
+    found = (lost.get(one.id) or _need(one, world) for one in world.requests if one.id in waiting)
+    return replace(frame, needs=tuple(filter(None, found)))
+
+
+def _stores(world: World) -> Stores | None:
+    newest = world.furthest
+    if newest.applied_index and newest.store_index is None and not newest.store:
+        return None  # a student's store may keep its keys where we cannot find them
+    members = {
+        IDS[one.name]: _contents(one) if one.is_up else None for one in world.states.values()
+    }
+    revisions = {
+        _encode(key): index for key, index in newest.versions.items() if isinstance(index, int)
+    }
+    return compare_stores(members, _contents(newest), revisions)
+
+
+def _contents(state: State) -> Contents:
+    values = {_encode(key): _encode(value) for key, value in state.store.items()}
+    return Contents(values, len(values), state.applied_index)
+
+
+def _encode(text: str) -> bytes:
+    return text.encode(errors="replace")
+
+
+def _need(request: Request, world: World) -> Need | None:
+    if any(gate.request is request for gate in world.gates(request.name, "response")):
+        return None
+    if not request.command:
+        has_leader = bool(world.states[request.name].leader)
+        if has_leader or world.gates(request.name, "proposal", "fsync"):
+            return None  # it may be in the inbox
+        leader = _leader(world)
+        template = needs.UNKNOWN_LEADER if leader else needs.LEADER
+        return template.of(request.id, request.name, leader)
+    if not _is_own_command(request):
+        return None
+    template, peer = _locate(request.command, world)
+    return template.of(request.id, request.name, peer)
+
+
+def _is_own_command(request: Request) -> bool:
+    """Handlers that wake together reach the inbox in any order, which can mix up their commands."""
+    _, *fields = json.loads(request.command)
+    return f"/{request.key.removeprefix('/')}" in fields and request.value in (None, *fields)
+
+
+def _locate(command: str, world: World) -> tuple[Need, str]:
+    """The template for a command that has been proposed, and the peer that it names."""
+    if world.safety.has_committed(command):
+        return needs.APPLY, ""
+    packets = _undelivered(world)
+    if receiver := _forwarded_to(packets, command):
+        return needs.FORWARD, receiver
+    states = world.states.values()
+    entries = [entry for one in states for entry in (*one.log.entries, *one.durable.entries)]
+    entries += (entry for one in packets for entry in getattr(one.message.body, "entries", ()))
+    entry = next((one for one in entries if one.command == command), None)
+    if entry is None:
+        if receiver := _forwarded_to(world.lost, command):
+            is_up = world.states[receiver].is_up
+            return (needs.LOST_IN_TRANSIT if is_up else needs.SENT_TO_CRASHED), receiver
+        return needs.DROPPED, ""
+    if world.safety.is_ruled_out(entry):
+        return needs.RULED_OUT, ""
+    for state in states:
+        if (state.role, state.term) == ("leader", entry.term):
+            return needs.MAJORITY, state.name
+    return (needs.COMMIT if _leader(world) else needs.LEADER), ""
+
+
+def _leader(world: World) -> str:
+    """The name of the latest leader that is running, or ""."""
+    leaders = [state for state in world.states.values() if state.role == "leader"]
+    return max(leaders, key=lambda state: state.term).name if leaders else ""
+
+
+def _undelivered(world: World) -> list[Packet]:
+    """The messages that no member's Raft has seen yet."""
+    packets = world.packets
+    packets += (one.packet for one in world.pending if isinstance(one, Gate) and one.packet)
+    for machine in world.machines.values():
+        if machine.state.is_up:
+            packets += machine.inbox
+    return packets
+
+
+def _forwarded_to(packets: Iterable[Packet], command: str) -> str:
+    messages = (packet.message for packet in packets)
+    return next(
+        (one.receiver for one in messages if getattr(one.body, "command", "") == command), ""
+    )

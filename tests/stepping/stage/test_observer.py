@@ -1,0 +1,167 @@
+"""The stores, the check marks and what requests wait for agree with what the cluster then does."""
+
+import re
+from collections import Counter
+
+import pytest
+
+from learnetcd.stepping.labels.entries import entry_label
+from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
+from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.frames import frame_from_view
+from tests.renderers import still_words
+from tests.stepping.stage.claims.reader import Reader
+
+
+def committed_entries(world):
+    truth = GroundTruth(world)
+    return truth.latest_committed(truth.commit_index)
+
+
+def replayed_store(world, index):
+    """The keys that the committed log yields up to an index. The reader only puts."""
+    labels = (entry_label(entry) for entry in committed_entries(world) if entry.index <= index)
+    return dict(label.split("=") for label in labels if label.pairs)
+
+
+def check_stores(frame, world, furthest):
+    for row in frame.stores.rows:
+        if not world.alive(row.member):
+            assert row.notes == ("memory erased",)
+            continue
+        store = replayed_store(world, world.member(row.member).applied_index)
+        assert dict(cell.split("=") for cell in row.cells if "=" in cell) == store
+        assert row.state == ("current" if store == replayed_store(world, furthest) else "behind")
+
+
+def check_changes_are_told(beat):
+    def pairs(row):
+        return {cell for cell in row.cells if "=" in cell}
+
+    for old, new in zip(beat.before.stores.rows, beat.after.stores.rows, strict=True):
+        if pairs(old) != pairs(new):
+            assert f"S{new.member}" in beat.caption
+            verbs = "appl|update|commit|respond|snapshot|crash|restart"
+            assert re.search(verbs, beat.caption), beat.caption
+
+
+def check_need(client, need, world):
+    is_committed = client.id in map(entry_request_id, committed_entries(world))
+    words = need.wordings[0]
+    assert words.endswith("to resume") == world.paused(client.member)
+    if client.request.startswith("put") and not world.paused(client.member):
+        assert words.endswith("to apply") == is_committed
+    if words == "for a leader":
+        assert not GroundTruth(world).leader
+    if words == "for a majority":
+        assert any(world.member(one).raft.role.name == "leader" for one in world.alive_ids)
+
+
+def check_run(seed):
+    """Return how often each state of a store and each need occurred."""
+    reader = Reader(seed)
+    reader.stage.show("raft")
+    seen = Counter()
+    lost = set()
+    furthest = 0
+    for _ in reader.play():
+        world = reader.world
+        beat = reader.stage.view().beat
+        frame = beat.after
+        furthest = max([furthest, *(world.member(one).applied_index for one in world.alive_ids)])
+        for member in frame.members:
+            assert not member.up or member.marked_index <= member.commit_index
+        if beat.before.stores:
+            check_stores(frame, world, furthest)
+            check_changes_are_told(beat)
+            seen.update(row.state for row in frame.stores.rows)
+        for client in frame.clients:
+            if need := frame.need_of(client):
+                check_need(client, need, world)
+                seen[need.wordings[0]] += 1
+        lost |= {need.client for hop in beat.hops for need in hop.after.needs if need.is_lost}
+
+    repair(reader)
+    assert not lost & set(map(entry_request_id, committed_entries(reader.world)))
+    assert all(reader.world.clients[id_].outcome != "done" for id_ in lost)
+    return seen
+
+
+def repair(reader):
+    """Give every request its best chance."""
+    session = reader.session
+    if reader.world.cuts:
+        session.heal()
+    for member in reader.world.member_ids:
+        if not reader.world.alive(member):
+            session.restart(member)
+        elif reader.world.paused(member):
+            session.resume(member)
+    session.act("run 3 s")
+    reader.write_to_leaders()
+    session.act("run 500 ms")
+
+
+def test_the_stores_and_needs_of_random_runs_are_true():
+    seen = sum(map(check_run, (1, 5, 7, 9, 10, 12, 13)), Counter())
+    assert {"behind", "erased", "(request lost)", "for a leader", "for a majority"} <= set(seen)
+
+
+def stage_after(*commands):
+    session = Session(new_cluster())
+    for command in ("elect S2", "put S2 x=1", "run 200 ms", *commands):
+        session.act(command)
+    return Stage(session)
+
+
+def notes(stage):
+    return [", ".join(row.notes) for row in stage.view().beat.after.stores.rows]
+
+
+def test_a_store_stays_behind_when_the_others_crash():
+    stage = stage_after("cut 1|23", "put S2 y=2", "run 200 ms", "crash S2", "crash S3")
+    assert notes(stage) == ["behind", "memory erased", "memory erased"]
+    assert "x=1 no y behind" in still_words(stage.view().beat)
+
+
+def test_a_large_store_shows_the_key_that_differs():
+    puts = [f"put S2 k{number}=1" for number in range(40)]
+    stage = stage_after(*puts, "run 200 ms", "cut 1|23", "put S2 k7=2", "run 200 ms")
+    stores = stage.view().beat.after.stores
+    assert stores.cells_at(0) == ["k7=1", "k7=2", "k7=2"]
+    assert stores.headings[1] == "store (+40 keys)"
+
+
+def test_check_marks_survive_a_crash_but_not_the_restart():
+    stage = stage_after("crash S3", "restart S3")
+    beat = stage.view().beat
+    assert [frame.members[2].marked_index for frame in (beat.before, beat.after)] == [2, 0]
+    assert "Entries 1 to 2 are still committed" in beat.caption
+    assert notes(stage) == ["", "", "empty, behind"]
+    stage.session.crash(3)
+    assert stage.view().beat.after.members[2].marked_index == 0
+
+
+def test_a_write_that_is_forwarded_to_a_crashed_leader_is_reported_as_lost():
+    stage = stage_after("crash S2", "put S1 x=2")
+    beat = stage.next().beat
+    assert beat.caption.startswith("S1 forwarded x=2 to S2, which is down. Nobody resends it")
+    assert "waiting… (request lost)" in still_words(beat)
+    timeout = next(beat for _ in range(20) if (beat := stage.next().beat).kind == "response")
+    assert "S1 forwarded it to S2, which was down" in timeout.why
+
+
+@pytest.mark.parametrize(("header", "is_shown"), [("", False), ("stores: shown\n", True)])
+def test_a_scene_has_stores_and_needs_only_if_it_asks(header, is_shown, tmp_path):
+    file = tmp_path / "scene.txt"
+    file.write_text(f"claim: A write commits.\n{header}\nelect S1\nput S1 x=1\nsettle\n")
+    frames = [beat.after for beat in Stage.open(str(file)).beats()]
+    assert any(frame.stores for frame in frames) == is_shown
+    assert any(frame.needs for frame in frames) == is_shown
+
+
+def test_the_frame_of_attached_servers_has_no_stores():
+    assert frame_from_view(stage_after().session.view()).stores is None

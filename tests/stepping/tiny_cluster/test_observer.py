@@ -1,0 +1,65 @@
+"""The tiny edition's stores, check marks and lost requests are true in random runs."""
+
+from collections import Counter
+from random import Random
+
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.run import open_run
+
+VERBS = ("put", "put", "put", "crash", "restart", "restart", "partition", "heal")
+
+
+def random_run(seed):
+    run = open_run(seed=seed)
+    random = Random(seed)
+    for _ in range(12):
+        for _ in range(random.choice((0, 2, 6, 16))):
+            run.next()
+        verb = random.choice(VERBS)
+        if actions := [action for action in run.actions() if action.verb == verb]:
+            action = random.choice(actions)
+            action.perform(action.default)
+    run.perform(Command("heal"))
+    for name in NAMES:
+        if not run.moment.states[name].is_up:
+            run.perform(Command("restart", name))
+    for _ in range(30):
+        run.next()
+    return run
+
+
+def check_run(seed):
+    """Return how often each state of a store and each need occurred."""
+    seen = Counter()
+    lost = set()
+    committed = set()
+    stores = {}
+    for moment in random_run(seed).moments:
+        frame = moment.beat.after
+        stores |= {one.applied_index: one.store for one in moment.states.values() if one.is_up}
+        for member in frame.members:
+            assert not member.up or member.marked_index <= member.commit_index
+            committed |= {
+                f"put {one.text}" for one in member.log if one.index <= member.commit_index
+            }
+        for row in frame.stores.rows if frame.stores else ():
+            state = moment.states[frame.name(row.member)]
+            seen[row.state] += 1
+            assert (row.state == "erased") != state.is_up
+            if state.is_up:
+                assert dict(cell.split("=") for cell in row.cells if "=" in cell) == state.store
+                assert (row.state == "behind") == (state.store != stores[max(stores)])
+        for client in frame.clients:
+            if need := frame.need_of(client):
+                seen[need.wordings[0]] += 1
+                assert need.wordings[0].endswith("to apply") == (client.request in committed)
+                if need.is_lost:
+                    lost.add(client.request)
+    assert not lost & committed
+    return seen
+
+
+def test_the_stores_and_needs_of_random_runs_are_true():
+    seen = sum(map(check_run, range(4)), Counter())
+    assert {"behind", "erased", "(request lost)", "for a leader", "for a majority"} <= set(seen)

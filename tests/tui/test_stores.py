@@ -1,0 +1,27 @@
+"""The main picture shows each member's store, and what a request waits for."""
+
+import re
+
+from tests.tui.screen_helpers import ELECTION, SMALL, new_app
+from tests.tui.terminal_user import screen_after
+
+PUT = ("P", "enter")
+COMMIT = ("right",) * 4
+
+
+def test_a_follower_is_behind_until_it_learns_of_the_commit():
+    screen = screen_after(new_app(), *ELECTION, *PUT, *COMMIT, *PUT, *COMMIT[:3], size=SMALL)
+    assert re.search(r"S1 .* x=2 +│ x=1 behind", screen)
+    assert re.search(r"S2 .* x=2 ✓ +│ x=2 *\n", screen)
+
+
+def test_the_card_and_why_say_that_a_write_is_lost_long_after_it_was():
+    screen = screen_after(new_app(), *ELECTION, "K", *PUT, *COMMIT[:2], "?", size=SMALL)
+    assert "(request lost)" in screen
+    assert "S1 forwarded it to S2, which was down" in screen
+
+
+def test_a_retry_is_not_taken_for_the_lost_write():
+    screen = screen_after(new_app(), *ELECTION, "K", *PUT, *COMMIT, *PUT, size=SMALL)
+    card = [row[:15].strip() for row in screen.splitlines()[1:5]]
+    assert card == ["You", "put x=2", "2 waiting…", "(1 other lost)"]
