@@ -12,5 +12,5 @@ Programs import these classes from `learnetcd`, and the events from `learnetcd.e
 Modules, in reading order: `cluster`, `base`, `member`, `client`, `request`, `message`, `entry`,
 `runner`, `hooks`, `observer`, `event_table`, `leaders`, `commands`, `membership`, `explanations`,
 `script`, `settings`, `arguments`, `results`, `notebook`, `live`, `breakpoints`,
-`transaction`, and the package `programs`.
+`transaction`, and the packages `programs` and `guesses`.
 """

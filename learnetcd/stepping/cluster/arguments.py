@@ -14,8 +14,8 @@ Duration: TypeAlias = int | tuple[int, int]
 """Milliseconds, or an inclusive range of them."""
 
 ELSEWHERE = {
-    "isolate": "Use cluster.isolate(member).",
-    "heal": "Use cluster.heal(member).",
+    "mod_revision": "put() returns it. For all fields, use cluster.act('etcdctl get x -w fields').",
+    "drop": "Use cluster.messages[0].drop(), or cluster.act('lose next 1 append S1>S2').",
     "time_to_live": "Use cluster.etcdctl(f'lease timetolive {lease:x}').",
 }
 """Hints for attributes that users expect, and that no similar name would lead them to."""

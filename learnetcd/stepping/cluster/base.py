@@ -13,6 +13,11 @@ from learnetcd.events import Event, HttpRequestReceived, InvariantViolated
 from learnetcd.stepping.cluster import arguments, commands, explanations, leaders, notebook
 from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.client import ClientMethods
+from learnetcd.stepping.cluster.guesses.errors import (
+    corrects_guesses,
+    note_missing_unit,
+    with_advice,
+)
 from learnetcd.stepping.cluster.hooks import (
     ALL_EVENTS,
     EventTypes,
@@ -73,7 +78,8 @@ class BaseCluster(ClientMethods):
                 "Expected a member, found None. Call wait_for_leader() to get a leader."
             )
         if not isinstance(name, Member | str):
-            raise UserError(f"Expected a member or a name such as 'S1', found {name!r}.")
+            example = f"S{name}" if f"S{name}" in members else "S1"
+            raise UserError(f"Expected a member or a name such as {example!r}, found {name!r}.")
         if str(name).upper() not in members:
             raise unknown_name_error("member", str(name), members)
         return members[str(name).upper()]
@@ -102,6 +108,7 @@ class BaseCluster(ClientMethods):
             runner.stepper.execute(decision)
         return events
 
+    @corrects_guesses
     def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
         """Run for exactly this long."""
         if (ms is None) == (seconds is None):
@@ -109,6 +116,7 @@ class BaseCluster(ClientMethods):
         if seconds is not None:
             ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
         ms = arguments.whole_number("ms", ms)
+        note_missing_unit(self, ms)
         with self._runner.move():
             self._runner.run_to(self.now_ms + ms, lambda: None)
 
@@ -179,6 +187,7 @@ class BaseCluster(ClientMethods):
         """The messages in flight, in order of arrival."""
         return [Message(self._runner, packet) for packet in self._runner.world.packets()]
 
+    @corrects_guesses
     def partition(self, *groups: Iterable[Member | str] | Member) -> None:
         """Split the network into groups, replacing all cuts. Omitted members form another group."""
         sides = [self._member_ids(group) for group in groups]
@@ -194,6 +203,7 @@ class BaseCluster(ClientMethods):
             raise UserError("A partition needs two groups, as in partition(['S1'], ['S2', 'S3']).")
         self._runner.execute(decisions.Cut(tuple(sorted(links))))
 
+    @corrects_guesses
     def isolate(self, member: LinkEnd) -> None:
         """Cut a member or a client off from all other members, in addition to earlier cuts."""
         if client := client_name(self._runner, member):
@@ -206,6 +216,7 @@ class BaseCluster(ClientMethods):
                 links |= {(isolated, peer), (peer, isolated)}
         self._add_cuts(links)
 
+    @corrects_guesses
     def cut(self, sender: LinkEnd, receiver: LinkEnd, *, one_way: bool = False) -> None:
         """Cut a member's link to another member or a client, in addition to earlier cuts."""
         if client := client_name(self._runner, sender):
@@ -224,6 +235,7 @@ class BaseCluster(ClientMethods):
             links.add((second, first))
         self._add_cuts(links)
 
+    @corrects_guesses
     def heal(self, *members: LinkEnd) -> None:
         """Restore all links, those of one member or client, or those among several."""
         runner = self._runner
@@ -249,6 +261,7 @@ class BaseCluster(ClientMethods):
         else:
             self._runner.execute(decisions.Heal())
 
+    @corrects_guesses
     def configure(
         self,
         *,
@@ -506,10 +519,7 @@ class BaseCluster(ClientMethods):
     def _attach(self, runner: Runner) -> None:
         """Take a runner. In a notebook, a failed request then shows the cluster's picture."""
         self._runner = runner
-        if hasattr(notebook.running_shell(), "kernel"):
-            from learnetcd.views.widgets import cell_errors  # lazy: only notebooks need it
-
-            cell_errors.install()
+        shorten_notebook_errors()
 
     def _ipython_display_(self) -> None:
         self.show()
@@ -526,9 +536,15 @@ class BaseCluster(ClientMethods):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            if not name.startswith("_") and name in vars(Member):
-                raise AttributeError(f"{name!r} belongs to a member: use cluster['S1'].{name}.")
-            raise arguments.no_attribute_error(self, name)
+            raise with_advice(arguments.no_attribute_error(self, name), self, name)
+
+
+def shorten_notebook_errors() -> None:
+    """In a notebook, show a cluster's errors without a traceback."""
+    if hasattr(notebook.running_shell(), "kernel"):
+        from learnetcd.views.widgets import cell_errors  # lazy: only notebooks need it
+
+        cell_errors.install()
 
 
 def check_filter(where: object) -> None:

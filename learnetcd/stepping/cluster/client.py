@@ -18,6 +18,7 @@ from learnetcd.etcd.wire.rpcpb.lease import (
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.stepping.cluster import arguments, leaders
 from learnetcd.stepping.cluster.entry import Change
+from learnetcd.stepping.cluster.guesses.errors import corrects_guesses
 from learnetcd.stepping.cluster.request import Request
 from learnetcd.stepping.simulator import calls
 from learnetcd.stepping.simulator.decisions import AppendNoOp, Submit
@@ -42,6 +43,7 @@ class ClientMethods:
     def put(
         self, key: str, value: str, *, lease: int = 0, wait: Literal[False]
     ) -> Request[int]: ...
+    @corrects_guesses
     def put(self, key: str, value: str, *, lease: int = 0, wait: bool = True) -> object:
         """Write a key, and return the new revision. With `wait=False`, return a `Request`."""
         return self._call(_put_request(key, value, lease), wait)
@@ -76,6 +78,7 @@ class ClientMethods:
         prefix: bool = False,
         wait: Literal[False],
     ) -> Request[Any]: ...
+    @corrects_guesses
     def get(
         self,
         key: str,
@@ -103,6 +106,7 @@ class ClientMethods:
     def delete(self, key: str, *, prefix: bool = False, wait: Literal[True] = True) -> int: ...
     @overload
     def delete(self, key: str, *, prefix: bool = False, wait: Literal[False]) -> Request[int]: ...
+    @corrects_guesses
     def delete(self, key: str, *, prefix: bool = False, wait: bool = True) -> object:
         """Delete a key, or all keys with a prefix, and return how many there were."""
         return self._call(kv.DeleteRangeRequest(*_key_range(key, prefix)), wait)
@@ -121,6 +125,7 @@ class ClientMethods:
     def compare_and_swap(
         self, key: str, expected: str | None, value: str, *, lease: int = 0, wait: Literal[False]
     ) -> Request[bool]: ...
+    @corrects_guesses
     def compare_and_swap(
         self, key: str, expected: str | None, value: str, *, lease: int = 0, wait: bool = True
     ) -> object:
@@ -152,6 +157,7 @@ class ClientMethods:
         otherwise: Sequence[Operation] = (),
         wait: Literal[False],
     ) -> Request[TxnResult]: ...
+    @corrects_guesses
     def txn(
         self,
         *,
@@ -169,6 +175,7 @@ class ClientMethods:
         message = transaction.build_message(when, then, otherwise)
         return self._call(message, wait, transaction.Transaction)
 
+    @corrects_guesses
     def watch(self, key: str, *, prefix: bool = False, revision: int = 0) -> Request[list[Change]]:
         """Watch a key from now on, or starting at a revision. The request's `changes` then grow.
 
@@ -186,6 +193,7 @@ class ClientMethods:
     def grant_lease(self, ttl_s: int, *, wait: Literal[True] = True) -> int: ...
     @overload
     def grant_lease(self, ttl_s: int, *, wait: Literal[False]) -> Request[int]: ...
+    @corrects_guesses
     def grant_lease(self, ttl_s: int, *, wait: bool = True) -> object:
         """Create a lease that lasts this many seconds, and return its ID for `put`."""
         return self._call(LeaseGrantRequest(arguments.whole_number("ttl_s", ttl_s, low=1)), wait)
@@ -210,6 +218,7 @@ class ClientMethods:
     def compact(self, revision: int, *, wait: Literal[True] = True) -> None: ...
     @overload
     def compact(self, revision: int, *, wait: Literal[False]) -> Request[None]: ...
+    @corrects_guesses
     def compact(self, revision: int, *, wait: bool = True) -> object:
         """Discard the history before a revision."""
         return self._call(kv.CompactionRequest(arguments.whole_number("revision", revision)), wait)

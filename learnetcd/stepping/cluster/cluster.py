@@ -15,6 +15,7 @@ from learnetcd.events import Event
 from learnetcd.stepping.cluster import arguments, commands, explanations, membership
 from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.base import BaseCluster, SomeEvent, Value, check_filter
+from learnetcd.stepping.cluster.guesses.errors import corrects_guesses
 from learnetcd.stepping.cluster.hooks import parse_event_types
 from learnetcd.stepping.cluster.member import Member
 from learnetcd.stepping.cluster.request import LIMIT_MS
@@ -311,6 +312,16 @@ class Cluster(BaseCluster):
         """
         membership.remove(self._runner, self[member]._id)
 
+    @corrects_guesses
+    def act(self, command: str) -> Any:  # noqa: ANN401 (the command decides)
+        """Run any lines that the prompt takes, such as `delay S1>S3 50` or `etcdctl get x`.
+
+        A scene command returns the request that it sends, or None. Any other line returns its
+        output or raises `RequestError`, as with `etcdctl`.
+        """
+        return commands.run_typed(self._runner, arguments.text("A command", command))
+
+    @corrects_guesses
     def etcdctl(self, line: str) -> str:
         """Run a command such as `lease grant 5`, and return its output or raise `RequestError`."""
         return commands.run_at_prompt(self._runner, arguments.text("A command", line))

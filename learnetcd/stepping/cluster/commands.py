@@ -6,7 +6,10 @@ meantime, the rest of that plan is outdated.
 
 from __future__ import annotations
 
+import re
 import sys
+from itertools import takewhile
+from textwrap import dedent
 from typing import Any
 
 from learnetcd.errors import RequestError, UserError
@@ -17,6 +20,53 @@ from learnetcd.stepping.simulator import load
 from learnetcd.stepping.simulator.decisions import Submit
 from learnetcd.stepping.simulator.language import conditions, limits, scene_commands
 from learnetcd.stepping.simulator.step_sizes import StepSize
+
+COMMAND_SEPARATOR = re.compile(r"[;\n]|&&|\|\|")
+NOT_UNDERSTOOD = re.compile(r"\S+: command not found|sh: ")
+"""How the shell's errors about a line itself begin."""
+
+
+def run_typed(runner: Runner, text: str) -> Request[Any] | Output | None:
+    """Run scene commands and lines for the shell. Return their output, or else the last request."""
+    if _is_scene_command(runner, text) or not text.strip():
+        return run_scene_command(runner, text)
+    request = None
+    outputs = []
+    lines = dedent(text).lstrip().split("\n")
+    with runner.move():
+        while lines:
+            if _is_scene_command(runner, lines[0]):
+                request = run_scene_command(runner, lines.pop(0)) or request
+                continue
+            # These stay together, because a command such as `txn` reads the lines after it.
+            shell_lines = list(takewhile(lambda line: not _is_scene_command(runner, line), lines))
+            del lines[: len(shell_lines)]
+            if any(shell_lines):
+                outputs.append(_run_in_shell(runner, "\n".join(shell_lines)))
+    return Output("\n".join(filter(None, outputs))) if outputs else request
+
+
+def _is_scene_command(runner: Runner, line: str) -> bool:
+    restart = re.fullmatch(r"\s*restart +S(\d)\s*", line)
+    if restart and int(restart[1]) in runner.world.alive_ids:
+        return False  # only the shell restarts a running member
+    try:
+        return scene_commands.try_parse(line) is not None
+    except UserError:
+        # A single command has a wrong argument, and running it will say so.
+        return not COMMAND_SEPARATOR.search(line)
+
+
+def _run_in_shell(runner: Runner, text: str) -> Output:
+    """Like `run_at_prompt`, but undo a mistyped scene command, and raise its correction."""
+    first_step = runner.world.step
+    try:
+        return run_at_prompt(runner, text)
+    except RequestError as error:
+        if NOT_UNDERSTOOD.match(str(error)) and not COMMAND_SEPARATOR.search(text.strip()):
+            runner.session.seek(first_step)
+            scene_commands.parse(text)
+        raise
 
 
 def run_scene_command(runner: Runner, line: str) -> Request[Any] | None:

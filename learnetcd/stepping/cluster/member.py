@@ -15,6 +15,7 @@ from learnetcd.stepping.cluster import arguments
 from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.client import ClientMethods
 from learnetcd.stepping.cluster.entry import Entry, decode_entry
+from learnetcd.stepping.cluster.guesses.errors import corrects_guesses, with_advice
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.util.text import bytes_to_text
 
@@ -176,14 +177,17 @@ class Member(ClientMethods):
 
     # -- actions ----------------------------------------------------------------------------------
 
+    @corrects_guesses
     def crash(self) -> None:
         """Cut its power. It loses its memory, and everything that it has not synced."""
         self._runner.execute(decisions.Crash(self._id))
 
+    @corrects_guesses
     def restart(self) -> None:
         """Start a crashed member from its disk."""
         self._runner.execute(decisions.Restart(self._id))
 
+    @corrects_guesses
     def pause(self) -> None:
         """Freeze its process, as a long garbage collection would. Its clock keeps running.
 
@@ -211,6 +215,7 @@ class Member(ClientMethods):
             raise unknown_name_error("other voter", str(to), others)
         self._runner.execute(decisions.Transfer(self._id, others[str(to)]._id))
 
+    @corrects_guesses
     def configure(
         self,
         *,
@@ -301,4 +306,4 @@ class Member(ClientMethods):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise arguments.no_attribute_error(self, name)
+            raise with_advice(arguments.no_attribute_error(self, name), self, name)

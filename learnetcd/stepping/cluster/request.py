@@ -34,6 +34,16 @@ Status: TypeAlias = Literal["pending", "ok", "rejected", "unknown", "closed"]
 LIMIT_MS = 60_000
 """How much simulated time a wait may take, unless the caller says otherwise."""
 
+SYNONYMS = {
+    "value": "result()",
+    "response": "result()",
+    "revision": "result()",
+    "ok": 'status == "ok"',
+    "events": "changes",
+    "close": "cancel()",
+}
+"""The attributes that users expect, and what a request has instead."""
+
 
 class Request(Generic[Result]):
     """A request that a client has sent, which may still be waiting for its response."""
@@ -139,9 +149,24 @@ class Request(Generic[Result]):
     def __hash__(self) -> int:
         return hash(self._sent.request_id)
 
+    def _describe_status(self) -> str:
+        """The status, with what a read or a watch has returned, or why the request has failed."""
+        record = self._record()
+        if self.error:
+            return f"{self.status}, {strictly_printable(_failure_reason(record))}"
+        if self.changes:
+            return f"{self.status}, received {[change.value for change in self.changes]}"
+        if self.status != "ok":
+            return self.status
+        text = f"ok after {self.latency_ms:,} ms"
+        match record.answer:
+            case V3MemberResponse(response=kv.RangeResponse() | kv.TxnResponse()):
+                return f"{text}, returned {_result_of(record)!r}"
+        return text
+
     def __repr__(self) -> str:
         try:
-            status: str = self.status
+            status = self._describe_status()
         except UserError:
             status = "undone"
         return f"<Request {self.name} at {self.member}, {self.command}: {status}>"
@@ -149,6 +174,9 @@ class Request(Generic[Result]):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
+            if name in SYNONYMS:
+                message = f"Request has no attribute {name!r}. Use .{SYNONYMS[name]}."
+                raise AttributeError(message, name="")
             raise no_attribute_error(self, name)
 
 

@@ -30,7 +30,16 @@ MAIN_SETTINGS = (
     "fidelity",
 )
 CONFIG_SETTINGS = {field.name for field in fields(Config)} - {"rules", "parts"}
-SYNONYMS = {"members": "size", "nodes": "size", "rules": "rules_off", "disk_ms": "fsync_ms"}
+SYNONYMS = {
+    "members": "size",
+    "nodes": "size",
+    "rules": "rules_off",
+    "disk_ms": "fsync_ms",
+    "snapshot_count": "snapshot_entries",
+    "delay": "latency_ms",
+    "delay_ms": "latency_ms",
+    "drop_rate": "loss",
+}
 
 POSITIVE_SETTINGS = ("tick_ms", "expiry_ms", "ask_again_ms", "max_inflight_appends")
 

@@ -13,6 +13,10 @@ from learnetcd.etcd.wire.rpcpb.kv import Compare, TxnRequest, TxnResponse
 from learnetcd.stepping.cluster.request import Request
 from learnetcd.stepping.simulator.clients import ClientRecord
 
+EXAMPLE = """For example:
+    from learnetcd.client.v3 import Key, get, put
+    cluster.txn(when=[Key("x").value == "1"], then=[put("x", "2")], otherwise=[get("x")])"""
+
 
 class Transaction(Request[TxnResult]):
     """A request whose result also has the results of its operations."""
@@ -32,9 +36,9 @@ def build_message(
     """Return the message that a member would receive from the client, or raise `UserError`."""
     for name, items in {"when": when, "then": then, "otherwise": otherwise}.items():
         if isinstance(items, Compare | requests.Request | str):
-            raise UserError(f"{name}= must be a list, even if it has only one item.")
+            raise UserError(f"{name}= must be a list, even if it has only one item. {EXAMPLE}")
     try:
         # Encoding checks each field, and leaves only what a recording can store.
         return from_json(TxnRequest, to_json(transaction(when, then, otherwise)).encode())
     except (TypeError, ValueError) as error:
-        raise UserError(f"Invalid transaction: {error}.") from None
+        raise UserError(f"Invalid transaction: {error}. {EXAMPLE}") from None

@@ -1,7 +1,8 @@
 """Show a cluster's expected failure in a notebook as its message and the stage.
 
 A request that fails for lack of a quorum is a result of the experiment, and a traceback through
-our code would not explain it. The cell still fails. All other errors keep their tracebacks.
+our code would not explain it. The cell still fails. A wrong guess at the API shows only
+what to write. All other errors keep their tracebacks.
 """
 
 from __future__ import annotations
@@ -13,8 +14,10 @@ from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any, NamedTuple
 
-from learnetcd.errors import RequestError, TimeLimitError
+from learnetcd.errors import RequestError, TimeLimitError, UserError
 from learnetcd.stepping.cluster import leaders, notebook
+from learnetcd.stepping.cluster.guesses.call import is_cluster, is_member
+from learnetcd.stepping.cluster.guesses.python_errors import hint_for
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.views.widgets.display import display_cluster
 
@@ -26,14 +29,16 @@ class Failure(NamedTuple):
     """What to show in place of a traceback."""
 
     message: str
-    runner: Runner
+    runner: Runner | None = None
+    """The cluster to display."""
 
 
 def install() -> None:
     """Handle these errors in the running notebook, unless its one custom handler is taken."""
     shell = notebook.running_shell()
     if not shell.custom_exceptions:
-        shell.set_custom_exc((RequestError, TimeLimitError, AttributeError), _show_error)
+        mistakes = (UserError, AttributeError, NameError, TypeError, SyntaxError)
+        shell.set_custom_exc((RequestError, TimeLimitError, *mistakes), _show_error)
 
 
 def _show_error(
@@ -44,24 +49,60 @@ def _show_error(
     tb_offset: int | None = None,
 ) -> None:
     frames = list(walk_tb(traceback))
-    if isinstance(error, AttributeError):
-        failure = _missing_leader(error, *frames[-1])
-    else:
+    if isinstance(error, RequestError | TimeLimitError):
         failure = _failed_call(error, frames)
+    else:
+        failure = _mistake(error, frames, shell.user_ns)
     if failure:
-        lines = [fill(failure.message, WIDTH), _last_line_in_cells(frames)]
+        lines = [*map(_wrap, failure.message.splitlines()), _last_line_in_cells(frames)]
+        if isinstance(error, SyntaxError):  # IPython would ignore its `_render_traceback_`
+            error = UserError(failure.message)
         error._render_traceback_ = lambda: lines  # type: ignore[attr-defined]  # IPython's protocol
-    shell.showtraceback((error_class, error, traceback), tb_offset=tb_offset)
-    if failure:
+    shell.showtraceback((type(error), error, traceback), tb_offset=tb_offset)
+    if failure and failure.runner:
         display_cluster(failure.runner, None)
+
+
+def _wrap(line: str) -> str:
+    """Wrap a sentence, but not an indented line of code."""
+    return line if line.startswith(" ") else fill(line, WIDTH)
 
 
 def _failed_call(error: Exception, frames: list[tuple[FrameType, int]]) -> Failure | None:
     """Find the cluster whose method, or whose member's or request's, has raised the error."""
+    message = f"{type(error).__name__}: {error}"
     for frame, _ in reversed(frames):
-        if runner := _runner_of(frame.f_locals.get("self")):
-            return Failure(f"{type(error).__name__}: {error}", runner)
+        owner = frame.f_locals.get("self")
+        if runner := _runner_of(owner):
+            return Failure(message + _how_to_continue(_last_line_in_cells(frames)), runner)
+        if is_cluster(owner):
+            return Failure(message)
     return None
+
+
+def _how_to_continue(line: str) -> str:
+    """The form of a failed request that lets the rest of its cell run."""
+    request = re.search(r"""\w[\w.\[\]"']*\.(?:put|get|delete)\([^()]+(?=\))""", line)
+    if request is None or "wait=" in request[0]:
+        return ""
+    return f"\nTo see the outcome and continue, write:\n    print({request[0]}, wait=False).wait())"
+
+
+def _mistake(
+    error: Exception, frames: list[tuple[FrameType, int]], variables: dict[str, object]
+) -> Failure | None:
+    if isinstance(error, AttributeError):
+        if error.name == "":  # as in all of ours
+            return Failure(str(error))
+        if failure := _missing_leader(error, *frames[-1]):
+            return failure
+    if isinstance(error, UserError):
+        owners = [frame.f_locals.get("self", frame.f_locals.get("owner")) for frame, _ in frames]
+        is_from_cluster = any(is_cluster(owner) or is_member(owner) for owner in owners)
+        return Failure(str(error)) if is_from_cluster else None
+    frame, number = frames[-1]
+    hint = hint_for(error, _source_line(frame, number), {**variables, **frame.f_locals})
+    return Failure(hint) if hint else None
 
 
 def _missing_leader(error: AttributeError, frame: FrameType, number: int) -> Failure | None:

@@ -257,7 +257,7 @@ def test_a_figure_shows_the_write(cluster, picture):
         ("Cluster.load('/no/such/file')", "/no/such/file"),
         ("events.VoteRefused", "'VoteRejected'"),
         ("cluster.leeder", "'leader'"),
-        ("cluster.crash('S1')", "cluster['S1'].crash"),
+        ("cluster.crash('S1')", 'cluster["S1"].crash()'),
         ("cluster.leader.comit_index", "'commit_index'"),
         ("cluster.leader.term = 5", "term"),
         ("cluster.leader.entry(0)", "at least 1"),

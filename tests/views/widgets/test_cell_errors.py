@@ -30,6 +30,7 @@ def run_failing(tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(cell_errors, "display_cluster", lambda runner, _: displayed.append(runner))
 
     def run(code):
+        shell.run_cell(LOSE_QUORUM)  # a cell with a syntax error runs none of its lines
         assert not shell.run_cell(LOSE_QUORUM + code).success
         return capsys.readouterr().out, displayed == [shell.user_ns["cluster"]._runner]
 
@@ -48,8 +49,43 @@ def test_a_lost_quorum_has_no_traceback(run_failing, code):
     assert "Traceback" not in printed
 
 
-@pytest.mark.parametrize("code", ["None.crash()", "cluster.no_such_name", "1 / 0"])
+@pytest.mark.parametrize("code", ["None.crash()", "no_such_name", "len(1)", "1 / 0"])
 def test_a_mistake_in_the_program_keeps_its_traceback(run_failing, code):
     printed, has_picture = run_failing(code)
     assert not has_picture
     assert "Traceback" in printed
+
+
+@pytest.mark.parametrize(
+    ("code", "line"),
+    [
+        ("cluster.sleep(2)", "cluster.run(seconds=2)"),
+        ("cluster.cut('1-3')", 'cluster.cut("S1", "S3")'),
+        ("cluster.sleep(2)\ncluster.heal(1)", 'cluster.heal("S1")'),
+        ("partition 1|23", 'cluster.act("partition 1|23")'),
+        ("cluster.isolate(S1)", 'cluster.isolate("S1")'),
+        ("cluster.trace(events.WalSynced)", "from learnetcd import events"),
+        ("print(cluster.leader())", "print(cluster.leader)"),
+        ("cluster.members['S1']", "cluster['S1']"),
+        ("cluster.get('x')", "print(cluster.get('x', wait=False).wait())"),
+        ("one = Cluster(1)\none.get('x').error", "one.get('x', wait=False).wait().error"),
+    ],
+)
+def test_a_guess_shows_only_what_to_write(run_failing, code, line):
+    printed, _ = run_failing(code)
+    assert f"    {line}" in printed.splitlines()
+    assert "Traceback" not in printed
+    assert notebook.running_shell().run_cell(line).success
+
+
+def test_an_ordinary_syntax_error_stays_one(run_failing):
+    printed, _ = run_failing("print(1 1)")
+    assert "SyntaxError" in printed
+
+
+@pytest.mark.usefixtures("run_failing")
+def test_a_duration_without_a_unit_gets_one_note(capsys):
+    loop = "for _ in 'ab':\n    cluster.run(5)\n    cluster.run(ms=5)\n    cluster.run(500)"
+    notebook.running_shell().run_cell(LOSE_QUORUM + loop)
+    (note,) = capsys.readouterr().err.splitlines()
+    assert "cluster.run(seconds=5)" in note

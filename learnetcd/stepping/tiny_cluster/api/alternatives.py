@@ -5,9 +5,9 @@ from functools import wraps
 from inspect import signature
 from typing import ParamSpec, TypeVar
 
-from learnetcd.errors import UserError
 from learnetcd.stepping.cluster.arguments import no_attribute_error
 from learnetcd.stepping.cluster.cluster import Cluster
+from learnetcd.stepping.cluster.guesses.errors import WrongArgumentsError
 from learnetcd.util.text import join_with_and
 
 Arguments = ParamSpec("Arguments")
@@ -22,7 +22,7 @@ ALTERNATIVES = {
     ("draw", "show", "why"): "print(cluster), or `cluster` as the last line of a notebook's cell",
     ("fork", "save", "load"): "cluster.back(), or the same seed and the same calls",
     ("is_linearizable",): "cluster.violations, or `learnetcd check tiny`",
-    ("play",): "cluster.run(ms) or cluster.run_until(...)",
+    ("play",): "cluster.run(seconds=1) or cluster.run_until(...)",
     ("put", "get"): "cluster.put and cluster.get, or member.store for a local read",
     ("delete", "compare_and_swap", "watch"): "the cluster's method of that name",
     ("crashed", "running", "is_leader"): "member.role",
@@ -42,10 +42,6 @@ OPTION_ALTERNATIVES = {
 }
 
 
-class MissingOptionError(UserError, TypeError):
-    """A method of `TinyCluster` has got a keyword that it does not take."""
-
-
 def explains_options(method: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
     """Make a method say what to use in place of a keyword that only `Cluster`'s takes."""
     own = list(signature(method).parameters)[1:]
@@ -60,7 +56,7 @@ def explains_options(method: Callable[Arguments, Result]) -> Callable[Arguments,
                 advice = f"It takes {join_with_and(own)}"
                 if name in full:
                     advice = f"Use {next(found, FULL_EDITION)}"
-                raise MissingOptionError(f"{title}() has no {name}=. {advice}.")
+                raise WrongArgumentsError(f"{title}() has no {name}=. {advice}.")
         return method(*arguments, **options)
 
     return call

@@ -11,8 +11,13 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from learnetcd.errors import TimeLimitError, UserError, unknown_name_error
 from learnetcd.events import Event, InvariantViolated
 from learnetcd.stepping.cluster import arguments, notebook
-from learnetcd.stepping.cluster.base import check_filter
+from learnetcd.stepping.cluster.base import check_filter, shorten_notebook_errors
 from learnetcd.stepping.cluster.cluster import Cluster
+from learnetcd.stepping.cluster.guesses.errors import (
+    corrects_guesses,
+    note_missing_unit,
+    with_advice,
+)
 from learnetcd.stepping.cluster.hooks import Hook, check_function
 from learnetcd.stepping.simulator.language import limits
 from learnetcd.stepping.stage.drawing import command_text
@@ -78,6 +83,7 @@ class TinyCluster:
         seed = arguments.whole_number("seed", seed)
         self._run = TinyRun(sources, seed, title_of(folder, raft or member))
         self._hooks = TinyHooks(self._run)
+        shorten_notebook_errors()
         self._run.after_step = lambda: self._hooks.announce(self._events(self._run.number))
         if self._run.moment.note:
             print(self._run.moment.note, file=sys.stderr)
@@ -174,13 +180,16 @@ class TinyCluster:
         self._perform(Command("next"))
         return self._run.moments[number].beat.caption
 
+    @corrects_guesses
     def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
         """Run for exactly this long."""
         if (ms is None) == (seconds is None):
             raise UserError("run() needs one duration, as in run(ms=500) or run(seconds=2).")
         if seconds is not None:
             ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
-        self._run_to(self.now_ms + arguments.whole_number("ms", ms), lambda: None)
+        ms = arguments.whole_number("ms", ms)
+        note_missing_unit(self, ms)
+        self._run_to(self.now_ms + ms, lambda: None)
 
     def run_until(
         self, *until: object, where: Filter | None = None, limit_ms: int = LIMIT_MS
@@ -219,6 +228,7 @@ class TinyCluster:
         """Undo some steps. Each fault and each request is a step too. No hook is called."""
         self._run.seek(self._run.number - arguments.whole_number("steps", steps))
 
+    @corrects_guesses
     @explains_options
     def put(self, key: str, value: str, *, wait: bool = True, ttl: int | None = None) -> int | None:
         """Write a key at the leader, and return the store's new index.
@@ -231,16 +241,19 @@ class TinyCluster:
         response = request.response(wait=wait)
         return response.index if wait else None
 
+    @corrects_guesses
     @explains_options
     def get(self, key: str) -> str | None:
         """Make a quorum read at the leader, and return the key's value or None."""
         return self._send("get", key).response().value
 
+    @corrects_guesses
     @explains_options
     def delete(self, key: str) -> int:
         """Delete a key at the leader. Return 1, or 0 if it did not exist."""
         return 1 if self._send("delete", key).response().action else 0
 
+    @corrects_guesses
     @explains_options
     def compare_and_swap(self, key: str, expected: str | None, value: str) -> bool:
         """Write a key only if `get` would return `expected`, and return whether it did.
@@ -254,6 +267,7 @@ class TinyCluster:
         request = self._send("put", key, arguments.text("A value", value), **condition)
         return request.response().state == "ok"
 
+    @corrects_guesses
     @explains_options
     def watch(self, key: str, *, revision: int = 0) -> TinyWatch:
         """Watch at the leader for a key's next change, or its first at `revision` or later.
@@ -264,11 +278,14 @@ class TinyCluster:
         options = {"waitIndex": str(index)} if index else {}
         return TinyWatch(self._send("watch", key, **options))
 
+    @corrects_guesses
     def partition(self, *groups: Iterable[TinyMember | str] | TinyMember | str) -> None:
         """Split the network into groups. Omitted members form another group."""
         sides = []
         for group in groups:
-            members = [group] if isinstance(group, TinyMember | str) else group
+            members = (
+                [group] if isinstance(group, str) or not isinstance(group, Iterable) else group
+            )
             sides.append(tuple(self[member].name for member in members))
         names = [name for side in sides for name in side]
         if not names or len(names) != len(set(names)):
@@ -277,12 +294,14 @@ class TinyCluster:
             )
         self._perform(Command("partition", groups=tuple(sides)))
 
+    @corrects_guesses
     def isolate(self, member: TinyMember | str) -> None:
         """Cut a member off from the others, in addition to an earlier partition."""
         name = self[member].name
         sides = sorted({self._run.moment.side_of(other) for other in NAMES})
         self.partition(name, *([other for other in side if other != name] for side in sides))
 
+    @corrects_guesses
     def heal(self, *members: TinyMember | str) -> None:
         """End the partition. A member, if given, must be the only one that is cut off."""
         for member in members:
@@ -385,7 +404,7 @@ class TinyCluster:
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise missing_attribute_error(self, Cluster, name)
+            raise with_advice(missing_attribute_error(self, Cluster, name), self, name)
 
 
 def _takes_only_an_event(function: object) -> bool:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from learnetcd.errors import UserError
 from learnetcd.stepping import stage
 from learnetcd.stepping.cluster.entry import Entry
+from learnetcd.stepping.cluster.guesses.errors import corrects_guesses, with_advice
 from learnetcd.stepping.cluster.member import Member
 from learnetcd.stepping.cluster.message import Message
 from learnetcd.stepping.tiny_cluster.api.alternatives import missing_attribute_error
@@ -60,12 +61,14 @@ class TinyMember:
         """A copy of the keys and values that it has applied. Empty while it is down."""
         return dict(self._state.store)
 
+    @corrects_guesses
     def crash(self) -> None:
         """Cut its power. It loses its memory, and everything that it has not synced."""
         if self.role == "down":
             raise UserError(f"{self} is already down.")
         self._cluster._perform(Command("crash", self.name))
 
+    @corrects_guesses
     def restart(self) -> None:
         """Start a member that is down, from its disk."""
         if self.role != "down":
@@ -85,6 +88,8 @@ class TinyMember:
         return self._cluster._run.moment.states[self.name]
 
     def __eq__(self, other: object) -> bool:
+        if isinstance(other, str):
+            return self.name == other
         return isinstance(other, TinyMember) and vars(self) == vars(other)
 
     def __hash__(self) -> int:
@@ -96,7 +101,7 @@ class TinyMember:
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise missing_attribute_error(self, Member, name)
+            raise with_advice(missing_attribute_error(self, Member, name), self, name)
 
 
 class TinyMessage:
