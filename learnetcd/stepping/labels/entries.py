@@ -24,6 +24,11 @@ from learnetcd.stepping.labels.requests import (
 NO_OP = Label("no-op", verb="no-op")
 
 
+def is_no_op(label: str) -> bool:
+    """Whether a label is that of an empty entry, whatever its words are."""
+    return isinstance(label, Label) and label.verb == NO_OP.verb
+
+
 def entry_label(entry: Entry, log: RaftLog | StoredState | None = None) -> Label:
     """The text on an entry's tile. Only its log can tell a promotion from an addition."""
     if log is None or not isinstance(entry.payload, ConfigChange):

@@ -62,6 +62,6 @@ def _commit_row(frame: Frame) -> BoardRow:
         if (entry.index, entry.term) == (last.index, last.term) and entry.state != "memory"
     ]
     size = len(frame.members)
-    ring = CountdownRing(len(holders) / size, f"{len(holders)}/{size}")
+    ring = CountdownRing(len(holders) / size, f"{len(holders)}/{size}", measures="amount")
     lines = Text(f"on {len(holders)} of {size} disks"), Text("not committed yet", "active")
     return BoardRow(ROW_ID, "Raft", Card(lines, "active", ring))

@@ -4,14 +4,13 @@ from collections import defaultdict
 
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.occurrences import Change, Transit
-from learnetcd.views.figures.whole_scene.scene import steps_ahead
-from learnetcd.views.figures.whole_scene.sequence import sequence_diagram
+from learnetcd.views.figures.whole_scene.scene import sequence_diagram, steps_ahead
 
 
 def assert_diagram_keeps_the_order(stage: Stage) -> None:
     opening, steps = steps_ahead(stage)
     diagram = sequence_diagram(opening, steps)
-    notes = {note.id: box.y for note, box in diagram.notes.items()}
+    notes = {note.id: box.y for note, box in diagram.boxes.items()}
     # An arrow for many heartbeats has no single place in the run.
     arrows = {one.arrow.id: one.points for one in diagram.strokes if one.arrow.repeats == 1}
     heights = defaultdict(list)

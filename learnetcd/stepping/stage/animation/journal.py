@@ -21,9 +21,13 @@ from learnetcd.stepping.labels.requests import brief_label
 from learnetcd.stepping.stage import model
 from learnetcd.stepping.stage.drawing import command_text, index_in
 from learnetcd.stepping.stage.occurrences import (
+    MAX_LISTED_ENTRIES,
+    NO_CONTENT,
     PLAIN_LABELS,
+    REMOVALS,
     Change,
     ChangeKind,
+    Content,
     NetworkChange,
     Occurrence,
     Party,
@@ -94,7 +98,8 @@ class Journal:
             causes.append(self._writes.get((message.sender, index_in(subject)), ""))
         self._messages[drawn.id] = message
         label = PLAIN_LABELS.get(kind, drawn.label)
-        self._depart(drawn.id, kind, (drawn.sender, drawn.receiver), label, causes, is_routine)
+        link = (drawn.sender, drawn.receiver)
+        self._depart(drawn.id, kind, link, label, causes, _content(kind, body), is_routine)
 
     def arrive(self, message_id: str, *, is_routine: bool = False) -> None:
         """A message reaches its receiver. If it has done so before, this is a duplicate."""
@@ -140,8 +145,11 @@ class Journal:
         request = self._sent[request_id]
         (name,) = (name for name, id_ in self._ids.items() if id_ == request.receiver)
         causes = (request_id, self._commits.get((name, command)))
-        label = Label(label, option(self._finish(request)))
-        self._depart(response_id, "response", (request.receiver, request.sender), label, causes)
+        which_request = self._finish(request)
+        content = Content(result=label, names_request=bool(which_request))
+        label = Label(label, option(which_request))
+        link = (request.receiver, request.sender)
+        self._depart(response_id, "response", link, label, causes, content)
 
     def abandon(self, request_id: str) -> None:
         """A client will get no response."""
@@ -261,9 +269,10 @@ class Journal:
         """Add a change to some entries and return its ID, or "" if there are none."""
         if not entries:
             return ""
-        named = entries[0] if kind in ("discarded", "lost-entries") else entries[-1]
+        named = entries[0] if kind in REMOVALS else entries[-1]
         indexes = range(entries[0].index, max(entry.index for entry in entries) + 1)
-        return self._add(kind, self._ids[name], command_text(named.command), indexes, causes)
+        text = command_text(named.command)
+        return self._add(kind, self._ids[name], text, indexes, causes, _labels(entries))
 
     def _add(
         self,
@@ -272,10 +281,11 @@ class Journal:
         text: str,
         indexes: range,
         causes: Iterable[str | None],
+        entries: tuple[str, ...] = (),
     ) -> str:
         id_ = f"change-{next(self._numbers)}"
         change = Change(id_, self.step, self.now_ms, kind, party, text, indexes, _known(causes))
-        self._occurrences.append(change)
+        self._occurrences.append(change._replace(entries=entries))
         return id_
 
     def _depart(
@@ -285,11 +295,29 @@ class Journal:
         link: tuple[Party, Party],
         label: str,
         causes: Iterable[str | None],
+        content: Content = NO_CONTENT,
         is_routine: bool = False,
     ) -> None:
-        sent = Transit(id_, self.step, self.now_ms, "sent", kind, *link, label, _known(causes))
+        sent = Transit(
+            id_, self.step, self.now_ms, "sent", kind, *link, label, _known(causes), content=content
+        )
         self._sent[id_] = sent
         self._occurrences.append(sent._replace(is_routine=is_routine))
+
+
+def _content(kind: model.MessageKind, body: Any) -> Content:  # noqa: ANN401 (a student's class)
+    if kind == "entry":
+        return Content(entries=_labels(body.entries))
+    if kind == "ack":
+        return Content(log_index=index_in(body))
+    return Content("forward") if type(body).__name__ == "ForwardProposal" else NO_CONTENT
+
+
+def _labels(entries: Sequence[Entry]) -> tuple[str, ...]:
+    if len(entries) > MAX_LISTED_ENTRIES:
+        return ()
+    # A student's message may hold something other than entries.
+    return tuple(command_text(getattr(entry, "command", entry)) for entry in entries)
 
 
 def _known(causes: Iterable[str | None]) -> tuple[str, ...]:

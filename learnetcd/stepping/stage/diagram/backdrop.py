@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
 from learnetcd.stepping.stage.frames.cluster import connected_components, links_between
@@ -106,19 +106,23 @@ class Backdrop(NamedTuple):
 
     def describe_network(self, order: Sequence[int] = ()) -> str:
         """`partition: S2 | S1 S3` in the lanes' order, `cut: S1→S3`, or "" if every link works."""
-        parts = []
-        if self.sides:
-            from_left = dict.fromkeys([*map(self.side_of, order), *self.sides])
-            sides = (" ".join(map(self.name, side)) for side in from_left if side)
-            parts.append("partition: " + " | ".join(sides))
-        links = []
+        links = " ".join(self.describe_cuts("→"))
+        return ", ".join(filter(None, (self.describe_partition(order), links and f"cut: {links}")))
+
+    def describe_partition(self, order: Sequence[int]) -> str:
+        """`partition: S2 | S1 S3` in the lanes' order, or "" if there is none."""
+        if not self.sides:
+            return ""
+        from_left = dict.fromkeys([*map(self.side_of, order), *self.sides])
+        sides = (" ".join(map(self.name, side)) for side in from_left if side)
+        return "partition: " + " | ".join(sides)
+
+    def describe_cuts(self, one_way: str) -> Iterator[str]:
+        """The cut links within a side. `one_way` joins the ends of one that works in reverse."""
         for a, b in sorted(self.cuts):
             if self.side_of(a) != self.side_of(b):
                 continue
             if (b, a) not in self.cuts:
-                links.append(f"{self.name(a)}→{self.name(b)}")
+                yield f"{self.name(a)}{one_way}{self.name(b)}"
             elif a < b:
-                links.append(f"{self.name(a)}–{self.name(b)}")
-        if links:
-            parts.append("cut: " + " ".join(links))
-        return ", ".join(parts)
+                yield f"{self.name(a)}–{self.name(b)}"

@@ -10,7 +10,7 @@ from typing import Literal, NamedTuple
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.model import MessageKind
-from learnetcd.stepping.stage.occurrences import ChangeKind, Party
+from learnetcd.stepping.stage.occurrences import NO_CONTENT, ChangeKind, Content, Party
 
 Ending = Literal["arrives", "lost", "travels", "held", "doomed"]
 """A doomed message has no way to its receiver."""
@@ -41,6 +41,7 @@ class Arrow(NamedTuple):
     sent_at_ms: int = 0
     obstacle: str = "blocked"
     """Why it cannot arrive, if it is doomed."""
+    content: Content = NO_CONTENT
 
     @property
     def remark(self) -> str:
@@ -86,6 +87,8 @@ class Divider(NamedTuple):
     step: int
     text: str
     is_fault: bool
+    heals: bool = False
+    """Whether some link works again."""
 
 
 Mark = Arrow | Note | Divider

@@ -11,6 +11,7 @@ from itertools import permutations
 
 from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.build_views.history_view import describe_faulty_disks
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.machine import NORMAL_RATE
@@ -18,7 +19,14 @@ from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.model import Frame
 
-RULE_OFF = "rule off: "
+
+class RuleOff(Label):
+    """The mark of a disabled rule."""
+
+    rule: str
+    where: str
+    """` at S2`, or nothing if it is disabled everywhere."""
+
 
 PROFILE_NAMES = {"paper": "Raft paper", "etcd-3.3": "etcd 3.3", "etcd-3.5": "etcd 3.5"}
 
@@ -64,7 +72,7 @@ def marks_of(world: World) -> tuple[str, ...]:
 
 def without_rule_marks(frame: Frame) -> Frame:
     """The frame for an exercise whose learner has to find the disabled rule."""
-    marks = tuple(mark for mark in frame.marks if not mark.startswith(RULE_OFF))
+    marks = tuple(mark for mark in frame.marks if not isinstance(mark, RuleOff))
     return replace(frame, marks=marks)
 
 
@@ -74,9 +82,13 @@ def _disabled_rules(world: World) -> list[str]:
     for member in members:
         for rule in world.config(member).rules.broken:
             names_by_rule.setdefault(rule, []).append(member_name(member))
-    marks = []
+    marks: list[str] = []
     for rule, names in sorted(names_by_rule.items()):
-        marks.append(RULE_OFF + rule + _where(names, len(members)))
+        where = _where(names, len(members))
+        mark = RuleOff(f"rule off: {rule}{where}")
+        mark.rule = rule
+        mark.where = where
+        marks.append(mark)
     return marks
 
 

@@ -17,7 +17,16 @@ from learnetcd.etcd.store_v3.key_space import Record
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.disks.database_file import EMPTY_BYTES
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import Board, BoardRow, Marker, Part, Text, Tile, TileStyle
+from learnetcd.stepping.stage.board import (
+    RECORD_AXIS,
+    Board,
+    BoardRow,
+    Marker,
+    Part,
+    Text,
+    Tile,
+    TileStyle,
+)
 from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
@@ -35,7 +44,7 @@ def draw(context: BeatContext) -> Board:
     group = f"{member_name(id_)}'s database"
     if member is None:
         row = BoardRow("file", "file", group=group, notes=(Text("the member is down", "bad"),))
-        return build_board("record", (), [row])
+        return build_board(RECORD_AXIS, (), [row])
     tiles = _record_tiles(member, _place_records(context, id_))
     columns = max(MIN_COLUMNS, len(tiles))
     parts: list[Part] = [*_database_rows(member, group)]
@@ -47,7 +56,7 @@ def draw(context: BeatContext) -> Board:
     capacity = _record_capacity(quota)
     if member.v3.database_bytes and 0 < capacity <= columns:
         parts.append(Marker("quota", "file", capacity - 1, "divider", f"quota: {quota:,} bytes"))
-    return build_board("record", map(str, range(1, columns + 1)), [*parts, *tiles])
+    return build_board(RECORD_AXIS, map(str, range(1, columns + 1)), [*parts, *tiles])
 
 
 def _has_shrunk(context: BeatContext, id_: int) -> bool:

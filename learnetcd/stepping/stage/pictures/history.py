@@ -20,6 +20,7 @@ from learnetcd.stepping.session.stale_reads import missed_change
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.board import (
     MAX_NOTES,
+    TIME_AXIS,
     Board,
     BoardArrow,
     BoardRow,
@@ -170,7 +171,7 @@ def draw(context: BeatContext) -> Board:
         columns[0] = f"{len(world.clients) - len(chart.calls)} earlier"
     if not parts:
         parts.append(BoardRow("empty", "", notes=(Text("no requests yet", "muted"),)))
-    return build_board("time →", columns, parts)
+    return build_board(TIME_AXIS, columns, parts)
 
 
 def _value_tiles(chart: HistoryChart, key: StoreKey) -> Iterator[Tile]:

@@ -98,32 +98,46 @@ def _build_cell(member: Member, index: int, progress: Progress | None) -> LogCel
 
 def _note(member: Member, frame: Frame) -> str:
     """The one thing that matters most about a member, apart from its log and its status."""
-    if member.notes and OWN_CODE not in member.notes:
+    if _has_authors_note(member):
         return " ".join(member.notes)
     is_cut_off = (member.id,) in frame.groups
     if member.outdated:
         return "outdated, cut off" if is_cut_off else "outdated"
     if is_cut_off:
         return "cut off"
-    for message in frame.messages:
-        if text := _describe_message(message, member, frame):
-            return text
+    if message := noted_message(member, frame):
+        if message.kind in REPLIES:
+            return f"{REPLIES[message.kind]} → {frame.name(message.receiver)}"
+        return Label("← ", incoming_label(message, frame))
     progress = _leader_progress(frame).get(member.id)
     if progress and progress.next_index <= frame.first_index and frame.first_index > 1:
         return f"{MATCH} {progress.match_index}  {NEXT} {progress.next_index}"  # left of the grid
     return _describe_cuts(member, frame)
 
 
-def _describe_message(message: Message, member: Member, frame: Frame) -> str:
-    if message.kind in REPLIES:
-        if message.sender == member.id:
-            return f"{REPLIES[message.kind]} → {frame.name(message.receiver)}"
-    elif message.label and message.receiver == member.id:
-        leaders = [other.id for other in frame.members if other.role == "leader"]
-        if leaders == [message.sender]:
-            return Label("← ", message.label)
-        return Label("← ", message.label, f" from {frame.name(message.sender)}")
-    return ""
+def _has_authors_note(member: Member) -> bool:
+    return bool(member.notes) and OWN_CODE not in member.notes
+
+
+def noted_message(member: Member, frame: Frame) -> Message | None:
+    """The message in flight that a member's note is about, if nothing matters more."""
+    if _has_authors_note(member) or member.outdated or (member.id,) in frame.groups:
+        return None
+    for message in frame.messages:
+        if message.kind in REPLIES:
+            if message.sender == member.id:
+                return message
+        elif message.label and message.receiver == member.id:
+            return message
+    return None
+
+
+def incoming_label(message: Message, frame: Frame) -> str:
+    """A message's label, and its sender unless that is the only leader."""
+    leaders = [other.id for other in frame.members if other.role == "leader"]
+    if leaders == [message.sender]:
+        return message.label
+    return Label(message.label, f" from {frame.name(message.sender)}")
 
 
 def _describe_cuts(member: Member, frame: Frame) -> str:

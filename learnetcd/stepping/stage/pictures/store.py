@@ -11,7 +11,15 @@ from dataclasses import replace
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import reaches_a_quorum
-from learnetcd.stepping.stage.board import Board, BoardRow, ColumnBand, Line, Part, Text
+from learnetcd.stepping.stage.board import (
+    REVISION_AXIS,
+    Board,
+    BoardRow,
+    ColumnBand,
+    Line,
+    Part,
+    Text,
+)
 from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stepping.stage.pictures.keys.activity import ClientActivityDrawing
@@ -35,7 +43,7 @@ def draw(context: BeatContext) -> Board:
     run = build_store_run(context)
     if run is None:
         down = BoardRow("empty", "", notes=(Text("all members are down", "bad"),))
-        return Board("revision", ("",), (down,), description="All members are down.")
+        return Board(REVISION_AXIS, ("",), (down,), description="All members are down.")
     store = run.store
     cut_off = _cut_off_member(context.world)
     draw_grid = draw_v3 if isinstance(store, V3Versions) else draw_v2

@@ -10,7 +10,7 @@ from learnetcd.stepping.labels.responses import event_labels
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage.frames.clients import client_from_record, is_drawn, request_summary
-from learnetcd.stepping.stage.occurrences import ChangeKind, Phase, Transit
+from learnetcd.stepping.stage.occurrences import ChangeKind, Content, Phase, Transit
 from learnetcd.stepping.stage.reasons.requests import request_kind
 from learnetcd.stepping.stage.reports.report import Report
 
@@ -44,7 +44,7 @@ def report_request(report: Report, names: Mapping[int, str]) -> None:
         sender=names.get(record.request_id, "client"),
         receiver=record.member,
         label=request_summary(record, report.span.after),
-        read_kind=READ_KINDS.get(request_kind(record.request), ""),
+        content=Content(read_kind=READ_KINDS.get(request_kind(record.request), "")),
     )
     end: Phase = "lost" if record.is_connection_refused else "arrived"
     report.occurrences += [sent, sent._replace(phase=end)]
@@ -67,8 +67,15 @@ def report_responses(report: Report, names: Mapping[int, str]) -> None:
         elif old.watches:
             report.add_change("watch-ended", client, causes=request)
         elif not new.watches:
-            label = Label(client_from_record(new).response, option(_which_request(report, new)))
-            _send(report, f"response-{new.request_id}", new, client, label)
+            result = client_from_record(new).response
+            _send(
+                report,
+                f"response-{new.request_id}",
+                new,
+                client,
+                result,
+                _which_request(report, new),
+            )
 
 
 def _which_request(report: Report, record: ClientRecord) -> str:
@@ -86,7 +93,14 @@ def _which_request(report: Report, record: ClientRecord) -> str:
     return Label("to ", brief_label(request))
 
 
-def _send(report: Report, id_: str, record: ClientRecord, client: str, label: str) -> None:
+def _send(
+    report: Report,
+    id_: str,
+    record: ClientRecord,
+    client: str,
+    result: str,
+    which_request: str = "",
+) -> None:
     sent = Transit(
         id=id_,
         step=report.step.number,
@@ -95,7 +109,8 @@ def _send(report: Report, id_: str, record: ClientRecord, client: str, label: st
         kind="response",
         sender=record.member,
         receiver=client,
-        label=label,
+        label=Label(result, option(which_request)),
+        content=Content(result=result, names_request=bool(which_request)),
         causes=(*report.latest, f"request-{record.request_id}"),
     )
     report.occurrences += [sent, sent._replace(phase="arrived")]

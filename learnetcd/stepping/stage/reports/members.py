@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.raft.quorum import majority
@@ -22,7 +22,12 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.meters import voters_in
-from learnetcd.stepping.stage.occurrences import BY_LEASE, ChangeKind
+from learnetcd.stepping.stage.occurrences import (
+    MAX_LISTED_ENTRIES,
+    REMOVALS,
+    ChangeKind,
+    Tally,
+)
 from learnetcd.stepping.stage.reasons.disks import lost_indexes
 from learnetcd.stepping.stage.reasons.elections import is_log_behind
 from learnetcd.stepping.stage.reports.report import MAX_NAMED_ENTRIES, Report, entry_names
@@ -50,8 +55,7 @@ def report_process(report: Report) -> None:
             kind = "crashed"
         report.add_change(kind, member, names=[f"down-{member}"])
         if indexes := lost_indexes(report.span.before, report.span.after, member):
-            text = _describe(report.span.before, member, indexes[0])
-            report.add_change("lost-entries", member, text, indexes=indexes)
+            _report_entries(report, "lost-entries", member, indexes)
 
 
 def _report_role(report: Report, member: int, event: TraceEvent) -> None:
@@ -72,8 +76,10 @@ def _report_role(report: Report, member: int, event: TraceEvent) -> None:
                 report.add_change("campaigned", member, str(term), causes=pre_votes, names=campaign)
         case elections.BecameLeader(term=term):
             votes = [f"vote-{member}-{voter}-{term}" for voter in event.voters]
-            tally = _tally(report, member, event.voters)
-            report.add_change("elected", member, causes=campaign + votes, term=term, tally=tally)
+            tallies = _tallies(report, member, event.voters)
+            report.add_change(
+                "elected", member, causes=campaign + votes, term=term, tallies=tallies
+            )
         case elections.CandidateGaveUp(term=term) if report.step.has(elections.ElectionLost):
             rejections = (f"rejection-{member}-{peer}-{term}" for peer in peers)
             report.add_change("gave-up", member, causes=rejections)
@@ -114,35 +120,32 @@ def _objection(event: elections.VoteRefused) -> ChangeKind | None:
 
 
 def _report_log(report: Report, member: int, event: TraceEvent) -> None:
-    def add(kind: ChangeKind, first: int, last: int, causes: list[str], tally: str = "") -> None:
-        indexes = range(first, last + 1)
-        names = entry_names("committed" if kind == "learned-commit" else kind, member, indexes)
-        text = _describe(report.span.after, member, last)
-        report.add_change(
-            kind, member, text, indexes=indexes, causes=causes, names=names, tally=tally
-        )
-
     match event:
         case replication.LeaderAppended(first=first, last=last):
-            add("appended", first, last, _requests_in(report, member, range(first, last + 1)))
+            indexes = range(first, last + 1)
+            _report_entries(
+                report, "appended", member, indexes, _requests_in(report, member, indexes)
+            )
         case replication.EntriesAccepted(first=first, last=last) if not event.already_there:
-            add("appended", first, last, [])
+            _report_entries(report, "appended", member, range(first, last + 1))
         case storage.LogSynced() if report.step.saved_indexes:
-            _report_save(report, member)
+            indexes = report.step.saved_indexes
+            _report_entries(
+                report, "saved", member, indexes, entry_names("appended", member, indexes)
+            )
         case replication.EntryCommitted(first=first, last=last):
             copies = [
                 f"saved-{member}-{last}" if holder == member else f"counted-{member}-{holder}"
                 for holder in event.verdict.facts.copies
             ]
-            add(
-                "committed", first, last, copies, _tally(report, member, event.verdict.facts.copies)
-            )
+            tallies = _tallies(report, member, event.verdict.facts.copies)
+            _report_entries(report, "committed", member, range(first, last + 1), copies, tallies)
         case replication.CommitLearned(first=first, last=last):
             leader = report.step.packet.sender if report.step.packet else 0
-            add("learned-commit", first, last, [f"committed-{leader}-{last}"])
+            causes = [f"committed-{leader}-{last}"]
+            _report_entries(report, "learned-commit", member, range(first, last + 1), causes)
         case replication.EntriesRemoved(first=first, last=last):
-            text = _describe(report.span.before, member, first)
-            report.add_change("discarded", member, text, indexes=range(first, last + 1))
+            _report_entries(report, "discarded", member, range(first, last + 1))
         case replication.SnapshotAccepted(index=index):
             names = [f"saved-{member}-{index}", f"committed-{member}-{index}"]
             report.add_change("installed-snapshot", member, names=names)
@@ -151,29 +154,56 @@ def _report_log(report: Report, member: int, event: TraceEvent) -> None:
             report.add_change("took-snapshot", member, str(index), causes=causes)
 
 
-def _report_save(report: Report, member: int) -> None:
-    """Name what the fsync has saved, even if the log in memory has replaced it since."""
-    indexes = report.step.saved_indexes
-    entries = {entry.index: entry for batch in report.step.synced for entry in batch.entries}
-    text = "snapshot"
-    if last := entries.get(indexes[-1]):
-        text = entry_label(last, GroundTruth(report.span.after).logs[member])
-    causes = entry_names("appended", member, indexes)
-    names = entry_names("saved", member, indexes)
-    report.add_change("saved", member, text, indexes=indexes, causes=causes, names=names)
+def _report_entries(
+    report: Report,
+    kind: ChangeKind,
+    member: int,
+    indexes: range,
+    causes: Iterable[str] = (),
+    tallies: Iterable[Tally] = (),
+) -> None:
+    is_removal = kind in REMOVALS
+    log = GroundTruth(report.span.before if is_removal else report.span.after).logs[member]
+    named = indexes[0] if is_removal else indexes[-1]
+    listed = indexes if len(indexes) <= MAX_LISTED_ENTRIES else range(0)
+    if kind == "saved":  # the log in memory may have replaced what the fsync has saved
+        entries = {entry.index: entry for batch in report.step.synced for entry in batch.entries}
+    else:
+        in_log = range(log.first_index, log.last_index + 1)
+        entries = {index: log.entry(index) for index in (named, *listed) if index in in_log}
+
+    def label(index: int) -> str:
+        if index in entries:
+            return entry_label(entries[index], log)
+        return "snapshot" if kind == "saved" else f"entry {index}"
+
+    fact = "committed" if kind == "learned-commit" else kind
+    report.add_change(
+        kind,
+        member,
+        label(named),
+        indexes=indexes,
+        causes=causes,
+        names=() if is_removal else entry_names(fact, member, indexes),
+        tallies=tallies,
+        entries=map(label, listed),
+        request=entry_request_id(entries[named]) if named in entries else None,
+    )
 
 
 def _report_service(report: Report, member: int, event: TraceEvent) -> None:
     match event:
         case membership.ConfigurationChanged():
             sizes = map(len, voters_in(report.span.after, member).values())
-            tally = " and ".join(f"{majority(size)} of {size}" for size in sizes)
-            report.add_change("reconfigured", member, tally=tally)
+            tallies = [Tally(majority(size), size) for size in sizes]
+            report.add_change("reconfigured", member, tallies=tallies)
         case membership.ReadIndexGiven():
             facts = event.verdict.facts
             replies = (f"confirmed-{member}-{peer}" for peer in facts.answered)
-            tally = BY_LEASE if facts.lease else _tally(report, member, {member, *facts.answered})
-            report.add_change("confirmed-read", member, causes=replies, tally=tally)
+            tallies = _tallies(report, member, {member, *facts.answered})
+            report.add_change(
+                "confirmed-read", member, causes=replies, tallies=tallies, by_lease=facts.lease
+            )
         case membership.ReadDropped():
             report.add_change("dropped-read", member)
         case replication.ProposalDropped():
@@ -184,23 +214,17 @@ def _report_service(report: Report, member: int, event: TraceEvent) -> None:
             report.add_change("expired", member, join_labels(map(key_label, keys)))
 
 
-def _tally(report: Report, member: int, counted: Collection[int]) -> str:
-    """`2 of 3`, or in a joint configuration `2 of 3 old, 3 of 3 new`."""
-    return ", ".join(
-        f"{len({*counted} & {*voters})} of {len(voters)} {group}".strip()
+def _tallies(report: Report, member: int, counted: Collection[int]) -> list[Tally]:
+    return [
+        Tally(len({*counted} & {*voters}), len(voters), group)
         for group, voters in voters_in(report.span.before, member).items()
-    )
+    ]
 
 
 def _requests_in(report: Report, member: int, indexes: range) -> list[str]:
     """The names of the requests for some entries, which may have waited for a leader."""
     entries = (_entry(report.span.after, member, index) for index in indexes[-MAX_NAMED_ENTRIES:])
     return [f"request-{entry_request_id(entry)}" for entry in entries if entry]
-
-
-def _describe(world: World, member: int, index: int) -> str:
-    entry = _entry(world, member, index)
-    return entry_label(entry, GroundTruth(world).logs[member]) if entry else f"entry {index}"
 
 
 def _entry(world: World, member: int, index: int) -> Entry | None:

@@ -7,10 +7,20 @@ from collections.abc import Iterator
 from learnetcd.etcd.raft import messages as raft
 from learnetcd.etcd.tracing import elections, replication
 from learnetcd.stepping.labels import Label, abbreviation
+from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.stage.frames.messages import message_id, message_kind, message_label
-from learnetcd.stepping.stage.occurrences import MISMATCH, OLD_TERM, Phase, Transit
+from learnetcd.stepping.stage.occurrences import (
+    MAX_LISTED_ENTRIES,
+    MISMATCH,
+    NO_CONTENT,
+    OLD_TERM,
+    Content,
+    Phase,
+    Purpose,
+    Transit,
+)
 from learnetcd.stepping.stage.reports.report import Report, entry_names
 from learnetcd.stepping.stage.steps import Step
 
@@ -19,6 +29,12 @@ LABELS: dict[type[raft.Message], str] = {
     raft.HeartbeatReply: "♥ ack",
 }
 """Where an arrow says something other than the ring's small label."""
+
+CONTENTS: dict[type[raft.Message], Content] = {
+    raft.RequestPreVote: Content("pre-vote"),
+    raft.ForwardProposal: Content("forward"),
+    raft.ForwardReadReply: Content("read-index"),
+}
 
 
 def report_arrival(report: Report, packet: Packet) -> None:
@@ -55,27 +71,45 @@ def report_departures(report: Report) -> None:
 
 
 def _transit(report: Report, packet: Packet, phase: Phase, *, is_routine: bool = False) -> Transit:
-    is_correction = _corrects_term(report.step, packet.message)
+    content = _content(report.step, packet.message)
     return Transit(
         id=message_id(*packet.key),
         step=report.step.number,
         at_ms=report.step.at_ms,
         phase=phase,
-        kind="other" if is_correction else message_kind(packet.message),
+        kind="other" if content.purpose == "old-term" else message_kind(packet.message),
         sender=packet.sender,
         receiver=packet.receiver,
-        label=_label(report, packet),
+        label=_label(report, packet.message, content.purpose),
+        content=content,
         is_routine=is_routine and isinstance(packet.message, raft.Heartbeat | raft.HeartbeatReply),
     )
 
 
-def _label(report: Report, packet: Packet) -> str:
-    message = packet.message
+def _content(step: Step, message: raft.Message) -> Content:
+    match message:
+        case raft.Heartbeat() if message.read_round:
+            return Content("read-check")
+        case raft.AppendEntries() if not message.entries:
+            return _content_of_empty_append(step, message)
+        case raft.AppendEntries() if len(message.entries) <= MAX_LISTED_ENTRIES:
+            return Content(entries=tuple(map(entry_label, message.entries)))
+        case raft.AppendEntriesReply() if _corrects_term(step, message):
+            return Content("old-term")
+        case raft.AppendEntriesReply():
+            return Content(log_index=message.index)
+        case _:
+            return CONTENTS.get(type(message), NO_CONTENT)
+
+
+def _label(report: Report, message: raft.Message, purpose: Purpose) -> str:
     if isinstance(message, raft.AppendEntries) and not message.entries:
-        return _purpose_of_empty_append(report.step, message)
-    if isinstance(message, raft.Heartbeat) and message.read_round:
+        if purpose == "commit":
+            return f"commit {message.commit_index}"
+        return f"have {message.previous_index}?" if purpose == "probe" else "♥"
+    if purpose == "read-check":
         return Label("♥", abbreviation(" leader?", "?"))
-    if _corrects_term(report.step, message):
+    if purpose == "old-term":
         if report.step.has(elections.OldTermIgnored):
             return OLD_TERM
         return Label(abbreviation("reply: term ", "term "), str(message.term))
@@ -88,20 +122,18 @@ def _label(report: Report, packet: Packet) -> str:
     return LABELS.get(type(message)) or message_label(message, report.span.after)
 
 
-def _corrects_term(step: Step, message: raft.Message) -> bool:
+def _corrects_term(step: Step, reply: raft.AppendEntriesReply) -> bool:
     """Whether a reply only tells an outdated leader the current term."""
-    if not isinstance(message, raft.AppendEntriesReply) or message.index:
-        return False
-    return not step.has(replication.EntriesAccepted)
+    return not reply.index and not step.has(replication.EntriesAccepted)
 
 
-def _purpose_of_empty_append(step: Step, append: raft.AppendEntries) -> str:
+def _content_of_empty_append(step: Step, append: raft.AppendEntries) -> Content:
     """It announces a leader or a commit, or else asks whether a follower has an entry."""
     if step.has(elections.BecameLeader) or not append.previous_index:
-        return "♥"
+        return NO_CONTENT
     if step.has(replication.MatchAdvanced) or step.has(replication.CommitLearned):
-        return f"commit {append.commit_index}"
-    return f"have {append.previous_index}?"
+        return Content("commit")
+    return Content("probe", append.previous_index)
 
 
 def _is_periodic(step: Step, packet: Packet) -> bool:

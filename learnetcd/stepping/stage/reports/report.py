@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from learnetcd.stepping.stage.occurrences import Change, ChangeKind, Occurrence, Party
+from learnetcd.stepping.stage.occurrences import Change, ChangeKind, Occurrence, Party, Tally
 from learnetcd.stepping.stage.spans import Span
 from learnetcd.stepping.stage.steps import Step
 
@@ -35,7 +35,10 @@ class Report:
         causes: Iterable[str] = (),
         names: Iterable[str] = (),
         term: int = 0,
-        tally: str = "",
+        tallies: Iterable[Tally] = (),
+        by_lease: bool = False,
+        entries: Iterable[str] = (),
+        request: int | None = None,
     ) -> None:
         """Add a change that follows from the latest occurrence, and from any further causes."""
         change = Change(
@@ -49,7 +52,10 @@ class Report:
             causes=(*self.latest, *causes),
             names=tuple(names),
             term=term,
-            tally=tally,
+            tallies=tuple(tallies),
+            by_lease=by_lease,
+            entries=tuple(entries),
+            request=request,
         )
         self.occurrences.append(change)
         if isinstance(party, int) and kind not in DROPS:

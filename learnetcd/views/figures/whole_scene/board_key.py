@@ -4,17 +4,53 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from learnetcd.stepping.stage.board import Board
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.stage.board import (
+    RECORD_AXIS,
+    RESOURCE_VERSION_AXIS,
+    REVISION_AXIS,
+    TIME_AXIS,
+    Board,
+)
+from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
+from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
+from learnetcd.stepping.stage.pictures.request_path import RAFT, stage_id
+from learnetcd.stepping.stage.pictures.waits import QUEUE
 from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, FAULT, INK, WHITE
 from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup, element
+from learnetcd.views.figures.whole_scene.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.whole_scene.shapes import line, rectangle
+
+VERSION_AXES = (REVISION_AXIS, RESOURCE_VERSION_AXIS)
+PART_GLOSSES = {
+    stage_id(RAFT, "catch up"): Gloss.CATCH_UP,
+    CACHE_ROW: Gloss.WATCH_CACHE,
+    "consistent index": Gloss.CONSISTENT_INDEX,
+}
+"""By the ID of a part."""
+
+
+def board_glosses(board: Board) -> Iterator[Gloss]:
+    """The glosses for the labels on a board."""
+    yield from (PART_GLOSSES[part.id] for part in board.parts if part.id in PART_GLOSSES)
+    for tile in board.tiles:
+        yield from entry_glosses(tile.text)
+    if any(row.object_kind == "Deployment" for row in board.rows):
+        yield Gloss.DEPLOYMENT
+    if board.axis in VERSION_AXES and any(band.style == "hatched" for band in board.bands):
+        yield Gloss.COMPACTED
+    if board.axis == RECORD_AXIS:
+        if board.markers:
+            yield Gloss.QUOTA
+        if any(Label(label).verb == "compact" for label in board.labels):
+            yield Gloss.RECORD_NUMBER
 
 
 def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
     """The symbols on a board, each after its meaning."""
     sample = PixelBox(0, 0, 10, 7)
-    is_log = board.axis == "log index"
+    is_log = board.axis == LOG_AXIS
     if is_log:
         yield "known to be committed", rectangle(sample, COMMITTED)
         yield "not known yet, or not since a crash", rectangle(sample, ENTRY)
@@ -24,16 +60,16 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
         yield "under way", rectangle(sample, WHITE, ENTRY)
         if any(tile.tone == "good" for tile in board.tiles):
             yield "done, and committed", rectangle(sample, COMMITTED)
-    elif board.axis.startswith("time"):
+    elif board.axis == TIME_AXIS:
         yield "the key's current value", rectangle(sample, WHITE, COMMITTED)
         yield "a request under way", rectangle(sample, WHITE, ENTRY)
         yield "a request, from sending to response", rectangle(sample, COMMITTED)
         if board.arrows:
             yield "an arrow leads from an old value to the read that returned it", Markup()
-    elif board.axis in ("revision", "resourceVersion", "record"):
+    elif board.axis in (*VERSION_AXES, RECORD_AXIS):
         yield "current version", rectangle(sample, COMMITTED)
         yield "earlier version", rectangle(sample, WHITE, COMMITTED)
-    elif any(row.label.startswith("apply queue") for row in board.rows):
+    elif any(row.id == QUEUE for row in board.rows):
         yield "what a client waits for, and how long so far", line((-5, 0), (5, 0), ENTRY, 1.5)
         yield "slow or blocked", line((-5, 0), (5, 0), FAULT, 1.5)
         yield "a response", line((-5, 0), (5, 0), COMMITTED, 1.5)
@@ -51,15 +87,13 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
         meaning = "an event arrives" if marker.row in cursors else "the request takes effect"
         yield meaning, element("circle", cx=2, r=3, fill=DIM)
     for ring in (row.card.ring for row in board.rows if row.card and row.card.ring):
-        if ring.text.endswith("s"):
+        if ring.measures == "time":
             yield "time left", element("circle", cx=2, r=3, fill="none", stroke=ENTRY)
-        if ring.text == "?":
+        if ring.measures == "stopped-time":
             yield "?: no leader is counting down", Markup()
         if ring.was is not None:
             yield "a tick on a ring: the time left just before it was reset", Markup()
-    if board.axis in ("revision", "resourceVersion") and (
-        used := {tile.first for tile in board.tiles}
-    ):
+    if board.axis in VERSION_AXES and (used := {tile.first for tile in board.tiles}):
         present = max(filter(board.is_present, range(len(board.columns))), default=0)
         if not used.issuperset(range(min(used), present + 1)):
             yield "an empty column is a write to a key that is not drawn", Markup()

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from learnetcd.stepping.labels import Label, join_labels
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.board import (
+    COMMITTED_MARK,
     Board,
     BoardArrow,
     BoardRow,
@@ -18,7 +19,7 @@ from learnetcd.stepping.stage.board import (
     Text,
     Tile,
 )
-from learnetcd.stepping.stage.pictures.request_path import STORE
+from learnetcd.stepping.stage.pictures.request_path import HTTP, STORE, has_stage
 from learnetcd.stepping.stage.pictures.request_trace import NOT_INVOLVED
 from learnetcd.views.figures.stage.board_labels import fit_boards
 from learnetcd.views.figures.stage.board_layout import (
@@ -32,8 +33,13 @@ from learnetcd.views.figures.stage.board_sprites import board_sprites
 from learnetcd.views.figures.stage.colors import FAULT
 from learnetcd.views.figures.stage.stage_still import assemble
 from learnetcd.views.figures.svg import Markup, element
-from learnetcd.views.figures.whole_scene.board_key import board_key
-from learnetcd.views.figures.whole_scene.remarks import cluster_news, new_conditions, undrawn_events
+from learnetcd.views.figures.whole_scene.board_key import board_glosses, board_key
+from learnetcd.views.figures.whole_scene.mentions import mentions_name
+from learnetcd.views.figures.whole_scene.remarks import (
+    add_undrawn_events,
+    cluster_news,
+    new_conditions,
+)
 from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT, WIDTH, Sheet, Step
 from learnetcd.views.figures.whole_scene.thinning import changes_in
 
@@ -61,8 +67,8 @@ class Panel(NamedTuple):
     @property
     def subjects(self) -> set[str]:
         """The IDs of the parts that its caption is about."""
-        words = re.findall(r"\w+", self.step.caption)
-        named = (row.id for row in self.board.rows if row.group and row.label in words)
+        grouped = (row for row in self.board.rows if row.group)
+        named = (row.id for row in grouped if mentions_name(row.label, self.step.caption))
         return {*self.step.beat.subjects, *named}
 
 
@@ -94,9 +100,9 @@ def _hides_the_start(opening: Board, first: Board) -> bool:
 
 def _draw(panels: Sequence[Panel], width: float = BOARD_WIDTH, *, is_brief: bool) -> Sheet:
     sheet = Sheet(CAPTIONS_WIDTH)
-    boards = fit_boards(
-        [_trimmed(one, is_brief=is_brief and one is not panels[0]) for one in panels]
-    )
+    trimmed = [_trimmed(one, is_brief=is_brief and one is not panels[0]) for one in panels]
+    sheet.glosses.update(gloss for board in trimmed for gloss in board_glosses(board))
+    boards = fit_boards(trimmed)
     layouts = lay_out_boards(boards, width, ON_PAPER)
     scale = (WIDTH - CAPTIONS_WIDTH) / (layouts[0].width - MARGIN / 2 - 3)
     axis = None
@@ -111,7 +117,7 @@ def _draw(panels: Sequence[Panel], width: float = BOARD_WIDTH, *, is_brief: bool
             for condition in new_conditions(frame, previous):
                 sheet.add_remark(condition, ink=FAULT)
             sheet.add_remark(cluster_news(frame, previous))
-            sheet.add_remark("; ".join(dict.fromkeys(undrawn_events(panel.step.beat, panel.board))))
+            add_undrawn_events(sheet, panel.step.beat, panel.board)
             top = _top(board)
             # Nothing is dimmed: on paper, a pale tile looks like a hollow one.
             shapes = assemble(board_sprites(board, layout, None).values())
@@ -183,7 +189,7 @@ def _repeats_a_finished_request(panel: Panel) -> bool:
     if not (before and before.request and before.request == panel.board.request):
         return False
     has_crash = any(change.kind == "crashed" for change in changes_in(panel.step.beat))
-    return has_crash and any(tile.text == "respond" for tile in before.tiles)
+    return has_crash and has_stage(before, HTTP, "respond")
 
 
 def _with_gap(line: Line, board: Board) -> Iterator[Line]:
@@ -200,7 +206,10 @@ def _with_gap(line: Line, board: Board) -> Iterator[Line]:
 
 def _without_tick(tile: Tile) -> Tile:
     """Only some steps tick a committed entry. Side by side, that would look like a difference."""
-    return replace(tile, text=tile.text.removesuffix(" ✓")) if tile.text.endswith(" ✓") else tile
+    if not tile.text.endswith(COMMITTED_MARK):
+        return tile
+    words = tile.text.removesuffix(COMMITTED_MARK)
+    return replace(tile, text=Label(words, verb=Label(tile.text).verb))
 
 
 def _on_one_line(row: BoardRow, board: Board) -> BoardRow:
@@ -211,7 +220,7 @@ def _on_one_line(row: BoardRow, board: Board) -> BoardRow:
     is_crossed = any(arrow.target in {one.id for one in board.rows} for arrow in board.arrows)
     if is_crossed or row.card.tone == "muted":  # a muted card's lines are one sentence
         return row
-    words = "; ".join(one.text for one in row.card.lines)
+    words = join_labels((one.text for one in row.card.lines), "; ")
     return replace(row, card=replace(row.card, lines=()), notes=(Text(words, row.card.tone),))
 
 

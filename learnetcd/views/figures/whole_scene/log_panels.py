@@ -8,9 +8,14 @@ from dataclasses import replace
 from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
-from learnetcd.stepping.stage.occurrences import Party
 from learnetcd.stepping.stage.palette import term_color
-from learnetcd.stepping.stage.pictures.logs import MATCH, NEXT
+from learnetcd.stepping.stage.pictures.logs import (
+    MATCH,
+    NEXT,
+    REPLIES,
+    incoming_label,
+    noted_message,
+)
 from learnetcd.views.figures.stage.colors import (
     COMMITTED,
     DIM,
@@ -25,6 +30,9 @@ from learnetcd.views.figures.stage.colors import (
 )
 from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup
+from learnetcd.views.figures.whole_scene.glosses import Gloss, entry_glosses
+from learnetcd.views.figures.whole_scene.lanes import Lanes
+from learnetcd.views.figures.whole_scene.mentions import Topic, mentions
 from learnetcd.views.figures.whole_scene.remarks import new_conditions
 from learnetcd.views.figures.whole_scene.shapes import (
     LABEL_SIZE,
@@ -32,6 +40,7 @@ from learnetcd.views.figures.whole_scene.shapes import (
     rectangle,
     text,
     width_of,
+    without_symbol,
     wrap,
 )
 from learnetcd.views.figures.whole_scene.sheet import CAPTION_LEFT, WIDTH, Sheet, Step
@@ -45,6 +54,7 @@ CELL_HEIGHT = 10
 MAX_FINAL_ENTRIES = 4
 MAX_ENTRY_LENGTH = 14
 SAMPLE = PixelBox(0, 0, 10, 7)
+SPELLED_OUT = str.maketrans({"←": "receives", MATCH: "matchIndex", NEXT: "nextIndex"})
 KNOWN_COMMITTED = "the member knows that it is committed"
 
 
@@ -65,7 +75,7 @@ def log_panels(opening: Beat, steps: Sequence[Step]) -> Sheet:
     sheet.shapes.append(text((CELLS_LEFT - 3, 6), "log index", DIM, anchor="end"))
     sheet.shapes += (text((box.x, 6), str(index), DIM) for index, box in columns.items())
     sheet.y = ROW_HEIGHT
-    shows_next = any("nextIndex" in step.caption for step in steps)
+    shows_next = mentions(Topic.NEXT_INDEX, *(step.beat for step in steps if step.number))
     previous = None
     for step, grid in zip(steps, grids, strict=True):
         with sheet.beside(step):
@@ -79,9 +89,17 @@ def log_panels(opening: Beat, steps: Sequence[Step]) -> Sheet:
                 )
             if step.number:
                 sheet.add_remark("; ".join(dict.fromkeys(_replies(step.beat))))
+        sheet.glosses.update(_glosses(step))
         previous = step.beat.after
     sheet.finish()
     return sheet
+
+
+def _glosses(step: Step) -> Iterator[Gloss]:
+    if any(member.outdated and not member.notes for member in step.beat.after.members):
+        yield Gloss.OUTDATED
+    if step.number and any(sent.kind == "ballot" for sent in sent_in(step.beat)):
+        yield Gloss.OWN_VOTE
 
 
 def _entry(cell: LogCell) -> str:
@@ -100,21 +118,25 @@ def _add_cells(sheet: Sheet, row: LogRow, grid: LogGrid, columns: Mapping[int, P
         if cell.state == "empty":
             sheet.shapes.append(rectangle(box, "none", RULE))
             continue
-        words = _entry(cell) if cell.term else "…"
-        if width_of(words) > box.width - 2:
-            words = f"{cell.text}@{cell.term}"
-            if not cell.text or width_of(words) > box.width - 2:
-                words = str(cell.term)
-            sheet.key[
-                "the number after @ is an entry's term"
-                if "@" in words
-                else "an entry's number is its term"
-            ] = Markup()
+        words = _fit_entry(sheet, cell, box.width - 2)
         sheet.shapes.append(_cell(box, LIGHT[term_color(cell.term)], is_marked=cell.is_underlined))
         sheet.shapes.append(text((box.x, box.y), words))
         if cell.is_underlined:
             meaning = dict(grid.legend)[UNDERLINE] if grid.is_table else KNOWN_COMMITTED
             sheet.key[meaning] = _cell(SAMPLE, WHITE, is_marked=True)
+
+
+def _fit_entry(sheet: Sheet, cell: LogCell, room: float) -> str:
+    """Choose the longest form of an entry that fits, and explain that form in the key."""
+    words = _entry(cell) if cell.term else "…"
+    if width_of(words) > room:
+        words = f"{cell.text}@{cell.term}"
+        if not cell.text or width_of(words) > room:
+            sheet.key["an entry's number is its term"] = Markup()
+            return str(cell.term)
+        sheet.key["the number after @ is an entry's term"] = Markup()
+    sheet.glosses.update(entry_glosses(cell.text))
+    return words
 
 
 def _cell(box: PixelBox, fill: str, *, is_marked: bool) -> Markup:
@@ -146,21 +168,18 @@ def _add_member(sheet: Sheet, row: LogRow, left: float, *, shows_next: bool) -> 
 def _note(row: LogRow, beat: Beat) -> str:
     """A row's note in words. It mentions a message only if the caption is about that."""
     frame = beat.after
-    is_authors = any(member.id == row.member and member.notes for member in frame.members)
-    if is_authors or not {"←", "→"} & {*row.note}:
-        return (
-            row.note.replace("←", "receives")
-            .replace(MATCH, "matchIndex")
-            .replace(NEXT, "nextIndex")
-        )
+    (member,) = (member for member in frame.members if member.id == row.member)
+    message = noted_message(member, frame)
+    if message is None or (frame.log_grid and frame.log_grid.is_table):
+        return row.note.translate(SPELLED_OUT)
     told = (one for one in frame.messages if one.held or f"message-{one.id}" in beat.subjects)
     if not any(
         row.member in (one.sender, one.receiver) and not frame.is_blocked(one) for one in told
     ):
         return ""
-    if row.note.startswith("← "):
-        return f"“{row.note.removeprefix('← ')}” is on its way"
-    return row.note.replace("→", "on its way to")
+    if message.kind in REPLIES:
+        return f"{REPLIES[message.kind]} on its way to {frame.name(message.receiver)}"
+    return f"“{incoming_label(message, frame)}” is on its way"
 
 
 def _replies(beat: Beat) -> Iterator[str]:
@@ -173,17 +192,17 @@ def _replies(beat: Beat) -> Iterator[str]:
             yield f"{sender} votes for {receiver}"
         elif sent.kind == "crossed-ballot":
             yield f"{sender} votes no"
-        elif sent.kind == "reject" and "reject" in beat.caption:
-            yield f"{sender} replies “{sent.label.lstrip('✗ ')}”"
-        elif sent.kind == "ack" and "acknowledg" in beat.caption:
+        elif sent.kind == "reject" and mentions(Topic.REJECTION, beat):
+            yield f"{sender} replies “{without_symbol(sent.label)}”"
+        elif sent.kind == "ack" and mentions(Topic.ACKNOWLEDGMENT, beat):
             yield f"{sender} sends its acknowledgment to {receiver}"
         elif sent.kind == "response":
-            yield f"{receiver} gets “{sent.label.partition(' (to ')[0]}”"
+            yield f"{receiver} gets “{sent.content.result or sent.label}”"
 
 
 def _logs_without_no_ops(frame: Frame) -> list[dict[int, str]]:
     return [
-        {tile.index: tile.text for tile in one.log if tile.text != "no-op"}
+        {tile.index: tile.text for tile in one.log if not tile.is_no_op}
         for one in frame.members
         if one.last_index or (one.up and not one.membership)
     ]
@@ -196,20 +215,23 @@ def logs_differ(frame: Frame) -> bool:
 
 
 def add_logs(
-    sheet: Sheet, when: str, frame: Frame, x: Mapping[Party, float], lane_width: float
+    sheet: Sheet, when: str, frame: Frame, lanes: Lanes, limit: int = MAX_FINAL_ENTRIES
 ) -> None:
     """Draw the end of each log in its member's lane, without the no-ops."""
     indexes = sorted({index for log in _logs_without_no_ops(frame) for index in log})
     if not indexes:
         return
-    title = f"The {'logs' if len(indexes) <= MAX_FINAL_ENTRIES else 'newest entries'} {when}"
+    title = f"The {'logs' if len(indexes) <= limit else 'newest entries'} {when}"
     sheet.shapes.append(text((CAPTION_LEFT, sheet.y + 6), title, DIM, anchor="start"))
     sheet.key[KNOWN_COMMITTED] = _cell(SAMPLE, WHITE, is_marked=True)
-    for index in indexes[-MAX_FINAL_ENTRIES:]:
+    for index in indexes[-limit:]:
         for member in frame.members:
             if tile := member.tile_at(index):
-                box = PixelBox(x[member.id], sheet.y + 6, min(lane_width - 4, 58), CELL_HEIGHT)
+                box = PixelBox(
+                    lanes.x[member.id], sheet.y + 6, min(lanes.width - 4, 58), CELL_HEIGHT
+                )
                 words = fit_label(tile.text, MAX_ENTRY_LENGTH)
                 sheet.shapes.append(_cell(box, WHITE, is_marked=tile.state == "committed"))
                 sheet.shapes.append(text((box.x, box.y), words, size=SMALL_SIZE))
+                sheet.glosses.update(entry_glosses(tile.text))
         sheet.y += ROW_HEIGHT

@@ -5,13 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
+from learnetcd.stepping.labels.entries import is_no_op
 from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.board import Board
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.notes import build_note
-from learnetcd.stepping.stage.frames.marks import RULE_OFF
+from learnetcd.stepping.stage.frames.marks import RuleOff
 from learnetcd.stepping.stage.occurrences import Change, Transit
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
+from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
+from learnetcd.views.figures.whole_scene.glosses import Gloss
+from learnetcd.views.figures.whole_scene.mentions import Topic, mentions
+from learnetcd.views.figures.whole_scene.shapes import without_symbol
+from learnetcd.views.figures.whole_scene.sheet import Sheet
+from learnetcd.views.figures.whole_scene.thinning import changes_in
 
 COUNTED = {"votes": "votes", "commit": "copies", "read": "replies"}
 
@@ -22,16 +29,15 @@ def new_conditions(frame: Frame, previous: Frame | None) -> list[str]:
         return [*map(_in_words, frame.marks)]
     new = (mark for mark in frame.marks if mark not in previous.marks)
     # The step's caption says which rule.
-    return ["a safety rule is now off" if mark.startswith(RULE_OFF) else mark for mark in new]
+    return ["a safety rule is now off" if isinstance(mark, RuleOff) else mark for mark in new]
 
 
 def _in_words(mark: str) -> str:
     """Explain a mark such as `rule off: one-vote at S2`. Paper has no list of the rules' names."""
-    if not mark.startswith(RULE_OFF):
+    if not isinstance(mark, RuleOff):
         return mark
-    name, at, members = mark.removeprefix(RULE_OFF).partition(" at ")
-    effect = BROKEN_RULES[name].sentence if name in BROKEN_RULES else name
-    return f"A safety rule is turned off{at}{members}. {effect}"
+    effect = BROKEN_RULES[mark.rule].sentence if mark.rule in BROKEN_RULES else mark.rule
+    return f"A safety rule is turned off{mark.where}. {effect}"
 
 
 def cluster_news(frame: Frame, previous: Frame | None) -> str:
@@ -47,10 +53,15 @@ def _cluster(frame: Frame) -> str:
     return "; ".join(filter(None, (members, Backdrop.of(frame).describe_network())))
 
 
-def undrawn_events(beat: Beat, board: Board) -> Iterator[str]:
-    """What a board cannot show: a pause, other requests, or a caption's vote or commit."""
-    followed = " ".join(line.text for row in board.rows[:1] for line in row.texts)
-    tells_of_commit = "commit" in beat.caption and not board.request and board.axis != "log index"
+def add_undrawn_events(sheet: Sheet, beat: Beat, board: Board) -> None:
+    """Write what a board cannot show: a pause, other requests, or a caption's vote or commit."""
+    sheet.add_remark("; ".join(dict.fromkeys(_undrawn_events(beat, board))))
+    if mentions(Topic.VOTE, beat) and any(change.kind == "voted" for change in changes_in(beat)):
+        sheet.glosses.add(Gloss.OWN_VOTE)
+
+
+def _undrawn_events(beat: Beat, board: Board) -> Iterator[str]:
+    tells_of_commit = mentions(Topic.COMMIT, beat) and not board.request and board.axis != LOG_AXIS
     for item in beat.occurrences:
         match item:
             case Change(kind="paused" | "resumed", party=str(client)):
@@ -58,14 +69,14 @@ def undrawn_events(beat: Beat, board: Board) -> Iterator[str]:
             case Transit(phase="sent", sender=str(client), receiver=int(member)) if board.request:
                 if item.id != f"request-{board.request}":
                     yield f"{client} sends “{item.label}” to {beat.after.name(member)}"
-            case Change(kind="voted", party=int(member)) if "vote" in beat.caption:
+            case Change(kind="voted", party=int(member)) if mentions(Topic.VOTE, beat):
                 yield f"{beat.after.name(member)} {build_note(item).text}"
             case Change(kind="committed", party=int(member)) if tells_of_commit:
                 yield f"{beat.after.name(member)} commits the log entry: {item.tally} copies"
             case Change(kind="saved" | "committed" | "discarded", party=int(member)):
-                is_other = item.object not in followed and item.object != "no-op"
+                is_other = item.request != board.request and not is_no_op(item.object)
                 if board.request and (is_other or item.kind == "discarded"):
-                    yield f"{beat.after.name(member)} {build_note(item).text.lstrip('✓ ')}"
+                    yield f"{beat.after.name(member)} {without_symbol(build_note(item).text)}"
 
 
 def author_labels(beat: Beat) -> list[tuple[str, str]]:

@@ -6,12 +6,17 @@ from collections.abc import Sequence
 
 from learnetcd.stepping.stage import Beat, Stage
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.order import lane_order
+from learnetcd.stepping.stage.model import partitions_in
 from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.whole_scene.bands import MAX_ROWS, Band, build_bands, slanted_arrows
 from learnetcd.views.figures.whole_scene.board_panels import board_panels
-from learnetcd.views.figures.whole_scene.log_panels import log_panels
-from learnetcd.views.figures.whole_scene.sequence import sequence_diagram
-from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT, Step
+from learnetcd.views.figures.whole_scene.lanes import Lanes, lane_shares
+from learnetcd.views.figures.whole_scene.log_panels import add_logs, log_panels, logs_differ
+from learnetcd.views.figures.whole_scene.sequence import Diagram
+from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT, Sheet, Step
 from learnetcd.views.figures.whole_scene.thinning import changes_in
+from learnetcd.views.figures.whole_scene.wording import Wording
 
 MAX_STEPS = 14
 """Of a longer scene, only the beginning is drawn."""
@@ -50,3 +55,32 @@ def is_about_messages(picture: str, beats: Sequence[Beat]) -> bool:
         return picture == "raft"
     has_fault = any(one.kind in ("crashed", "paused", "no-response") for one in changes_in(*beats))
     return has_fault or any(Backdrop.of(beat.after).cuts for beat in beats)
+
+
+def sequence_diagram(opening: Beat, steps: Sequence[Step]) -> Diagram:
+    """Draw some steps, and abridge the longest until they fit on a page, if that is possible."""
+    beats = [opening, *(step.beat for step in steps)]
+    members = {member.id for beat in beats for member in beat.after.members}
+    order = lane_order(members, partitions_in(beats))
+    for max_rows in range(MAX_ROWS, 0, -2):
+        diagram = _draw_bands(beats, build_bands(steps, order, max_rows), order)
+        if diagram.sheet.y <= MAX_HEIGHT:
+            break
+    return diagram
+
+
+def _draw_bands(beats: Sequence[Beat], bands: Sequence[Band], order: Sequence[int]) -> Diagram:
+    end = beats[-1].after
+    shares = lane_shares(bands, order)
+    sheet = Sheet(margin=146 if sum(shares.values()) < 4 else 120)
+    lanes = Lanes(sheet, shares, end)
+    diagram = Diagram(sheet, lanes, Wording(beats), dict(slanted_arrows(bands)), end)
+    diagram.add_head(beats[0].after)
+    for previous, band in zip(beats, bands, strict=False):
+        diagram.add_band(band, previous)
+    lanes.add_roles(end)
+    kinds = {note.kind for band in bands for note in band.notes}
+    if "discarded" in kinds or ("saved" in kinds and logs_differ(end)):
+        add_logs(sheet, "at the end", end, lanes)
+    diagram.finish()
+    return diagram

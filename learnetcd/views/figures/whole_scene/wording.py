@@ -2,36 +2,57 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
-from learnetcd.stepping.labels import fit_label
+from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
-from learnetcd.stepping.stage.occurrences import BY_LEASE, OLD_TERM
+from learnetcd.stepping.stage.occurrences import Change
+from learnetcd.views.figures.whole_scene.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.whole_scene.remarks import author_labels
-from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
+from learnetcd.views.figures.whole_scene.shapes import without_symbol
+from learnetcd.views.figures.whole_scene.thinning import changes_in
 
 MAX_LABEL_LENGTH = 32
+UNNAMED = "client"
+"""The lane that all clients without a name share."""
 
-BY_KIND = {"heartbeat-reply": "reply", "ballot": "yes", "crossed-ballot": "no", "ack": "ack"}
-PLURALS = {"heartbeat": "{} heartbeats", "reply": "replies"}
-BY_PATTERN = {
-    r"♥.*": "heartbeat",
-    r"have (\d+)\?": r"have entry \1?",
-    r"commit \d+": "committed",
-    r"✓ read": "read index",
-    rf"{OLD_TERM}|reply: term \d+": "your term is old",
+BY_PURPOSE = {
+    "probe": "have entry {index}?",
+    "commit": "committed",
+    "read-index": "read index",
+    "old-term": "your term is old",
 }
-"""For the labels of messages that carry no entries."""
+BY_KIND = {
+    "heartbeat": "heartbeat",
+    "heartbeat-reply": "reply",
+    "ballot": "yes",
+    "crossed-ballot": "no",
+    "ack": "ack",
+}
+ROUNDS = {"heartbeat": "{count} heartbeats", "heartbeat-reply": "replies"}
+"""For an arrow that stands for many. A times sign would look like the cross of a loss."""
+
+PURPOSE_GLOSSES = {"probe": Gloss.PROBE, "pre-vote": Gloss.PRE_VOTE, "read-index": Gloss.READ_INDEX}
+NOTE_GLOSSES = {
+    "timed-out": Gloss.TIMEOUT,
+    "forced": Gloss.TIMEOUT,
+    "pre-campaigned": Gloss.TIMEOUT,
+    "ignored": Gloss.IGNORED,
+    "has-newer-log": Gloss.NEWER_LOG,
+    "appended": Gloss.APPENDED,
+}
 
 
 class Wording:
     """Words the marks of one scene, given its beats from the opening on."""
 
+    votes_are_saved = True
+    """Whether a vote's note includes its fsync, which the run then does not report."""
+
     def __init__(self, beats: Sequence[Beat]) -> None:
         self._changes = {change.id: change for change in changes_in(*beats)}
-        self._read_kinds = {sent.id: sent.read_kind for sent in sent_in(*beats)}
         self._shows_terms = beats[0].after.shows_terms
         clients = (client for beat in beats for client in beat.after.clients)
         self.stale = {f"response-{client.id}" for client in clients if client.state == "stale"}
@@ -39,18 +60,80 @@ class Wording:
 
     def of_arrow(self, arrow: Arrow) -> str:
         """A message's label."""
-        label = BY_KIND.get(arrow.kind, arrow.label)
-        if arrow.kind in ("heartbeat", "other"):
-            for pattern, words in BY_PATTERN.items():
-                label = re.sub(f"^(?:{pattern})$", words, label)
-        elif arrow.kind == "response" and arrow.receiver != "client":  # its lane says whose it is
-            label = label.partition(" (to ")[0]
-        if arrow.repeats > 1 and label in PLURALS:  # a times sign would look like a loss
-            return PLURALS[label].format(arrow.repeats)
+        if arrow.repeats > 1 and arrow.kind in ROUNDS:
+            return ROUNDS[arrow.kind].format(count=arrow.repeats)
         # A scene that hides terms is for beginners, who know only one kind of read.
-        read_kind = self._read_kinds.get(arrow.id, "") if self._shows_terms else ""
+        read_kind = arrow.content.read_kind if self._shows_terms else ""
         remark = "(stale)" if arrow.id in self.stale else arrow.remark
-        return f"{read_kind} {_plain(label)} {remark}".strip()
+        return f"{read_kind} {self._of_content(arrow)} {remark}".strip()
+
+    def _of_content(self, arrow: Arrow) -> str:
+        content = arrow.content
+        if content.purpose in BY_PURPOSE:
+            return BY_PURPOSE[content.purpose].format(index=content.log_index)
+        if content.names_request and arrow.receiver != UNNAMED:  # its lane says whose it is
+            return _fit(content.result)
+        return BY_KIND.get(arrow.kind) or _fit(arrow.label)
+
+    def of_note(self, note: Note, beat: Beat) -> str:
+        """A note's text, with the count that decided it."""
+        change = self._changes[note.id]
+        if change.indexes:
+            words = self._of_entries(note, change)
+            return f"{words}: {change.tally}" if change.tallies else words
+        term = change.term if self._shows_terms else 0
+        match note.kind:
+            case "gave-up" if any(cause.startswith("rejection-") for cause in change.causes):
+                return "loses: no majority"
+            case "elected" if change.tallies:
+                result = f"wins term {term}" if term else "elected"
+                return f"{result}: {change.tally} votes"
+            case "confirmed-read" if _is_confirmed_by_peers(change):
+                return f"{change.tally} confirm the leader"
+            case "confirmed-read" if change.tallies:
+                return "trusts its clock, asks nobody" if change.by_lease else "asks nobody"
+            case "reconfigured" if change.tallies:
+                return "a majority is " + " and ".join(map(str, change.tallies))
+            case "started" if _has_run_before(note, beat):
+                return "restarts, reads its disk"
+            case "forced" | "stepped-down":
+                return f"{note.short_text}: term {term}" if term else note.short_text
+            case "timed-out" if not self._shows_terms:
+                return note.short_text
+            case "paused" if isinstance(note.party, int):  # the author may say what it stands for
+                return dict(author_labels(beat)).get(beat.after.name(note.party), note.short_text)
+            case "no-response" if note.party != UNNAMED:
+                return note.short_text
+        return _fit(note.text)
+
+    def _of_entries(self, note: Note, change: Change) -> str:
+        count = len(change.indexes)
+        if note.kind == "saved" and count > 1:
+            return f"saves {count} entries"
+        words = without_symbol(note.words)
+        if note.kind == "learned-commit":
+            words = "commits up to" if count > 1 else "commits"
+        # Without quotes, `commits add S2` would read as a sentence.
+        entry = Label("“", note.object, "”") if " " in change.object else note.object
+        return _fit(Label(words, " ", entry))
+
+    def glosses(self, mark: Arrow | Note) -> Iterator[Gloss]:
+        """What the key must say about a mark's words."""
+        if isinstance(mark, Arrow):
+            if mark.content.purpose in PURPOSE_GLOSSES:
+                yield PURPOSE_GLOSSES[mark.content.purpose]
+            elif mark.content.names_request and mark.receiver == UNNAMED:
+                yield Gloss.SHARED_LANE
+            elif mark.kind == "entry":
+                yield from entry_glosses(mark.label)
+        elif mark.kind in NOTE_GLOSSES:
+            yield NOTE_GLOSSES[mark.kind]
+        elif mark.kind == "confirmed-read" and _is_confirmed_by_peers(self._changes[mark.id]):
+            yield Gloss.READ_TALLY
+
+    def is_on_disk(self, note: Note) -> bool:
+        """Whether a note gets the symbol of an fsync."""
+        return note.kind == "saved" or (note.kind == "voted" and self.votes_are_saved)
 
     def is_candidacy(self, note: Note) -> bool:
         """Whether a member votes for itself. A forced pre-vote has no term, and is no vote."""
@@ -58,53 +141,26 @@ class Wording:
             return bool(self._changes[note.id].term)
         return note.kind in ("timed-out", "campaigned")
 
-    def of_note(self, note: Note, beat: Beat) -> str:
-        """A note's text, with the count that decided it."""
-        change = self._changes[note.id]
-        term = change.term if self._shows_terms else 0
-        if change.indexes and " " in change.object:
-            note = note._replace(object=f"“{note.object}”")
-        match note.kind:
-            case "saved" if len(change.indexes) > 1:
-                return f"saves {len(change.indexes)} entries"
-            case "gave-up" if any(cause.startswith("rejection-") for cause in change.causes):
-                return "loses: no majority"
-            case "elected" if change.tally:
-                return f"{f'wins term {term}' if term else 'elected'}: {change.tally} votes"
-            case "committed" if change.tally:
-                return f"{_plain(note.text)}: {change.tally}"
-            case "confirmed-read" if change.tally == BY_LEASE:
-                return "trusts its clock, asks nobody"
-            case "confirmed-read" if change.tally.startswith("1 of"):
-                return "asks nobody"
-            case "confirmed-read" if change.tally:
-                return f"{change.tally} confirm the leader"
-            case "reconfigured" if change.tally:
-                return f"a majority is {change.tally}"
-            case "started" if any(
-                one.id == note.party and one.status == "crashed" and one.term
-                for one in beat.before.members
-            ):
-                return "restarts, reads its disk"
-            case "learned-commit":
-                return _plain(note.text.replace("learns ✓", "commits", 1))
-            case "forced" | "stepped-down":
-                return f"{note.short_text}: term {term}" if term else note.short_text
-            case "timed-out" if not self._shows_terms:
-                return note.short_text
-            case "paused" if isinstance(note.party, int):  # the author may say what it stands for
-                return dict(author_labels(beat)).get(beat.after.name(note.party), note.short_text)
-            case "no-response" if note.party != "client":
-                return note.short_text
-        return _plain(note.text)
+
+def network_words(backdrop: Backdrop, order: Sequence[int], *, heals: bool = False) -> str:
+    """`partition: S2 | S1 S3`, `no link: S2 to S1`, or `network healed`."""
+    faults = [backdrop.describe_partition(order)]
+    if links := ", ".join(backdrop.describe_cuts(" to ")):
+        faults.append(f"no link: {links}")
+    words = ", ".join(filter(None, faults))
+    if not words:
+        return "network healed"
+    return f"some links healed; now {words}" if heals else words
 
 
-def network_words(description: str) -> str:
-    """Spell out a description such as `cut: S2→S1 S3→S1`."""
-    listed = re.sub(r"(?<=\d) (?=S\d+[→\N{EN DASH}])", ", ", description)
-    listed = listed.replace("cut: ", "no link: ")
-    return re.sub("^healed$", "network healed", listed.replace("→", " to "))
+def _is_confirmed_by_peers(read: Change) -> bool:
+    return not read.by_lease and any(tally.counted > 1 for tally in read.tallies)
 
 
-def _plain(words: str) -> str:
-    return fit_label(re.sub("^[✓✗✕★‖] ", "", words), MAX_LABEL_LENGTH)
+def _has_run_before(start: Note, beat: Beat) -> bool:
+    down = (one for one in beat.before.members if not (one.up or one.is_new or one.membership))
+    return any(member.id == start.party and member.term for member in down)
+
+
+def _fit(words: str) -> str:
+    return fit_label(without_symbol(words), MAX_LABEL_LENGTH)

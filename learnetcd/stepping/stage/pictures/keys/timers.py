@@ -44,8 +44,12 @@ def lease_countdown(run: StoreRun, client: StoreClient) -> CountdownRing | None:
         clock = then.member(leader).v3.lease_clock if leader else None
         if clock and (deadline := clock.deadline_ns(lease_id)):
             ring = _countdown_ring(deadline - then.clock(leader) * MILLISECOND_NS, lease.TTL)
-            return ring if then is world else CountdownRing(ring.fraction, "?")
-    return CountdownRing(1.0, "?")
+            return (
+                ring
+                if then is world
+                else CountdownRing(ring.fraction, "?", measures="stopped-time")
+            )
+    return CountdownRing(1.0, "?", measures="stopped-time")
 
 
 def ttl_notes(run: StoreRun, version: Version) -> tuple[Text, ...]:

@@ -28,6 +28,7 @@ from learnetcd.stepping.simulator.world_queries import (
     last_index,
     leader_of_latest_term,
 )
+from learnetcd.stepping.stage.board import REVISION_AXIS
 from learnetcd.stepping.stage.pictures.kubernetes.texts import summarize
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.util.fast_dataclass import fast_dataclass
@@ -130,7 +131,7 @@ def version_of_event(event: Event) -> Version:
 class V3Versions:
     """The v3 store of one member."""
 
-    unit = axis = "revision"
+    unit = axis = REVISION_AXIS
 
     def __init__(self, member: Member, earlier: tuple[KeySpace, ...] = ()) -> None:
         """The `earlier` key spaces, newest first, still have what has been compacted."""

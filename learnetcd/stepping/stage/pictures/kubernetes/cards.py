@@ -285,7 +285,7 @@ def _database_card(member: Member, world: World) -> Card | None:
     ring = None
     if is_size_shown(member) and quota > 0 and not is_real_cluster:
         percent = 100 * size // quota
-        ring = CountdownRing(min(1, size / quota), f"{percent}%")
+        ring = CountdownRing(min(1, size / quota), f"{percent}%", measures="amount")
     if alarms := member.v3.store.alarms:
         return card(f"alarm {alarms[0].alarm.name}", "rejects all puts", "bad", ring)
     return card("database file", f"{ring.text} of its quota", ring=ring) if ring else None

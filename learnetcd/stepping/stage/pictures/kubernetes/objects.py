@@ -169,7 +169,9 @@ class ObjectGrid:
         """With `counts_pods`, a Deployment says how far it is from its desired state."""
         for key in self.versions:
             notes = self._replica_status(key) if counts_pods else ()
-            yield BoardRow(row_id(key), texts.label(key), notes=notes)
+            name = parse_key(key)
+            kind = name.kind if name else ""
+            yield BoardRow(row_id(key), texts.label(key), notes=notes, object_kind=kind)
         known = sum(self.keys.get(key) is not None for key in (*self.versions, COMPACT_KEY))
         if others := self.keys.key_count - known:
             yield BoardRow("more", "…", notes=(Text(texts.count(others, "more key"), "muted"),))

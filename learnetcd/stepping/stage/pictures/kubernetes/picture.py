@@ -15,7 +15,14 @@ from learnetcd.stepping.simulator.kubernetes.objects import API_VERSIONS
 from learnetcd.stepping.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, watch_cache
 from learnetcd.stepping.simulator.language.scene_commands import YOU
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, Line, Part
+from learnetcd.stepping.stage.board import (
+    RESOURCE_VERSION_AXIS,
+    Board,
+    BoardArrow,
+    BoardRow,
+    Line,
+    Part,
+)
 from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.pictures.contents import LINE_LENGTH, RECENT_REQUESTS
 from learnetcd.stepping.stage.pictures.keys.versions import most_up_to_date_member
@@ -84,7 +91,7 @@ def draw(context: BeatContext) -> Board:
     parts += _call_arrows(current, objects)
     parts += _event_arrows(context, caches)
     state = f"etcd is at revision {keys.revision}."
-    board = build_board("resourceVersion", map(str, objects.revisions), parts, state)
+    board = build_board(RESOURCE_VERSION_AXIS, map(str, objects.revisions), parts, state)
     causes = [cards.ETCD_ROW] if any(call.error for call in current) else []
     return replace(board, subjects=(*map(_row_id, current), *causes))
 

@@ -1,0 +1,68 @@
+"""The lanes of a sequence diagram: the clients on the left, and then the members."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from learnetcd.stepping.stage import Frame
+from learnetcd.stepping.stage.occurrences import Party
+from learnetcd.views.figures.stage.colors import DIM
+from learnetcd.views.figures.whole_scene.bands import Band, parties
+from learnetcd.views.figures.whole_scene.shapes import SMALL_SIZE, text
+from learnetcd.views.figures.whole_scene.sheet import Sheet
+
+CLIENT_SHARE = 0.6
+MIN_WIDTH_FOR_TERM = 56
+NAMES_HEIGHT = 11
+ROLES_HEIGHT = 12.5
+
+
+def lane_shares(bands: Sequence[Band], order: Sequence[int]) -> dict[Party, float]:
+    """The lanes from left to right, each with its width as a fraction of a member's."""
+    used = (party for band in bands for mark in band.marks for party in parties(mark))
+    shares: dict[Party, float] = {party: CLIENT_SHARE for party in used if isinstance(party, str)}
+    shares.update(dict.fromkeys(order, 1))
+    return shares
+
+
+class Lanes:
+    """Divides the part of a sheet that is beside the captions."""
+
+    def __init__(self, sheet: Sheet, shares: Mapping[Party, float], end: Frame) -> None:
+        self._sheet = sheet
+        self.members = [party for party in shares if isinstance(party, int)]
+        self.names = {one: one if isinstance(one, str) else end.name(one) for one in shares}
+        self.width = (sheet.width - sheet.margin) / sum(shares.values())
+        """That of a member's lane."""
+        self.x: dict[Party, float] = {}
+        left = sheet.margin
+        for party, share in shares.items():
+            self.x[party] = left + share * self.width / 2
+            left += share * self.width
+        self.middle = (self.x[self.members[0]] + self.x[self.members[-1]]) / 2
+
+    @property
+    def has_clients(self) -> bool:
+        """Whether any client has a lane."""
+        return len(self.x) > len(self.members)
+
+    def x_of_name(self, name: str) -> float:
+        """The position of the lane with a name, or else the middle."""
+        return next((self.x[one] for one in self.x if self.names[one] == name), self.middle)
+
+    def add_names(self) -> None:
+        """Write a row of names."""
+        sheet = self._sheet
+        for party, x in self.x.items():
+            sheet.shapes.append(text((x, sheet.y + 7), self.names[party], size=9, bold=True))
+        sheet.y += NAMES_HEIGHT
+
+    def add_roles(self, frame: Frame) -> None:
+        """Write a row with each member's role, and its term if there is room."""
+        sheet = self._sheet
+        for member in frame.members:
+            words = member.status
+            if frame.shows_terms and member.up and member.term and self.width > MIN_WIDTH_FOR_TERM:
+                words += f", term {member.term}"
+            sheet.shapes.append(text((self.x[member.id], sheet.y + 6), words, DIM, size=SMALL_SIZE))
+        sheet.y += ROLES_HEIGHT
