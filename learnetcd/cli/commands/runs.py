@@ -72,7 +72,7 @@ def add_export_options(parser: ArgumentParser) -> None:
         "--axis",
         default="logical",
         metavar="AXIS",
-        help="space-time: logical (one row per step; the default) or real (proportional to time)",
+        help="space-time: logical (captioned steps; the default) or real (all messages, to scale)",
     )
     parser.add_argument(
         "--light", action="store_true", help="cast, html: dark text on a light background"

@@ -412,13 +412,14 @@ class Timeline:
         """Start a branch that ends at the current step."""
         self._begin_branch(self.step)
 
-    def fork(self) -> Timeline:
-        """Return an independent timeline whose only branch ends at the current step."""
+    def fork(self, last: int | None = None) -> Timeline:
+        """Return an independent timeline whose only branch ends at a step, or the current one."""
+        world = self.world if last is None or last == self.step else self.world_at(last)
         copy = Timeline(self.setup)
-        copy.world = self.world.fork(tracer=discard)
+        copy.world = world.fork(tracer=discard)
         copy._spacing = self._spacing
-        copy._segment.decisions = self.decisions_between(0, self.step)
-        for step in range(0, self.step + 1, self._spacing):
+        copy._segment.decisions = self.decisions_between(0, world.step)
+        for step in range(0, world.step + 1, self._spacing):
             copy._segment.frames[step] = self._keyframe_at(step)
         return copy
 

@@ -12,6 +12,6 @@ These functions read no clock or file, so the same run always produces the same 
 Modules, in reading order: `figure`, `symbols`, `svg`, `geometry`, `cluster_text`,
 `cluster_picture`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`, `cause_graph`,
 `quorum_overlap`, `request_path`, `operations`, `v3_operations`, `commands`, `shiviz`, `exports`,
-`drawing`, `still_board`, `database_pages`, `key_index`. The stage and whole scenes have subpackages
-of their own.
+`drawing`, `still_board`, `database_pages`, `key_index`. The stage, whole scenes and other runs
+have subpackages of their own.
 """

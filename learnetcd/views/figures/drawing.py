@@ -8,7 +8,9 @@ from learnetcd.errors import unknown_name_error
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language import scene_header
 from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.run import Beats
 from learnetcd.views.figures import exports
+from learnetcd.views.figures.any_run.drawing import draw_run
 from learnetcd.views.figures.figure import Figure
 from learnetcd.views.figures.stage.stage_still import (
     WIDE,
@@ -37,6 +39,16 @@ def draw(session: Session, picture: str, first_step: int = 1) -> Figure:
     if view.beat.board and picture != STAGE:
         text = f"{text}\n{view.beat.board.description}"
     return Figure(captioned_frame(view.beat, WIDE), text)
+
+
+def draw_beats(run: Beats, picture: str, first_step: int) -> Figure:
+    """The same for a run without a session, which has fewer pictures."""
+    if picture == "space-time":
+        return draw_run(run, first_step)
+    if picture not in ("now", STAGE):
+        raise unknown_name_error("picture", picture, ["now", "space-time"])
+    beat = run.view().beat
+    return Figure(captioned_frame(beat, WIDE), beat.caption)
 
 
 def preview(session: Session) -> Figure:

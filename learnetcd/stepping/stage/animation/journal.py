@@ -31,6 +31,7 @@ from learnetcd.stepping.stage.occurrences import (
     NetworkChange,
     Occurrence,
     Party,
+    Tally,
     Transit,
 )
 from learnetcd.tiny.raft import Entry, Message
@@ -228,6 +229,7 @@ class Journal:
             elif new.role == "leader":
                 self._causes[name] += self._replies[name, new.term]
                 self.note(name, "elected")
+                self._add_tally(self._replies[name, new.term], new.term)
             elif old.role != "leader" and new.term != old.term:
                 self.note(name, "entered-term", new.term)
         if new.leader not in ("", name) and (old.leader, old.term) != (new.leader, new.term):
@@ -235,6 +237,15 @@ class Journal:
         has_voted = (old.voted_for, old.term) != (new.voted_for, new.term)
         if has_voted and new.voted_for not in ("", name):
             self.note(name, "voted", new.voted_for)
+
+    def _add_tally(self, ballots: Iterable[str], term: int) -> None:
+        """Say by how many votes, including its own, the latest change has elected a member."""
+        change = self._occurrences[-1]
+        assert isinstance(change, Change)
+        voters = {change.party, *(self._sent[id_].sender for id_ in ballots)}
+        self._occurrences[-1] = change._replace(
+            term=term, tallies=(Tally(len(voters), len(self._ids)),)
+        )
 
     def _observe_writes(self, name: str, kind: ChangeKind, entries: Sequence[Entry]) -> None:
         causes = self._causes[name]

@@ -19,7 +19,7 @@ ALTERNATIVES = {
     ("act", "etcdctl", "client", "run_program"): "cluster.put, cluster.get and a member's methods",
     ("configure", "RULES"): "an edited copy of the folder, or a class of your own as raft=",
     ("cut", "pause", "resume"): "cluster.isolate(member) and cluster.heal()",
-    ("draw", "show", "why"): "print(cluster), or `cluster` as the last line of a notebook's cell",
+    ("show", "why"): "print(cluster), or `cluster` as the last line of a notebook's cell",
     ("fork", "save", "load"): "cluster.back(), or the same seed and the same calls",
     ("is_linearizable",): "cluster.violations, or `learnetcd check tiny`",
     ("play",): "cluster.run(seconds=1) or cluster.run_until(...)",

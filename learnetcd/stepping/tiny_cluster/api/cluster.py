@@ -35,6 +35,7 @@ from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import TinyRun, title_of
 from learnetcd.stepping.tiny_cluster.sources import read_sources
+from learnetcd.views.figures.figure import Figure
 
 MAX_STEPS = 1000
 """How many steps it takes while the clock stands still."""
@@ -309,6 +310,15 @@ class TinyCluster:
             if any(name not in link for link in self._run.moment.cut_links):
                 raise UserError("A TinyCluster heals all links at once. Use heal() or partition().")
         self._perform(Command("heal"))
+
+    def draw(self, picture: str = "now", *, since: Event | None = None) -> Figure:
+        """Draw the cluster `now`, or its run in `space-time`, from the start or since an event."""
+        from learnetcd.views.figures import drawing  # lazy: most runs are never drawn
+
+        if since is not None and since not in self._events(0):
+            raise UserError(f"Expected an event from this cluster's trace(), found {since!r}.")
+        first_step = since.step if since else 0
+        return drawing.draw_beats(self._run, arguments.text("A picture", picture), first_step)
 
     def _send(
         self, verb: RequestVerb, key: str, value: str | None = None, **options: str

@@ -6,9 +6,10 @@ from collections.abc import Mapping, Sequence
 
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.occurrences import Party
-from learnetcd.views.figures.stage.colors import DIM
+from learnetcd.views.figures.stage.colors import DIM, WHITE
+from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.whole_scene.bands import Band, parties
-from learnetcd.views.figures.whole_scene.shapes import SMALL_SIZE, text
+from learnetcd.views.figures.whole_scene.shapes import SMALL_SIZE, rectangle, text, width_of
 from learnetcd.views.figures.whole_scene.sheet import Sheet
 
 CLIENT_SHARE = 0.6
@@ -56,6 +57,15 @@ class Lanes:
         for party, x in self.x.items():
             sheet.shapes.append(text((x, sheet.y + 7), self.names[party], size=9, bold=True))
         sheet.y += NAMES_HEIGHT
+
+    def repeat_names(self) -> None:
+        """Write the names over the lifelines, in a figure that is longer than a screen."""
+        sheet = self._sheet
+        for party, x in self.x.items():
+            box = PixelBox(x, sheet.y + 7, width_of(self.names[party]) + 8, NAMES_HEIGHT - 1)
+            sheet.shapes.append(rectangle(box, WHITE))
+        self.add_names()
+        sheet.y += 3
 
     def add_roles(self, frame: Frame) -> None:
         """Write a row with each member's role, and its term if there is room."""

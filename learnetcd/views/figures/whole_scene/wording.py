@@ -48,6 +48,8 @@ NOTE_GLOSSES = {
 class Wording:
     """Words the marks of one scene, given its beats from the opening on."""
 
+    abbreviates = True
+    """Whether crowded notes lose words, so that they can share a row and fit on a page."""
     votes_are_saved = True
     """Whether a vote's note includes its fsync, which the run then does not report."""
 

@@ -1,0 +1,138 @@
+"""The rows beside each caption of a folded run."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from itertools import groupby
+from operator import attrgetter
+
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.delays import reasons_for_delay
+from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Mark, Note
+from learnetcd.stepping.stage.diagram.packing import pack
+from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS, BeatSection, rows_by_beat
+from learnetcd.stepping.stage.model import Frame
+from learnetcd.stepping.stage.occurrences import Occurrence, Transit
+from learnetcd.util.text import count
+from learnetcd.views.figures.any_run.editing import has_request
+from learnetcd.views.figures.any_run.folding import CAMPAIGNS, story_of
+from learnetcd.views.figures.whole_scene.bands import Band, is_about_a_count
+from learnetcd.views.figures.whole_scene.mentions import Topic, mentions
+from learnetcd.views.figures.whole_scene.sheet import Step
+from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
+
+
+def build_bands(steps: Sequence[Step], order: Sequence[int], everyone: Frame) -> list[Band]:
+    """Select the rows of each step. `everyone` has each member that ever takes part."""
+    beats = [step.beat for step in steps]
+    story = story_of(steps)
+    sections = [_section(step, story, everyone) for step in steps]
+    now = beats[-1].after
+    current = None
+    for step, section in zip(steps, sections, strict=True):
+        if step.is_current:
+            now = step.beat.after
+            current = section
+    # A write that is still traveling would otherwise seem not to have been sent.
+    traveling = {message.id for message in now.messages if message.kind == "entry"}
+    story.update(one.id for one in sent_in(*beats) if one.id in traveling and has_request(one))
+    clock = _Clock(steps, sections[0].backdrop)
+    bands = []
+    for step, rows in zip(steps, rows_by_beat(sections, order, now, current), strict=True):
+        timed = list(clock.with_waits(_select(rows, step, story)))
+        if step.is_current or step is steps[-1]:
+            timed += clock.wait_until(step.beat.after.now_ms, step.beat.last)
+        band = Band(step, [part for row in pack(timed, order, fans=True) for part in _split(row)])
+        shows_tallies = step.is_written and is_about_a_count(band)
+        bands.append(band._replace(footnote=_footnote(band), shows_tallies=shows_tallies))
+    return bands
+
+
+def late_arrows(bands: Sequence[Band]) -> dict[str, int]:
+    """The messages that a level arrow would misplace, each with the step in which it left."""
+    beats = [band.step.beat for band in bands]
+    arrows = (mark for band in bands for mark in band.marks if isinstance(mark, Arrow))
+    drawn = {arrow.id for arrow in arrows if arrow.repeats == 1}
+    items = (item for beat in beats for item in beat.occurrences)
+    visible = (item for item in items if item.id in drawn or not isinstance(item, Transit))
+    late = reasons_for_delay(visible, Backdrop.of(beats[0].before))
+    return {sent.id: sent.step for sent in sent_in(*beats) if sent.id in late}
+
+
+def _section(step: Step, story: Collection[str], everyone: Frame) -> BeatSection:
+    def singled_out(item: Occurrence) -> Occurrence:
+        """The rows count routine messages together, where those of the story would vanish."""
+        if isinstance(item, Transit) and item.is_routine and item.id in story:
+            return item._replace(is_routine=False, repeats=1)
+        return item
+
+    before = step.beat.before
+    occurrences = tuple(map(singled_out, step.beat.occurrences))
+    return BeatSection(
+        Backdrop.of(before).including(everyone), before.now_ms, occurrences, frozenset()
+    )
+
+
+def _select(rows: Sequence[DiagramRow], step: Step, story: Collection[str]) -> list[DiagramRow]:
+    marked = [row for row in rows if row.marks]
+    if step.is_current or (step.is_written and _is_about_routine(step)):
+        return marked
+    missed = _missed_heartbeats([row.marks[0] for row in marked], story)
+    selected = [row for row in marked if row.marks[0].id in story or row.marks[0].id in missed]
+    return marked if step.is_written and not selected else selected
+
+
+def _is_about_routine(step: Step) -> bool:
+    return mentions(Topic.NO_OP, step.beat) or mentions(Topic.REJECTION, step.beat)
+
+
+def _missed_heartbeats(marks: Sequence[Mark], story: Collection[str]) -> set[str]:
+    """For each member that times out, the longest series of heartbeats that it has missed."""
+    lost: list[Arrow] = []
+    missed = set()
+    for mark in marks:
+        if isinstance(mark, Arrow) and (mark.kind, mark.ending) == ("heartbeat", "lost"):
+            lost.append(mark)
+        elif isinstance(mark, Note) and mark.kind in CAMPAIGNS and mark.id in story:
+            own = [arrow for arrow in lost if arrow.receiver == mark.party]
+            if own:
+                missed.add(max(own, key=lambda arrow: arrow.repeats).id)
+    return missed
+
+
+def _split(row: DiagramRow) -> list[DiagramRow]:
+    """A lost arrow on top of a delivered one would look like a lost message that arrives."""
+    if not row.marks or not isinstance(row.marks[0], Arrow):
+        return [row]
+    ending = attrgetter("ending")
+    groups = groupby(sorted(row.marks, key=ending, reverse=True), ending)
+    return [row._replace(marks=tuple(alike)) for _, alike in groups]
+
+
+def _footnote(band: Band) -> str:
+    held = sum(change.kind in CAMPAIGNS for change in changes_in(band.step.beat))
+    omitted = held - sum(note.kind in CAMPAIGNS for note in band.notes)
+    return f"({count(omitted, 'failed election')} left out)" if omitted else ""
+
+
+class _Clock:
+    """Measures the waits between the rows that are drawn."""
+
+    def __init__(self, steps: Sequence[Step], backdrop: Backdrop) -> None:
+        self._now_ms = steps[0].beat.before.now_ms
+        self._ends_ms = {item.id: item.at_ms for step in steps for item in step.beat.occurrences}
+        self._backdrop = backdrop
+
+    def with_waits(self, rows: Sequence[DiagramRow]) -> Iterator[DiagramRow]:
+        for row in rows:
+            (mark,) = row.marks
+            has_no_time = isinstance(mark, Arrow) and (mark.repeats > 1 or mark.ending in UNDER_WAY)
+            if not has_no_time:
+                yield from self.wait_until(self._ends_ms[mark.id], row.step)
+            self._backdrop = row.backdrop
+            yield row
+
+    def wait_until(self, at_ms: int, step: int) -> Iterator[DiagramRow]:
+        if at_ms - self._now_ms >= MIN_WAIT_MS:
+            yield DiagramRow(self._backdrop, step, waited_ms=at_ms - self._now_ms)
+        self._now_ms = max(self._now_ms, at_ms)

@@ -1,0 +1,134 @@
+"""Folding: which occurrences tell the story of a run.
+
+The *news* is what clients see, faults, elections, and all that happens to a request's entry. It is
+drawn with its causes, and nothing else is. So a no-op appears only if something depends on it, as
+when it commits an earlier term's write.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+
+from learnetcd.stepping.stage.diagram.causes import with_causes
+from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
+from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurrence, Party, Transit
+from learnetcd.views.figures.any_run.editing import has_request
+from learnetcd.views.figures.whole_scene.sheet import Step
+from learnetcd.views.figures.whole_scene.thinning import AFTERMATH, changes_in
+
+CAMPAIGNS = ("timed-out", "forced", "pre-campaigned")
+VOTING = ("voted", "pre-voted", "has-newer-log", "has-voted", "has-leader", "ignored", "gave-up")
+ROUTINE = (*AFTERMATH, "queued")
+"""These kinds of change link a cause to its effect, but get no note."""
+UNPROMPTED = ("entry", "heartbeat", "snapshot")
+"""A leader sends these anyway. Their causes would lead back through all of its earlier messages."""
+
+PROMPT_FSYNC_MS = 100
+RIVALRY_MS = 100
+"""Elections that begin within this time can split the vote."""
+
+
+def story_of(steps: Sequence[Step]) -> set[str]:
+    """The IDs of the occurrences to draw."""
+    items = [item for step in steps for item in step.beat.occurrences]
+    news = {id_ for step in steps for id_ in _news_in(step)}
+    news.update(_first_losses(items), _awaited_acknowledgments(items))
+    news.difference_update(id_ for step in steps for id_ in _earlier_elections(step))
+    links = [_without_prompt(item) for item in items]
+    return with_causes(links, news).difference(_implied_changes(items))
+
+
+def _news_in(step: Step) -> Iterator[str]:
+    for item in step.beat.occurrences:
+        if _is_news(item):
+            yield item.id
+    if step.is_written:
+        yield from (subject.removeprefix("message-") for subject in step.beat.subjects)
+
+
+def _is_news(item: Occurrence) -> bool:
+    match item:
+        case NetworkChange():
+            return True
+        case Change(kind="saved") if not item.indexes:  # a term or a vote
+            return False
+        case Change():
+            return item.kind not in ROUTINE and has_request(item)
+        case Transit(phase="held" | "duplicated"):
+            return True
+        case Transit():
+            is_forwarded = item.content.purpose == "forward"
+            return is_forwarded or item.kind in (
+                "request",
+                "response",
+                "vote-request",
+                "crossed-ballot",
+            )
+
+
+def _first_losses(items: Sequence[Occurrence]) -> Iterator[str]:
+    """The messages that are dropped, and the first attempt at each that a known fault stops."""
+    seen: set[Hashable] = set()
+    for item in items:
+        if not isinstance(item, Transit) or item.phase != "lost":
+            continue
+        if not item.causes and not item.is_routine:
+            yield item.id
+        elif item.kind not in ("heartbeat", "heartbeat-reply") and has_request(item):
+            attempt = (item.link, item.kind, item.content)
+            if attempt not in seen or item.kind == "ballot":
+                seen.add(attempt)
+                yield item.id
+
+
+def _awaited_acknowledgments(items: Sequence[Occurrence]) -> Iterator[str]:
+    """Those that arrive while a request's entry is short of a majority, even if it stays so."""
+    awaited: set[tuple[Party, int]] = set()
+    committed = 0
+    for item in items:
+        match item:
+            case Change(kind="saved") if item.indexes and has_request(item):
+                awaited.add((item.party, item.indexes[-1]))
+            case Change(kind="committed" | "learned-commit"):
+                committed = max(committed, item.indexes[-1])
+            case Transit(kind="ack", phase="arrived") if item.content.log_index > committed:
+                if (copy := (item.sender, item.content.log_index)) in awaited:
+                    awaited.remove(copy)
+                    yield item.id
+
+
+def _earlier_elections(step: Step) -> Iterator[str]:
+    """In a step that joins a series of elections, all but the last."""
+    starts = [change for change in changes_in(step.beat) if change.kind in CAMPAIGNS]
+    if step.is_written or step.beat.kind != "timeout" or len(starts) < 2:
+        return
+    kinds = (*CAMPAIGNS, *VOTING, "campaigned", *ELECTION_MESSAGES)
+    for item in step.beat.occurrences:
+        is_earlier = item.at_ms < starts[-1].at_ms - RIVALRY_MS
+        if is_earlier and isinstance(item, Change | Transit) and item.kind in kinds:
+            yield item.id
+
+
+def _without_prompt(item: Occurrence) -> Occurrence:
+    if isinstance(item, Transit) and item.kind in UNPROMPTED and item.causes:
+        return item._replace(causes=())
+    return item
+
+
+def _implied_changes(items: Sequence[Occurrence]) -> Iterator[str]:
+    """The changes that go without saying, such as an append whose fsync follows at once."""
+    appends: dict[tuple[Party, int], Change] = {}
+    for item in items:
+        match item:
+            case Change(kind="appended"):
+                appends[item.party, item.indexes[-1]] = item
+            case Change(kind="saved") if item.indexes:
+                for index in item.indexes:
+                    append = appends.pop((item.party, index), None)
+                    if append and item.at_ms - append.at_ms < PROMPT_FSYNC_MS:
+                        yield append.id
+            case Change(kind="lost-entries" | "discarded"):
+                for index in item.indexes:
+                    appends.pop((item.party, index), None)
+            case Change() if item.kind in (*ROUTINE, "saved"):
+                yield item.id
