@@ -256,6 +256,7 @@ format: $(VENV)/installed-test
 picture: $(VENV)/installed-dev
 	$(BIN)/python -m learnetcd_lessons.terminal.output
 	cp lessons/learnetcd_lessons/chapters/the_tiny_edition/faults/outputs/11.svg docs/fault-test.svg
+	cp lessons/learnetcd_lessons/chapters/the_architecture_of_etcd/outputs/1.svg docs/five-parts.svg
 	$(BIN)/python -m learnetcd_lessons.content.shipped_scenes
 	rm -f notebooks/*.ipynb
 	$(BIN)/python -m learnetcd_lessons.jupyter.notebook notebooks

@@ -57,7 +57,7 @@ GAP_Y = 343
 ETCD_PARTS = (
     Part("gRPC server", "runs a handler per request", PLACES[HTTP], "2"),
     Part("applier", "applies entries,\none at a time", APPLIER, "24"),
-    Part("lessor", "tracks the leases", LESSOR, "15"),
+    Part("lessor", "tracks the leases", LESSOR, "24"),
     Part("watchers", "report each change", WATCHERS, "11"),
     Part("key index", "finds a key's revisions", KEY_INDEX, "23"),
     Part("backend", "buffers recent writes", BACKEND, "22"),
