@@ -68,14 +68,14 @@ changes described, one after the other. A client then sends a write to S1. What 
             setup=FIVE,
             start="elect S1; crash S4; crash S5",
             then=f"change S1 -S5; settle; change S1 +S6; settle; {WRITE}",
-            why="the three running members are a quorum of four, and also of five",
+            why="three are a majority of four members, and also of five",
         ),
         Round(
             "All three members are running. S4 is added, and then S5. Neither has been started.",
             write_outcome_options(3),
             start="elect S1",
             then=f"change S1 +S4; settle; change S1 +S5; settle; {WRITE}",
-            why="three running members are a quorum of four, and also of five",
+            why="three are a majority of four members, and also of five",
         ),
         Round(
             "There are two members, and S2 is down. The operator tries to remove S2.",
