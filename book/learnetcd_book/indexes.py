@@ -29,6 +29,7 @@ from learnetcd_lessons.content import claims, lesson, v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.course import LAB_CHAPTER, LAB_TIME, MAIN_ROUTE, PATHS, listed_routes
 from learnetcd_lessons.content.glossary import GLOSSARY
+from learnetcd_lessons.content.raft_page import raft_page
 from learnetcd_lessons.search import chinese
 
 TRACING = ("elections", "replication", "membership", "storage", "clients")
@@ -107,12 +108,15 @@ def rule_list() -> str:
     broken = {
         (broken_rule.rule, broken_rule.clause): broken_rule for broken_rule in BROKEN_RULES.values()
     }
+    taught_in = {guard.switch: guard.chapter for guard in raft_page().guards}
     for field, rule in rules():
         lines += [f"## To {rule.name}", "", f"{rule.citation}. Checked in `{rule.source}`.", ""]
         for clause in rule.clauses:
             item = f"- **{clause.name}.**"
             if broken_rule := broken.get((field, clause.name)):
                 item += f" Without it (`rule {broken_rule.name} off`): {broken_rule.sentence}"
+                if number := taught_in.get(broken_rule.name):
+                    item += f" See {link(chapter_by_number(number))}."
             lines.append(item)
         citing_chapters = [
             chapter for chapter in chapters() if rule.source in chapter.text("lesson.md")

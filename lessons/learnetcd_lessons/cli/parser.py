@@ -46,6 +46,7 @@ EXAMPLES = """\
 examples:
   learnetcd lesson search quorum loss     find a section, a scene or a term
   learnetcd lesson check vote --watch     check an exercise on every save
+  learnetcd lesson rules                  review Raft on one page
   learnetcd lesson errors                 look up etcd's error messages
   learnetcd lesson v2                     read the appendix on the v2 API
   learnetcd lesson path operator          follow the path for operators

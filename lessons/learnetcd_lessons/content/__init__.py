@@ -3,5 +3,5 @@
 Modules, in reading order: `glossary`, `merge_sources`, `first_edition`, `chapter`, `lesson`,
 `definitions`, `markup`, `tables`, `transcripts`, `claims`, `syntax`, `source_file`, `adaptation`,
 `answer`, `splice`, `worked`, `walk`, `editor`, `course`, `shipped_scenes`, `released_stubs`,
-`unnumbered`, `offers`, `v2_appendix`, `briefing`.
+`unnumbered`, `raft_page`, `offers`, `v2_appendix`, `briefing`.
 """

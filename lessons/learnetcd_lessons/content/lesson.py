@@ -62,7 +62,7 @@ EMPHASIS = re.compile(r"(^    [^\n]*|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S
 LINK = re.compile(r"(^    .*$|`[^`]+`)|\[([^\]]+)\]\((https?://[^)]+)\)", re.M)
 """Matches either code or a link."""
 PAGE_LINK = re.compile(r"\[([^\]]+)\]\((\w+\.ipynb)\)")
-"""A link to an unnumbered page."""
+"""A link to a page of the course."""
 QUOTATION = re.compile(r"^>.*(?:\n>.*)*", re.M)
 ITEM = re.compile(r"^(?:- |\d+\. )", re.M)
 TABLE = re.compile(r"^\|.*\|(?:\n\|.*\|)+$", re.M)
@@ -454,11 +454,18 @@ def format_for_terminal(text: str, width: int = 0) -> str:
     # In EMPHASIS and LINK, the first group is code, which stays as it is.
     text = EMPHASIS.sub(lambda match: match[1] or match[3], text)
     text = QUOTATION.sub(lambda match: _format_quotation(match[0]), text)
-    text = PAGE_LINK.sub(r'"\1"', text)
+    text = without_page_links(text)
     text = LINK.sub(lambda match: match[1] or f"{match[2]} ({match[3]})", text)
     if width:
         return TABLE.sub(lambda match: format_columns(match[0], width), text)
     return TABLE.sub(lambda match: format_as_list(match[0]), text)
+
+
+def without_page_links(text: str) -> str:
+    """Replace each link to a page of the course with its text, in quotes if that is a title."""
+    return PAGE_LINK.sub(
+        lambda link: link[1] if link[1].startswith("chapter ") else f'"{link[1]}"', text
+    )
 
 
 def _format_quotation(quotation: str) -> str:

@@ -48,7 +48,10 @@ def markdown(*, runs: bool = True) -> str:
         code = listing(beats()[number]) if runs else step["line"]
         if "part" in step:
             texts.append(f"### {step['part']}")
-        texts += [f"**{step['caption']}** {step['why']}", f"```python\n{code}\n```"]
+        paragraph = f"**{step['caption']}**"
+        if not step.get("is_basic"):
+            paragraph += f" {step['why']}"
+        texts += [paragraph, f"```python\n{code}\n```"]
     return "\n\n".join(texts)
 
 

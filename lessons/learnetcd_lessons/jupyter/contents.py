@@ -55,7 +55,8 @@ def course_contents(progress: Progress | None) -> str:
         if course.LAB_CHAPTER in route.numbers:
             rows.append(_lab_row(progress))
         paragraphs += [f"## {route.heading}", route.advice, line_break.join(rows)]
-    paragraphs.append(f"For reference: {unnumbered.ERRORS.link()} and {unnumbered.V2.link()}.")
+    references = ", ".join(page.link() for page in unnumbered.REFERENCES)
+    paragraphs.append(f"For reference: {references}.")
     text = "\n\n".join(paragraphs)
     if progress is None or progress.folder.is_relative_to(workspace.BROWSER_DRIVE):
         return text

@@ -33,10 +33,9 @@ from learnetcd_lessons.content.chapter import (
     exercise_names_in_text,
 )
 from learnetcd_lessons.content.unnumbered import (
-    ERRORS,
     FAULT_TEST,
     PAGES,
-    V2,
+    REFERENCES,
     UnnumberedPage,
     with_tutorials,
 )
@@ -151,7 +150,7 @@ class NotebookFile:
 
 def notebook_files(lessons_dir: Path) -> list[NotebookFile]:
     """Return the notebooks of a folder in reading order, whether or not they exist."""
-    pages = (*with_tutorials(chapters()), ERRORS, V2)
+    pages = (*with_tutorials(chapters()), *REFERENCES)
     return [NotebookFile(lessons_dir, page) for page in pages]
 
 

@@ -19,7 +19,7 @@ INDENTED = re.compile(r"^    .*(?:\n+    .*)*", re.M)
 def prose_markdown(text: str) -> str:
     """Remove our own markup, turn tables into lists, and spell out the addresses of links."""
     text = lesson.strip_markup_roles(text)
-    text = lesson.PAGE_LINK.sub(r'"\1"', text)
+    text = lesson.without_page_links(text)
     text = lesson.LINK.sub(lambda match: match[1] or f"{match[2]} ({match[3]})", text)
     return lesson.TABLE.sub(lambda match: format_as_list(match[0]), text)
 

@@ -44,7 +44,7 @@
   show raw: set text(font: "DejaVu Sans Mono")
   show raw.where(block: false): set text(size: 1.03em)
   // A reader could not tell whether a line break within a flag stands for a space.
-  show raw.where(block: false): it => { show regex("--[\w-]+"): box; it }
+  show raw.where(block: false): it => { show regex("--[\w-]+(=\w*)?"): box; it }
   show footnote.entry: set text(size: 8pt)
   show footnote.entry: set par(justify: false)
   show heading: set par(justify: false)
@@ -122,6 +122,7 @@
 
 #let chapter(number, name, summary) = {
   opening([Chapter #number], [#number], name)
+  [#metadata(none)#label("chapter-" + number)]
   chapter-number.update(number)
   figure-number.update(0)
   block(width: 100%, below: 1.6em, inset: (bottom: 1em), stroke: (bottom: hairline), {

@@ -1,0 +1,1 @@
+"""The reference page that has Raft's state, messages and rules."""
