@@ -1,6 +1,7 @@
 """What a student sees around an exercise: its hints, our solution, and no later answer."""
 
 import ast
+import re
 
 import pytest
 
@@ -74,10 +75,39 @@ def handle_vote_request(self, candidate, request):
 
 
 def test_a_strict_voters_stall_is_blamed_on_the_denied_vote_and_not_on_its_timer(lesson_folder):
-    sentence = check(lesson_folder, "3.6", STRICT_VOTER).sentence
-    assert "RequestVote(last_index=3, last_term=4)" in sentence
-    assert "whatever its length" in sentence
-    assert "timer" not in sentence
+    result = check(lesson_folder, "3.6", STRICT_VOTER)
+    voter, beat = blamed_call(result)
+    request = re.search(
+        r"(S\d) sends RequestVote\(last_index=(\d+), last_term=(\d+)", result.sentence
+    )
+    (candidate,) = (each for each in beat["after"]["members"] if each["name"] == request[1])
+    assert beat["caption"].startswith(f"{voter['name']} receives a vote request from {request[1]}")
+    assert request.group(2, 3) == (str(candidate["last_index"]), str(candidate["log"][-1]["term"]))
+    assert "ends with entry {index} of term {term}".format(**voter["log"][-1]) in result.sentence
+    assert "whatever its length" in result.sentence
+    assert "timer" not in result.sentence
+
+
+def blamed_call(result):
+    """Return the member that the text blames, and the beat on which the film opens."""
+    number = result.film["number"]
+    beat = result.film["beats"][number]
+    (name,) = re.findall(rf"In step {number}, your method goes wrong on (S\d)", result.sentence)
+    assert beat["code"]["member"] == name
+    return next(each for each in beat["after"]["members"] if each["name"] == name), beat
+
+
+@pytest.mark.parametrize(
+    ("id_", "old", "new"),
+    [
+        ("7.5", "(True, index)", "(True, index - 1)"),
+        ("8.6", "term_at(index)", "term_at(self.commit_index)"),
+        ("12.6", "if agrees else", "if False else"),
+    ],
+)
+def test_the_text_describes_the_call_on_which_the_film_opens(id_, old, new, lesson_folder):
+    _, beat = blamed_call(check(lesson_folder, id_, answer(id_).replace(old, new)))
+    assert beat["code"]["function"] == exercise_by_id(id_)[1].function
 
 
 def test_a_listing_names_the_class_of_each_of_its_methods():

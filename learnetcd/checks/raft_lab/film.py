@@ -8,12 +8,12 @@ connects them.
 import re
 from collections.abc import Container, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from itertools import product, takewhile
 from typing import Any
 
 from learnetcd.checks.raft_lab.advice import find_cause
-from learnetcd.checks.raft_lab.cluster import Cluster, Packet, Step
+from learnetcd.checks.raft_lab.cluster import Cluster, Event, Packet, Step
 from learnetcd.checks.raft_lab.guard import ENDLESS_LOOP, Program
 from learnetcd.checks.raft_lab.history import Finding, History, Moment
 from learnetcd.checks.raft_lab.member import INTERFACE, Member
@@ -27,6 +27,7 @@ from learnetcd.util.text import join_with_and
 
 HEALTHY_BEATS = 16
 """How much of a healthy network's long failure to make progress is shown."""
+MAX_HEALTHY_BEATS = 48
 MAX_RECORDS = 3
 MAX_MESSAGES = 2
 MISTAKE = "mistake"
@@ -48,6 +49,8 @@ class Film:
     advice: str
     """What went wrong first, and the rule that forbids it, as far as the run shows them."""
     rule: str
+    beat_numbers: dict[Event, int] = field(default_factory=dict)
+    """The beat that shows each event."""
 
 
 @dataclass(frozen=True)
@@ -78,13 +81,18 @@ def verdict(failure: Failure | RetryFailure) -> str:
 
 
 def record(
-    program: Program, failure: Failure, suspects: Sequence[str] = (), method: str = ""
+    program: Program,
+    failure: Failure,
+    suspects: Sequence[str] = (),
+    method: str = "",
+    must_show: Event | None = None,
 ) -> Film:
     """Replay a failure in front of a camera. `suspects` are lines of code to point out.
 
     If the student has written only one `method` of our Raft, each step that runs it shows it.
+    A stall is filmed for longer if that lets it reach the event `must_show`.
     """
-    camera = Camera(Cluster(program, failure.setup), failure, method)
+    camera = Camera(Cluster(program, failure.setup), failure, method, must_show)
     program.around_call = camera.trace
     with program.watchdog():
         replay(camera.cluster, failure.events, failure.goal, camera.on_healing)
@@ -95,15 +103,20 @@ def record(
     rule = cause.rule if cause else ""
     code = camera.blame(suspects)
     camera.add_verdict(advice, code)
-    return Film(failure.test.name, camera.beats(), fault_beats, advice, rule)
+    numbers = {shot.step.event: number for number, shot in enumerate(camera.shots) if shot.step}
+    return Film(failure.test.name, camera.beats(), fault_beats, advice, rule, numbers)
 
 
 class Camera:
     """Takes a shot after each step of a cluster."""
 
-    def __init__(self, cluster: Cluster, failure: Failure, method: str = "") -> None:
+    def __init__(
+        self, cluster: Cluster, failure: Failure, method: str = "", must_show: Event | None = None
+    ) -> None:
         self.cluster = cluster
         self.method = method
+        self.must_show = must_show
+        """An event that has yet to be filmed."""
         self.failure = failure
         self.animation = Animation(cluster.names)
         self.absent: list[str] = []
@@ -129,7 +142,8 @@ class Camera:
     def is_full(self) -> bool:
         """Whether the film is long enough."""
         has_healed = self.healed_at > 0
-        return has_healed and len(self.shots) > self.healed_at + HEALTHY_BEATS
+        limit = MAX_HEALTHY_BEATS if self.must_show else HEALTHY_BEATS
+        return has_healed and len(self.shots) > self.healed_at + limit
 
     # -- during the run ------------------------------------------------------------------------
 
@@ -177,6 +191,8 @@ class Camera:
             self._forget_votes(member)
             caption += f" Its vote for {vote} is not on its disk."
         self.shots.append(self._shot(member, step, caption))
+        if event == self.must_show:
+            self.must_show = None
 
     def _forget_votes(self, member: Member) -> None:
         voter = member.name, member.term

@@ -3,5 +3,5 @@
 Each answer is thus graded without the student's others, and cannot fail for a later chapter's rule.
 
 Modules, in reading order: `check`, `mistake`, and one for each class: `raft`, `wal`, `member`.
-`arguments` and `examples` explain the failures of Raft's methods.
+`arguments`, `wrong_calls` and `examples` explain the failures of Raft's methods.
 """

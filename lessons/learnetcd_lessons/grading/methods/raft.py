@@ -20,6 +20,7 @@ from learnetcd_lessons.grading.edited_raft import TESTS, with_walk_names
 from learnetcd_lessons.grading.methods.arguments import find_wrong_argument
 from learnetcd_lessons.grading.methods.examples import follower_example
 from learnetcd_lessons.grading.methods.mistake import Mistake
+from learnetcd_lessons.grading.methods.wrong_calls import film_wrong_call
 
 NO_OP = 'self.propose("")  # §8: committing this no-op also commits all earlier entries'
 HEARTBEAT = "self.broadcast_append()  # this run leaves out the no-op, to be shorter"
@@ -54,14 +55,15 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
                 return wrong_call
             program, failure = _without_no_op(program, tests) or (program, failure)
         failure = with_walk_names(program, _with_writes_in_order(failure))
-    film = record(program, failure, method=exercise.function)
+    # A stall shows up far from its cause, often in one of our methods.
+    if wrong_call and (failure.error.title == PROGRESS or is_compaction):
+        film = film_wrong_call(exercise, program, failure, wrong_call.text)
+    else:
+        film = record(program, failure, method=exercise.function)
     beats = [beat if beat.label == MISTAKE else replace(beat, why="") for beat in film.beats[1:]]
     advice = film.advice.replace("Reread ", "See the Raft paper, ")
     if failure.test not in STAGES["snapshots"]:
         advice = advice.removesuffix(EMPTY_LOG)
-    # A stall shows up far from its cause, often in one of our methods.
-    if wrong_call and (failure.error.title == PROGRESS or is_compaction):
-        advice = f"Here is one call that goes wrong. {wrong_call.text}"
     text = f"{verdict(failure)}\n{advice}".strip()
     if has_snapshots:
         text += f"\n{SNAPSHOTS}"
