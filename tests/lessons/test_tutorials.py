@@ -126,25 +126,51 @@ def insert_above(code, line, addition):
     return code.replace(line, addition.replace("\n", f"\n{margin}") + line)
 
 
-def test_an_increment_in_the_store_loses_no_update(run):
+@pytest.mark.parametrize(
+    ("old", "new", "verdict"),
+    [
+        ("", "", "Passed"),
+        ('"increment"', '"other"', "Not yet: .*/likes is 'increment'"),
+        ("count + 1", "10", "Not yet: .*/likes is '10'"),
+        ("count + 1", "42", "Not yet: after ten visits, the counter is '42'"),
+        ("str(", "(", "Not yet: .*must be strings"),
+        ("1))", "1)); return self.put(request)", "Not yet: .*a watcher would miss it"),
+        ("1))", "1)); self.apply(request)", "Not yet: .*the index is 3"),
+        ("1))", "1)); self.apply(request); return", "Not yet: .*returns None"),
+    ],
+)
+def test_an_increment_gets_a_verdict(old, new, verdict, run):
     code, answer = your_turn("server")
-    changed = insert_above(code, 'if request.method == "GET":', answer)
-    output = run_cell(Cell(changed), run("server")[0])
-    assert output.value == "10"
-    assert indent(output.text, "    ") in PAGES["server"].text()
+    changed = insert_above(code, 'if request.method == "GET":', answer.replace(old, new))
+    assert re.match(verdict, run_cell(Cell(changed), run("server")[0]).text)
 
 
-def test_a_constant_in_place_of_an_increment_is_visible(run):
-    code, _ = your_turn("server")
-    wrong = 'if request.value == "increment":\n    request = Request("PUT", request.key, "10")\n'
-    changed = insert_above(code, 'if request.method == "GET":', wrong)
-    assert "likes: 10" in run_cell(Cell(changed), run("server")[0]).text
+@pytest.mark.parametrize(
+    ("name", "call", "function"),
+    [
+        ("server", 'curl(address, "/v2/keys/visits")', "`curl`"),
+        ("server", "curl(address, path, put=f", "`curl`"),
+        ("server", "stream.receive_some()", "`receive_some`"),
+        ("member", 'leader.submit(Request("GET"', "`submit`"),
+    ],
+)
+def test_a_missing_await_gives_one_short_error_that_suggests_it(name, call, function, run):
+    (code,) = (cell.code for cell in cells_of(name) if f"await {call}" in cell.code)
+    names = run(name)[0] | {"__name__": "__main__"}
+    with pytest.raises((TypeError, AttributeError)) as raised:
+        run_cell(Cell(code.replace(f"await {call}", call)), names)
+    lines = raised.value._render_traceback_()
+    assert 3 <= len(lines) <= 4
+    assert lines[-1] == f"Is `await` missing before a call of {function}?"
 
 
-def test_an_increment_that_stores_a_number_is_reported(run):
-    code, answer = your_turn("server")
-    changed = insert_above(code, 'if request.method == "GET":', answer.replace("str(", "("))
-    assert "must be strings" in run_cell(Cell(changed), run("server")[0]).text
+def test_a_mistake_of_ten_clients_is_raised_once(run):
+    async def visitor(_address):
+        raise KeyError("node")
+
+    with pytest.raises(KeyError) as raised:
+        run("server")[0]["count_visits"](visitor)
+    assert raised.value.__context__ is None
 
 
 def cells_without_unix(name):

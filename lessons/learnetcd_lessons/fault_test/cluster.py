@@ -37,6 +37,7 @@ from learnetcd_lessons.fault_test import launcher
 from learnetcd_lessons.fault_test.corruption import Corruption, corrupt
 from learnetcd_lessons.fault_test.history import MEMBERS, Change, History, Kind, Operation
 from learnetcd_lessons.fault_test.network import HOST, Network
+from learnetcd_lessons.jupyter.tasks import run_tasks
 
 KEY = "/v2/keys/list"
 REQUEST_TIMEOUT_S = 2
@@ -77,14 +78,9 @@ def run_cluster(program: str | Path, main: Callable[[ProcessCluster], Awaitable[
 
     with TemporaryDirectory(prefix="learnetcd-") as data_dir:
         try:
-            return trio.run(run, Path(data_dir))
-        except BaseExceptionGroup as group:
-            error: BaseException = group
-            while isinstance(error, BaseExceptionGroup):  # each nursery adds a layer
-                error = error.exceptions[0]
-    if isinstance(error, KeyboardInterrupt):
-        raise _Interrupt("Interrupted. The members have been stopped.")
-    raise error
+            return run_tasks(run, Path(data_dir))
+        except KeyboardInterrupt:
+            raise _Interrupt("Interrupted. The members have been stopped.") from None
 
 
 def program_folder(program: object) -> Path:

@@ -4,7 +4,7 @@ Modules, in reading order: `rule_comparison`, `prediction`, `pictures`, `cell_ou
 `cell_source`, `workspace`, `checker`, `prose`, `layout`, `contents`, `progress_view`,
 `cells`, `cards`, `host_form`, `notebook`, `notebook_file`, `dot_program`, `programs`, `lab`,
 `plot_output`, `plots`, `plot_slider`, `lab_server`, `kernel_specs`, `snap_browser`,
-`kernel_startup`.
+`kernel_startup`, `tasks`.
 
 The package `real_members` runs the cells that start real processes.
 """
