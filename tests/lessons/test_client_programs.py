@@ -3,6 +3,7 @@
 An author can begin with the weathers and the judge of one of them.
 """
 
+import re
 from collections.abc import Callable
 
 import pytest
@@ -13,6 +14,7 @@ from learnetcd_lessons.checks.client_programs.watchdog import StopProgram
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused, first_mistake
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario, Hints
 from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import exercise_by_id
 
 NO_FAULTS = ClientScenario("calm", "elect S1; settle")
 HINTS = Hints("?", "", "")
@@ -271,3 +273,17 @@ def test_a_client_supports_v3():
 def test_a_balance_that_is_not_an_integer_gets_feedback(balance: str):
     mistake, _ = first_mistake(TRANSFER, lambda client, me: client.v3_put("ann", balance))
     assert "other than an integer" in mistake
+
+
+@pytest.mark.parametrize(
+    ("tries", "expected"), [(4, "none of its reads"), (999, "results vary: .*primary=bern")]
+)
+def test_a_loop_is_not_blamed_for_a_stale_value_that_it_ignored(tries, expected):
+    def read_own_write(etcd, me):
+        etcd.put("primary", me)
+        values = (etcd.get("primary", serializable=True) for _ in range(tries))
+        return me if me in values else None
+
+    mistake, _ = first_mistake(exercise_by_id("9.6")[1], read_own_write)
+    assert re.search(expected, mistake)
+    assert "when it answered" not in mistake

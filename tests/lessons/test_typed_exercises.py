@@ -93,6 +93,32 @@ def test_a_natural_mistake_is_described_and_can_be_taken_back(name):
     assert (learner.decisions, learner.goal, learner.printed) == at_start
 
 
+@pytest.mark.parametrize(
+    ("name", "lines", "reason"),
+    [
+        ("7.no_check", "elect S2, put x 2", "No two logs have different entries"),
+        ("8.figure_eight", "elect S2", "No two logs have different entries"),
+        ("9.too_early", "crash S1, elect S2, get S2 x", "S2, already knows that x=1"),
+        ("9.too_early", "crash S1, elect S2, get x --endpoints=S2", "S2, already knows that x=1"),
+    ],
+)
+def test_an_attempt_that_breaks_nothing_is_told_why(name, lines, reason):
+    learner = Learner(name)
+    learner.type(f"{ELECT}, put x 1, {lines}")
+    assert reason in learner.goal.note
+
+
+def test_a_leader_that_has_lost_its_commit_index_is_not_said_to_know_it():
+    learner = Learner("9.too_early")
+    learner.type(f"{ELECT}, put x 1, sleep 0.1, crash S2, restart S2, time out S2, sleep 0.1")
+    assert learner.goal.note.startswith("Nothing is broken yet.")
+
+
+def test_each_exercise_that_names_its_disabled_rule_describes_an_attempt():
+    exercises = [each for each in TYPED.values() if isinstance(each, BreakIt)]
+    assert [each.name for each in exercises if not (each.progress or each.is_rule_hidden)] == []
+
+
 def test_a_run_can_still_pass_after_a_setback():
     learner = Learner("9.foo_bar_foo")
     learner.type(f"{ELECT}, put x foo, put x bar")

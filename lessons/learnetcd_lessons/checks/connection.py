@@ -176,7 +176,9 @@ class Connection(DirectConnection):
         retries = REQUESTS_PER_FAULT * len(self.fault_log)
         limit = MAX_REQUESTS + min(polls, POLLING_REQUESTS) + retries
         if self._requests > limit:
-            last = describe_last(self.runner.world.clients[self._last_request_id])
+            records = self.runner.world.clients.values()
+            name = self.runner.world.clients[self._last_request_id].client
+            last = describe_last([record for record in records if record.client == name])
             raise StopProgram(f"your program is still running after {limit} requests. {last}")
         self._advance(f"Before your request {self._requests}")
         return f"request {self._position}"

@@ -89,6 +89,15 @@ def describe_leaders(run: Run) -> str:
     return Setback(f"{wins[-2]}, but {wins[-1]}.")
 
 
+def describe_agreement(run: Run) -> str:
+    """After a change of leader, say if the logs lack the conflict that an exercise needs."""
+    world = run.world
+    are_all_running = len(world.alive_ids) == len(world.member_ids)
+    if len(leaders(run)) > 1 and are_all_running and not world_queries.has_conflict(world):
+        return "No two logs have different entries at the same index."
+    return ""
+
+
 def describe_last_read(run: Run) -> str:
     """Say why the last read that found a key was allowed to, in a run without a stale one."""
     found = reads(run)
@@ -99,7 +108,7 @@ def describe_last_read(run: Run) -> str:
         case V3Request(message=RangeRequest(serializable=True)) | KeyRequest(read=ReadKind.LOCAL):
             return Setback("Only a linearizable read counts, because any other may be stale.")
     name = member_name(read.record.member)
-    return Setback(f"{name} returned {read.key}={read.value}, which was correct.")
+    return Setback(f"{name} returned {read.key}={read.value}, which missed no acknowledged write.")
 
 
 def successful_v2_requests(run: Run) -> list[tuple[ClientRecord, Event]]:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from itertools import pairwise
 
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator import world_queries
 from learnetcd_lessons.chapters.linearizable_reads.own_write_checks import (
     OWN_WRITE_FAULTS,
     applied_index,
@@ -29,6 +31,7 @@ from learnetcd_lessons.checks.exercise import (
 from learnetcd_lessons.checks.goals import (
     Setback,
     describe_last_read,
+    leaders,
     reads,
     value_at,
     writes,
@@ -186,6 +189,25 @@ third client now reads x. What does it get?
 
 # --- break it -------------------------------------------------------------------------------------
 
+
+def describe_leaders_knowledge(run: Run) -> str:
+    """Say if the leader is in no position to miss the last write."""
+    last_read = describe_last_read(run)
+    acknowledged = writes(run)
+    leader = world_queries.leader_of_latest_term(run.world)
+    has_tried = bool(last_read) or len(leaders(run)) > 1
+    if not (acknowledged and leader and has_tried):
+        return last_read
+    write = max(acknowledged, key=applied_index)
+    if world_queries.commit_index(run.world, leader) < applied_index(write):
+        return last_read
+    reason = (
+        f"The leader, {member_name(leader)}, already knows that {write.key}={write.value} is "
+        "committed, so a linearizable read includes it."
+    )
+    return Setback(f"{last_read} {reason}".lstrip())
+
+
 TOO_EARLY = BreakIt(
     name="too_early",
     letter="c",
@@ -217,7 +239,7 @@ As in chapter 6, members don't store their commit index.
     disabled_rule="own-entry-before-read",
     invariant="fresh reads",
     max_commands=6,
-    progress=describe_last_read,
+    progress=describe_leaders_knowledge,
 )
 
 # --- code -----------------------------------------------------------------------------------------

@@ -11,7 +11,6 @@ from learnetcd_lessons.checks.client_programs.requests import (
     ME,
     header_revision,
     own_requests,
-    range_requests,
     request_number,
 )
 from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS
@@ -38,7 +37,13 @@ def check_reads_own_write(run: Run, result: object) -> str:
     if not matching:
         return f"your program returned {result!r}, but none of its reads returned that value."
     if all(applied_index(read) < applied_index(own_writes[0]) for read in matching):
-        return f"your program returned {result!r} from a member that had not applied your write."
+        stale = matching[-1].record
+        return (
+            f"your program returned {result!r} from a member that had not applied your write. "
+            f"Your write created revision {header_revision(own_writes[0].record)}, but "
+            f"{member_name(stale.member)} was at revision {header_revision(stale)} when it "
+            f"answered request {request_number(run, stale)}."
+        )
     return ""
 
 
@@ -66,13 +71,11 @@ def explain_own_write(run: Run) -> str:
     if len(current) > 3:  # the program kept reading after it had a valid result
         if current[-1].value != ME:
             newer = current[-1].value
-            return f"Another client has written {newer!r} since, which is a valid result."
+            return (
+                f"Another client has written {newer!r} since, which is a valid result. Your own "
+                "value will never come back."
+            )
         return f"{created}, and a member at that revision or a later one has applied it."
-    if range_requests(last.request) and all(read.record != last for read in current):
-        return (
-            f"{created}, but {member_name(last.member)} was at revision {header_revision(last)} "
-            f"when it answered your last read (request {request_number(run, last)})."
-        )
     return ""
 
 

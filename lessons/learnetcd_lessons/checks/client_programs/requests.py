@@ -15,6 +15,8 @@ ME = "me"
 """The name by which the program identifies itself."""
 PROGRAM = "Your program"
 """Its name as a client, in a run's pictures."""
+QUOTED_REQUESTS = 3
+"""Enough for a load balancer to reach each member."""
 
 
 def own_requests(run: Run) -> list[ClientRecord]:
@@ -45,12 +47,21 @@ def own_revisions(run: Run) -> dict[int, ClientRecord]:
     }
 
 
-def describe_last(record: ClientRecord) -> str:
-    """Quote the last request of a program that was stopped, with its error or its result."""
-    if error := error_of(record):
+def describe_last(records: list[ClientRecord]) -> str:
+    """Quote the last request of a program that was stopped, with its error or its results."""
+    last = records[-1]
+    if error := error_of(last):
         return f"The last one failed: {error}"
-    result = response_text(record.request, record.answer) if record.answer else "no response"
-    return f"The last one was `{request_text(record.request)}`, with the result: {result}."
+    # Members can disagree. If we quoted only one result, the program would seem to be stuck on it.
+    results = dict.fromkeys(
+        response_text(record.request, record.answer) if record.answer else "no response"
+        for record in records[-QUOTED_REQUESTS:]
+        if record.request == last.request and not error_of(record)
+    )
+    quote = f"The last one was `{request_text(last.request)}`"
+    if len(results) > 1:
+        return f"{quote}, whose results vary: {'; '.join(results)}."
+    return f"{quote}, with the result: {next(iter(results))}."
 
 
 def is_write(request: Request) -> bool:

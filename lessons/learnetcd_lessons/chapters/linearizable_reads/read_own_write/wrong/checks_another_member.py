@@ -1,4 +1,4 @@
-# gets: when it answered your last read
+# gets: when it answered request
 def read_own_write(etcd, me):
     revision = etcd.put("primary", me)
     while etcd.txn(then=[get("primary", serializable=True)]).revision < revision:
