@@ -15,8 +15,7 @@ from learnetcd.stepping.stage import Stage
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content.chapter import chapters
-from learnetcd_lessons.grading import answer_sheet
-from learnetcd_lessons.terminal.pages import played
+from learnetcd_lessons.terminal.pages import played, played_round
 from tests.lectures.helpers import rehearsed_lecture
 from tests.tiers import IS_LONG
 
@@ -45,7 +44,7 @@ def scene_runs(load: Callable, argument: object) -> list[Session]:
 
 
 def prediction_runs(exercise: Predict) -> list[Session]:
-    return [played(answer_sheet.question_to_scene(question)) for question in exercise.rounds]
+    return [played_round(question) for question in exercise.rounds]
 
 
 def lecture_runs(name: str) -> list[Session]:

@@ -221,9 +221,8 @@ def test_a_wrong_prediction_is_explained_in_at_most_five_lines():
         assert isinstance(exercise, Predict)
         for round_ in exercise.rounds:
             run, asked_at = answer_sheet.play_round(round_)
-            option = round_.options[answer_sheet.correct_option_index(round_, run.world)]
             narration = run.narrate_decisive_events(
-                asked_at, answer_sheet.deciding_step(option, run, asked_at)
+                asked_at, answer_sheet.deciding_step(round_, run, asked_at)
             )
             assert 1 <= len(narration) <= 5
             assert "nothing else happened" not in narration[0]

@@ -58,8 +58,8 @@ def test_a_wrong_answer_opens_a_player_unless_the_next_cell_has_that_run(lesson:
         card.answer(letter)
         players[text] = [player.session.view().scene for player in card.children[1:]]
     assert players == {
-        "After a few milliseconds.": [],
-        "After about 600 ms.": [],
+        "After 20 ms.": [],
+        "After 35 ms.": [],
         "At once, because it was first.": ["empty-log-refused"],
     }
 

@@ -273,6 +273,8 @@ class Round:
     """The picture that the question is about, as in a scene's header. The learner cannot switch."""
     outcome: str = field(default="", kw_only=True)
     """A caption that shows the whole replay as one step, if its last step would hide the answer."""
+    decided_by: str = field(default="", kw_only=True)
+    """The condition that ends the replay's closing wait. By default, the correct option's."""
 
 
 def with_course_defaults(setup: str) -> str:

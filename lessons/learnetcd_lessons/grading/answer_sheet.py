@@ -30,6 +30,7 @@ from zlib import crc32
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.seeded_random import draw
+from learnetcd.stepping.simulator.invariants import InvariantChecker
 from learnetcd.stepping.simulator.language import conditions
 from learnetcd.stepping.simulator.language.scene_file import Scene, parse
 from learnetcd.stepping.simulator.language.scene_runner import SceneRunner, start_scene
@@ -261,9 +262,10 @@ def holds(option: Option, world: World) -> bool:
     return conditions.parse(option.holds, world.member_ids).holds(world)
 
 
-def deciding_step(option: Option, run: Run, asked_at: int) -> int:
-    """Return the step at which an option last became true, or the final step if it always was."""
-    world = World(run.setup)
+def deciding_step(round_: Round, run: Run, asked_at: int) -> int:
+    """Return the step at which the answer last became true, or the final step if it always was."""
+    condition = round_.decided_by or round_.options[correct_index(round_)].holds
+    world = World(run.setup, judge=InvariantChecker() if "violat" in condition else None)
     step = 0
     held_before = True
     for decision in run.decisions:
@@ -271,7 +273,7 @@ def deciding_step(option: Option, run: Run, asked_at: int) -> int:
         if world.step < asked_at:
             continue
         try:
-            holds_now = holds(option, world)
+            holds_now = conditions.parse(condition, world.member_ids).holds(world)
         except UserError:  # it is about a member that is not there yet
             holds_now = False
         if holds_now and not held_before:

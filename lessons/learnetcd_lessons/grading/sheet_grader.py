@@ -60,7 +60,7 @@ def check_prediction(exercise: Predict, number: int, answer: int, sheet: Path) -
     if answer == correct:
         return ""
     run, asked_at = answer_sheet.play_round(round_)
-    decided_at = answer_sheet.deciding_step(round_.options[correct], run, asked_at)
+    decided_at = answer_sheet.deciding_step(round_, run, asked_at)
     narration = "\n".join(run.narrate_decisive_events(asked_at, decided_at))
     recording = sheet.with_name(f"{sheet.stem}.question-{number}{RECORDING_SUFFIX}")
     run.save(recording, f"{exercise.title} ({number})")

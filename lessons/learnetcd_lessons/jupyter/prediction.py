@@ -10,9 +10,10 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage import Beat, Frame, Stage
+from learnetcd.stepping.stage.model import map_frames
 from learnetcd.views.figures.stage import stage_still
-from learnetcd.views.widgets.stage_script import build_recorded_script
+from learnetcd.views.widgets.stage_script import beat_to_json, build_recorded_script
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.grading import answer_sheet, explanations
 from learnetcd_lessons.grading.command_summary import summarize_commands
@@ -25,9 +26,11 @@ MAX_BEATS = 60
 def question_data(exercise: Predict, number: int) -> dict[str, Any]:
     """Return a question, the reply to each option, and the script of the run that follows."""
     round_ = exercise.rounds[number - 1]
-    session = pages.played(answer_sheet.question_to_scene(round_))
+    session = pages.played_round(round_)
     view = session.view()
-    script = build_recorded_script(Stage(session), MAX_BEATS, view.step, view.length)
+    stage = Stage(session)
+    script = build_recorded_script(stage, MAX_BEATS, view.step, view.length)
+    script["beats"][0] = beat_to_json(_opening(stage))
     right = answer_sheet.correct_index(round_)
     return {
         "number": number,
@@ -50,8 +53,21 @@ def question_picture(exercise: Predict, number: int) -> str:
     """Draw the cluster at the moment of a question, as SVG, above the commands that follow."""
     round_ = exercise.rounds[number - 1]
     scene = answer_sheet.question_to_scene(round_)
-    beat = Stage(pages.open_scene_session(scene)).view().beat
+    beat = _opening(Stage(pages.open_scene_session(scene)))
     commands = summarize_commands(scene)
     if beat.board:  # the question is about another picture than Raft's, such as the store
         return stage_still.board_strip([replace(beat, caption=commands)])
     return stage_still.still_image(beat.after, commands)
+
+
+def _opening(stage: Stage) -> Beat:
+    return map_frames(stage.view().beat, _without_spoilers)
+
+
+def _without_spoilers(frame: Frame) -> Frame:
+    """Remove the crosses on entries that will be overwritten, and a violated invariant's name."""
+    members = []
+    for member in frame.members:
+        log = tuple(replace(tile, conflicts=False) for tile in member.log)
+        members.append(replace(member, log=log))
+    return replace(frame, members=tuple(members), violation="")

@@ -431,7 +431,7 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
         case lesson.ScenePart(scene):
             command = open_scene_command(chapter, scene, lessons_dir)
             if scene in lesson.scenes_that_answer_a_quiz(chapter.body()):
-                return scene_text("Check your answer against this run.", command)
+                return scene_text("Answer the question above before you open this run.", command)
             return scene_text(chapter.scene(scene).summary, command)
         case lesson.StatementPart(text, scene):
             item = wrap_prose(f"- {text}")

@@ -148,6 +148,7 @@ On screen, `x=1` is entry 2, after the no-op.
             start=f"{WITH_A_KEY}; crash S1; crash S2; crash S3",
             then="restart S2; restart S3; run until leader; settle",
             why="a committed entry is on two disks, so any two members include one that has it",
+            decided_by="S2 committed 3",
         ),
         Round(
             "S1 and S2 have crashed. A little later, S2 restarts, but S1 never does. What happens "

@@ -91,6 +91,7 @@ unless the question says otherwise. Ten seconds later, can it commit a write?
             start="cut 2>3 3>2; elect S1; settle",
             then="crash S1; run 10 s",
             why="a majority is running, but neither member can get the other's vote",
+            decided_by="S2 term 2 and S3 term 2 and quiet",
         ),
     ),
 )

@@ -74,6 +74,7 @@ network delays, and predict the winner.
             setup="timer S1 12; timer S2 12; timer S3 12",
             then="run 1250 ms",
             why="each member votes for itself, which leaves no candidate a second vote",
+            decided_by="S1 term 1 and S2 term 1 and S3 term 1 and quiet",
         ),
         Round(
             "S2 and S3 time out together. A message takes 20 ms from S2 to S1, and 10 ms on every "
@@ -310,14 +311,14 @@ which has an `index` and a `term`.
 WHO_IS_NEEDED = Quiz(
     name="who_is_needed",
     question="In a cluster of three, S2 times out first and starts an election. Its messages take "
-    "2 ms to reach S1, and 300 ms to reach S3. How soon can it be the leader?",
+    "10 ms to reach S1, and 25 ms to reach S3. A reply takes 10 ms. How soon can S2 be the leader?",
     options=(
         Right(
-            "After a few milliseconds.",
+            "After 20 ms.",
             why="S1's vote and its own are a majority",
         ),
         Wrong(
-            "After about 600 ms.",
+            "After 35 ms.",
             belief="M19",
             refuted_by="first-leader",
             because="S2 becomes the leader before its request has even reached S3.",

@@ -154,6 +154,7 @@ commit index after the events described?
             start="elect S1; put S1 x=1; settle; run 200 ms",
             then="put S1 y=2; put S1 z=3; run 13 ms",
             why="S3 has three entries, but the leader had committed only one when it sent them",
+            outcome="S3 has synced both entries, but its commit index is still 1.",
         ),
         Round(
             "S3 was partitioned while three writes were committed. The partition heals, and two "

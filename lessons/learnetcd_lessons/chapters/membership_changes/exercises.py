@@ -61,6 +61,7 @@ changes described, one after the other. A client then sends a write to S1. What 
             start="elect S1; crash S4; crash S5",
             then=f"change S1 +S6; settle; {WRITE}",
             why="six voters have a quorum of four, and only three are running",
+            decided_by="answered c2",
         ),
         Round(
             "As before, but S5 is removed before S6 is added. S4 is still a member.",
@@ -84,6 +85,7 @@ changes described, one after the other. A client then sends a write to S1. What 
             start="elect S1; crash S2",
             then=f"change S1 -S2; settle; {WRITE}",
             why="the removal itself needs both members, so it never commits",
+            decided_by="answered c2",
         ),
         Round(
             "There are three members, and S3 is down. S4 is added as a learner, but has not been "

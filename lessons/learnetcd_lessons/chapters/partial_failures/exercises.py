@@ -120,8 +120,9 @@ the question says otherwise, and they use one of these profiles:
             "can reach everyone.",
             LEADER_OUTCOMES,
             setup=f"profile etcd-3.3; {FIVE}",
-            start="elect S1; settle",
+            start="elect S1; settle; run 900 ms",  # so that S1's check precedes the next election
             then="cut 1|345; run 10 s; heal; run 3 s",
+            decided_by="not S1 leads",
             why="CheckQuorum counts only the members that respond to S1, and two of five are too "
             "few",
         ),

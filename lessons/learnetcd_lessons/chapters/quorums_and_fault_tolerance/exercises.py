@@ -109,6 +109,7 @@ can commit writes afterward.
             start="elect S1; put S1 x=1; settle; cut 12|3|4|5",
             then="put S1 x=2; run 5 s",
             why="the quorum is three, and no group has three members",
+            decided_by="answered c2",
         ),
         Round(
             "Five members are partitioned into a pair and a group of three. S1 is in the pair. "
@@ -135,6 +136,7 @@ can commit writes afterward.
             start="elect S1; put S1 x=1; settle; cut 12|34",
             then="put S1 x=2; run 5 s",
             why="two of four is only half, and a quorum is more than half",
+            decided_by="answered c2",
         ),
         Round(
             "Three of five members are down. A client sent x=2 to S1, which is still the leader, "

@@ -17,7 +17,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import forbid_wipe, with_guards
+from learnetcd_lessons.checks.goals import describe_agreement, forbid_wipe, with_guards
 from learnetcd_lessons.checks.raft_calls import check_commit
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
@@ -75,6 +75,7 @@ Predict what becomes of that entry. These leaders append no no-op entry.
             start=FIGURE_8,
             then="put S1 z=3; settle; cut 1|23; run until S3 term 3; time out S3; settle; "
             "time out S2; settle",
+            decided_by="S3 applied x=1",
             why="S2's log now ends in term 3, so S3 can no longer win",
         ),
         Round(
@@ -92,6 +93,7 @@ Predict what becomes of that entry. These leaders append no no-op entry.
             start="elect S1; cut 1|23; put S1 x=1; run 20 ms; crash S1; heal",
             then="time out S2; run until S2 leads; put S2 z=3; settle; restart S1; run 1 s",
             why="S2 wins with S3's vote, and its entry replaces S1's",
+            decided_by="S1 applied z=3",
         ),
     ),
 )
@@ -269,6 +271,7 @@ You need the same commands as in "Overwrite an entry that a majority has": `time
     disabled_rule="own-term",
     invariant="state machine safety",
     max_commands=12,
+    progress=describe_agreement,
 )
 
 # --- your etcd ------------------------------------------------------------------------------------

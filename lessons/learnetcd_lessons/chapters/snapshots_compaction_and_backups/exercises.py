@@ -66,6 +66,7 @@ reconnects?
             start="elect S1; cut 12|3; put S1 a; put S1 b; put S1 c; put S1 d; settle",
             then="heal; run 2 s",
             why="the leader has not taken a snapshot yet, so its log is complete",
+            decided_by="S3 stored 4",
         ),
         Round(
             "The cluster has 5 entries, and S3 has none of them.",
@@ -83,6 +84,7 @@ reconnects?
             "put S1 d; put S1 e; settle; put S1 f; put S1 g; settle",
             then="heal; run 2 s",
             why="S3 needs entry 4, which is among the entries that the leader kept",
+            decided_by="S3 stored 7",
         ),
         Round(
             "The cluster has 5 entries, and S3 has none of them. S1 has crashed. The next leader, "
@@ -93,6 +95,7 @@ reconnects?
             "crash S1",
             then="heal; elect S2; run 2 s",
             why="each member compacts its own log, and S2's is still complete",
+            decided_by="S3 stored 5",
         ),
         Round(
             "The cluster has 7 entries. A new member, S4, joins with an empty disk.",

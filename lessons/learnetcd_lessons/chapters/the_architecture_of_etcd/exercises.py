@@ -219,6 +219,7 @@ outcome. Three of the six definitions are wrong.
             start="crash S3; elect S1; settle",
             then="restart S3; run 200 ms",
             why="every member starts as a follower",
+            decided_by="S3 term 1",
         ),
         Round(
             '"A candidate is a follower that has stopped receiving heartbeats." The leader, S1, '
@@ -241,6 +242,7 @@ outcome. Three of the six definitions are wrong.
             setup="timer S1 12; timer S2 12; timer S3 12",
             then="run 1250 ms",
             why="a term begins with an election, whether or not anyone wins it",
+            decided_by="S1 term 1 and S2 term 1 and S3 term 1 and quiet",
         ),
         Round(
             '"Only a leader commits entries." The leader, S1, has just been cut off from S2 and '
@@ -263,6 +265,7 @@ outcome. Three of the six definitions are wrong.
             start="elect S1; put S1 x=1; settle",
             then="delete S1 y; settle",
             why="an index numbers log entries, even those that change no key",
+            decided_by="answered c2",
         ),
         Round(
             '"An entry is in the WAL before it is committed." The write x=1 has just been '
@@ -275,6 +278,7 @@ outcome. Three of the six definitions are wrong.
             start="elect S1; put S1 x=1; run until answered c1",
             then="crash S1; crash S2; crash S3; restart S1; restart S2; restart S3; run 5 s",
             why="a majority had synced the entry to disk before the write was acknowledged",
+            decided_by="S2 committed 3",
         ),
     ),
 )

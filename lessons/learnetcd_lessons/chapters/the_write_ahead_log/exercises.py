@@ -107,6 +107,7 @@ does, and their disks keep only what was synced.
             start="elect S1; put S1 x=1; settle; watch S2 x",
             then="crash S2; restart S2; put S1 x=2; run 1 s",
             why="a watch belongs to a client's connection, which the crash closed",
+            decided_by="S2 applied x=2",
         ),
     ),
 )

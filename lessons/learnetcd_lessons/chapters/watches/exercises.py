@@ -141,6 +141,7 @@ chapter 10 that a compaction discards the history before a revision.
             picture="store",
             then="v3 watch S1 x; run 1 s",
             why="without a start revision, a watch reports only future changes",
+            outcome="A second later, the watcher has received no event.",
         ),
         Round(
             "The client runs `etcdctl watch --rev=3 x`.",
@@ -173,6 +174,7 @@ chapter 10 that a compaction discards the history before a revision.
             start=f"{FIRST_PUT}; cut 12|3; {LATER_CHANGES}",
             then="v3 watch S3 x revision:3; run 1 s",
             why="revision 3 is still in the future for S3, so the watch waits for it",
+            outcome="S3 lacks revision 3, so its watcher has received no event.",
         ),
     ),
 )
@@ -212,6 +214,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
             start="elect S1; put S1 x=hello; settle",
             then="watch S1 x; run 10 s",
             why="without waitIndex, a watch covers only future changes",
+            outcome="Ten seconds later, the watch is still waiting for the next change.",
         ),
         Round(
             "x was set at index 1. The client watches with `waitIndex=1`.",
@@ -228,6 +231,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
             start="elect S1; put S1 x=hello; settle",
             then="watch S1 x since:2; run 10 s",
             why="--after-index 1 sends waitIndex=2, and there is no such event yet",
+            outcome="Ten seconds later, the watch is still waiting for a change after index 1.",
         ),
         Round(
             "x is 1. While the client is watching, another client sets x to 1 again.",
@@ -263,6 +267,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
             start="elect S1; settle; cut 12|3",
             then="watch S3 x; put S1 x=1; run 10 s",
             why="S3 never receives the entry, and a watch does not detect the partition",
+            outcome="S1 and S2 apply x=1, but S3 does not, so its watcher keeps waiting.",
         ),
     ),
 )
