@@ -386,6 +386,8 @@ class Quiz:
     options: tuple[Right | Wrong, ...]
     optional: bool = field(default=False, kw_only=True)
     """Whether it may be left unanswered. To retire it, also remove it from the text."""
+    background: tuple[str, ...] = field(default=(), kw_only=True)
+    """The facts from the chapter's prose that it relies on. A review in class shows them first."""
 
     @property
     def heading(self) -> str:

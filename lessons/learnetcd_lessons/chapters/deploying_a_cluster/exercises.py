@@ -296,6 +296,9 @@ WHAT_IS_HEALTHY = Quiz(
     name="what_is_healthy",
     question="A health check of a three-member cluster prints three healthy lines, all with the "
     "address http://127.0.0.1:2379. How many members are certain to be running?",
+    background=(
+        "A health check sends a linearizable read to each address, and prints a line for each.",
+    ),
     options=(
         Right(
             "Two.",

@@ -302,6 +302,10 @@ WHAT_CREATED_MEANS = Quiz(
     name="what_created_means",
     question="You create a Deployment, and `kubectl` prints `deployment.apps/web created`. What is "
     "guaranteed at that moment?",
+    background=(
+        "kubectl talks to the apiserver, which keeps each object as a key in etcd.",
+        "A Deployment asks for a ReplicaSet, which asks for Pods.",
+    ),
     options=(
         Right(
             "The Deployment's key is committed in etcd.",

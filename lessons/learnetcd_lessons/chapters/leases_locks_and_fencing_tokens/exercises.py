@@ -438,6 +438,10 @@ HOW_OFTEN = Quiz(
     name="how_often",
     question="A worker claims a job, sends an email to a customer, and then marks the job as done. "
     "How many emails can the customer receive?",
+    background=(
+        "A worker claims a job by creating a key with a lease.",
+        "If that lease expires before the job is marked as done, another worker may claim it.",
+    ),
     options=(
         Right(
             "One or more.",

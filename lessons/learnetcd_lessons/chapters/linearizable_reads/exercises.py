@@ -463,6 +463,9 @@ AT_THE_LEADER = Quiz(
     name="at_the_leader",
     question="A client sends its serializable reads only to the leader. A partition cuts that "
     "member off from its peers, but not from the client. What may the client's reads return?",
+    background=(
+        "A serializable read is etcd's name for a local read, from one member's own store.",
+    ),
     options=(
         Right(
             "A value that was overwritten during the partition.",
@@ -513,6 +516,10 @@ AFTER_THE_QUESTION = Quiz(
     optional=True,
     question="To save a round trip, a developer lets the leader serve a linearizable read at once "
     "if a majority has responded within its last tick of 100 ms. What can go wrong?",
+    background=(
+        "A member measures time by counting ticks of its own clock.",
+        "An election timeout lasts at least ten ticks.",
+    ),
     options=(
         Right(
             "The read can miss a write that another leader has committed.",

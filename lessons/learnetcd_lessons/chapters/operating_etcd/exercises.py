@@ -200,6 +200,10 @@ DELETE_EVERYTHING = Quiz(
     optional=True,
     question="The database has reached its quota, and you delete half of the keys. What happens to "
     "the size of the database file?",
+    background=(
+        "The quota limits the size of a member's database file.",
+        "A compaction discards the store's history before a revision.",
+    ),
     options=(
         Right(
             "It stays the same or grows.",

@@ -65,6 +65,10 @@ AFTER_COMPACTION = Quiz(
     name="after_compaction",
     question="A compaction discards four of a database's six records. You then put two more. How "
     "large is the file right after those puts?",
+    background=(
+        "The database file has a record for each put.",
+        "A compaction discards the records that were outdated by a given revision.",
+    ),
     options=(
         Right(
             "It is exactly as large as it was before the compaction.",

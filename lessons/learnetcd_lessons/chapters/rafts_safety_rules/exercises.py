@@ -381,6 +381,10 @@ TWO_AT_ONCE = Quiz(
     name="two_at_once",
     question="S1 leads term 1 and is partitioned. S3 wins term 2, and for a while both consider "
     "themselves the leader. Which invariant is violated?",
+    background=(
+        "Election Safety: a term has at most one leader.",
+        "Leader Completeness: a leader has every entry that was committed in an earlier term.",
+    ),
     options=(
         Right(
             "None of them.",

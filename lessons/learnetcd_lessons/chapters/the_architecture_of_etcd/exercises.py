@@ -291,6 +291,7 @@ RED_OR_BLUE = Quiz(
     question="x is red, and the leader, S1, is partitioned from the "
     "others. One client writes x=blue to S1. Another then sends S1 a local read of x. "
     "What does it get?",
+    background=("A member serves a local read without consulting the others.",),
     options=(
         Right("red", why="blue is in S1's log but not committed, so it was never applied"),
         Wrong(

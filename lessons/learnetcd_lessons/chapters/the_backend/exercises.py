@@ -192,6 +192,9 @@ REPLAYED_PUTS = Quiz(
     name="replayed_puts",
     question="S2's database already has x=1 and y=2. After a restart, S2 applies both puts again. "
     "How does its store now differ from the leader's?",
+    background=(
+        "Besides its WAL, a member has a database file, to which it saves its store in batches.",
+    ),
     options=(
         Right(
             "It has the same values, at other revisions.",

@@ -297,6 +297,10 @@ AFTER_THE_NIGHT = Quiz(
     optional=True,
     question="A member has written entries 1 to 9 to a file, and last called fsync after entry 7. "
     "Then its power fails. Where does its log end just after the restart?",
+    background=(
+        "A write to a file goes to the operating system's cache.",
+        "fsync waits until the file's data has reached the disk.",
+    ),
     options=(
         Right(
             "At 7, 8 or 9.",

@@ -502,6 +502,10 @@ NO_NEWS = Quiz(
     name="no_news",
     question="A client uses progress notifications, and no other defense. For an hour, it has "
     "received no event, and every notification has reported revision 40. What does it know?",
+    background=(
+        "With progress notifications, a member reports its revision to a watcher from time to "
+        "time, even if there are no events.",
+    ),
     options=(
         Right(
             "Only that it has missed no change up to revision 40.",

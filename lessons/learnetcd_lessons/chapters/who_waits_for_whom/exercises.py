@@ -136,6 +136,10 @@ SLOW_FSYNC = Quiz(
     name="slow_fsync",
     question="The leader's WAL takes three seconds for an fsync. Its followers have fast disks, "
     "and an election timeout of one second. What happens when a client writes?",
+    background=(
+        "etcd's Ready loop saves Raft's entries to the WAL, and sends Raft's messages.",
+        "Another loop applies the committed entries.",
+    ),
     options=(
         Right(
             "The followers get no heartbeats, and elect another leader.",
