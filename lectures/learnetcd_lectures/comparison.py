@@ -22,6 +22,7 @@ from learnetcd.stepping.simulator.recording import HEADER, Recording
 from learnetcd.util.text import printable, read_text
 from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import RECORD, RECORDING, ClassRecord, record_paths
+from learnetcd_lectures.emphasis import plain_text
 
 OPTION_WIDTH = 40
 COLUMN = 14
@@ -78,7 +79,9 @@ def comparison_lines(votes: Sequence[ClassVote]) -> Iterator[str]:
     headings = "".join(format_start_time(began).rjust(COLUMN) for began in classes)
     by_question: dict[tuple[str, ...], list[ClassVote]] = {}
     for vote in votes:
-        by_question.setdefault((vote.question, *vote.options), []).append(vote)
+        # Older records have Markdown's marks in their text.
+        wording = tuple(map(plain_text, (vote.question, *vote.options)))
+        by_question.setdefault(wording, []).append(vote)
     for group in by_question.values():
         yield printable(group[0].question)
         yield " " * OPTION_WIDTH + headings

@@ -13,7 +13,7 @@ import { Toolbar } from "./toolbar.js";
 let screen = { kind: "stage" };
 
 /** @type {(label: string, ...children: HTMLElement[]) => HTMLDialogElement} */
-function dialog(label, ...children) {
+export function dialog(label, ...children) {
   const made = Object.assign(document.createElement("dialog"), { ariaLabel: label });
   const closer = Object.assign(
     button("✕", () => made.close()),
@@ -140,7 +140,7 @@ addEventListener("keydown", (event) => {
     else hands.close();
     whatIf.close();
   }
-  if (hands.open || whatIf.open || event.target instanceof HTMLInputElement) return;
+  if (document.querySelector("dialog[open]") || event.target instanceof HTMLInputElement) return;
   if (/^\d$/.test(event.key)) countHands(); // the digit then goes into its field
   if (event.key === "w") askWhatIf();
 });

@@ -51,11 +51,13 @@ from learnetcd.stepping.simulator.language.stage_lines import parse_caption
 from learnetcd.stepping.simulator.setup import V3
 from learnetcd.util.input_limits import MISTAKES
 from learnetcd.util.text import normalize_newlines, shorten_message
+from learnetcd_lectures.emphasis import NUMBER, plain_text
 from learnetcd_lectures.lecture_lines import (
     FIGURE_HINT,
     FIGURE_KEYWORDS,
     HEADER_KEYWORDS,
     SCENE_KEYWORDS,
+    figure_name,
     is_key_line,
     normalize_line,
     read_header,
@@ -80,6 +82,7 @@ V3_COMMAND = re.compile(r"(?:^|: )(?:v3|kubectl) ")
 DEFAULT_MINUTES = 10
 MAX_OPTIONS = 8
 FENCE = "```"
+FENCE_HINT = "To show a fenced block as a listing, put a `code:` line above it, on a card."
 
 
 class InvalidLectureError(UserError):
@@ -97,29 +100,31 @@ def parse(name: str, text: str) -> Lecture:
     errors: list[tuple[int, str]] = []
     remaining = enumerate(lines, 1)
     for number, written in remaining:
-        line = normalize_line(written)
         try:
-            if line == "code:":
+            if normalize_line(written) == "code:":
                 add_figure(parser.parts, read_fenced_code(number, remaining))
             else:
-                parser.add_line(number, line)
+                parser.add_line(number, written)
         except UserError as error:
             if len(errors) == MISTAKES.maximum:
                 errors.append((number, str(MISTAKES.error("This lecture"))))
                 raise InvalidLectureError(name, errors) from None
-            errors.append((number, str(error)))
+            mistake = parser.explain(number, error)
+            if mistake not in errors:
+                errors.append(mistake)
     errors += parser.omissions(last_line=len(lines))
     if errors:
         raise InvalidLectureError(name, sorted(errors))
     parts = tuple(parser.parts)
     if parser.header.get("api") != V3:
         parts = tuple(keep_scenes_on_v2(parts))
+    title = plain_text(parser.header["title"])
     minutes = int(parser.header.get("minutes", DEFAULT_MINUTES))
-    return Lecture(name, parser.header["title"], minutes, parts, text)
+    return Lecture(name, title, minutes, parts, text, tuple(parser.warnings))
 
 
 class _Parser:
-    """Collects a lecture's header and parts, one normalized line at a time."""
+    """Collects a lecture's header and parts, one line at a time."""
 
     def __init__(self) -> None:
         self.header: dict[str, str] = {}
@@ -128,8 +133,14 @@ class _Parser:
         """The speaker notes that don't belong to a part yet."""
         self._beat_start = 0
         """The index of the first part after the last caption."""
+        self.warnings: list[str] = []
+        self._fence: int | None = None
+        """The line of a fence that is open, and has no `code:`."""
 
-    def add_line(self, number: int, line: str) -> None:
+    def add_line(self, number: int, written: str) -> None:
+        if written.lstrip().startswith(FENCE):
+            self._pass_fence(number)
+        line = normalize_line(written)
         if not line:
             return
         keyword, value = split_keyword(line)
@@ -139,23 +150,44 @@ class _Parser:
         if keyword in HEADER_KEYWORDS:
             self.header[keyword] = read_header(keyword, value, begun=bool(self.parts))
         elif keyword == "why":
-            add_explanation(self.parts, value)
+            add_explanation(self.parts, plain_text(value))
         elif keyword in FIGURE_KEYWORDS:
-            add_figure(self.parts, FigureSource(number, value, is_code=keyword == "code"))
+            figure = FigureSource(number, figure_name(written), is_code=keyword == "code")
+            add_figure(self.parts, figure)
         elif keyword in SCENE_KEYWORDS:
             add_scene_setting(self.parts, keyword, value)
         elif symbol == scene_file.CAPTION:
             group_actions_into_part(self.parts, self._beat_start, number, line, self._notes)
             self._beat_start = len(self.parts)
         elif symbol == "#":
-            self._notes.append(line.lstrip("#").strip())
+            self._notes.append(plain_text(line.lstrip("#").strip()))
         elif symbol == "-" and text and not is_arrow_key:
-            add_bullet_point(self.parts, number, text)
+            add_bullet_point(self.parts, number, text, written)
         elif symbol in scene_file.LINE_SYMBOLS and text:
             add_expected_result(self.parts, number, line)
         else:
             self.parts.append(read_part(number, " ".join(self._notes), line))
             self._notes = []
+
+    def _pass_fence(self, number: int) -> None:
+        if self._is_in_listing:
+            warning = f"line {self._fence}: this block is read as points and notes. {FENCE_HINT}"
+            self.warnings.append(warning)
+        self._fence = None if self._fence else number
+
+    @property
+    def _is_in_listing(self) -> bool:
+        """Whether the open fence belongs to a card or a question, instead of enclosing steps."""
+        match self.parts[-1:]:
+            case [Card() | QuestionPart() as part] if self._fence:
+                return part.number < self._fence
+        return False
+
+    def explain(self, number: int, error: UserError) -> tuple[int, str]:
+        """Return the line and the message for an error. All those in one listing have the same."""
+        if self._fence and self._is_in_listing:
+            return self._fence, f"this block does not consist of a lecture's lines. {FENCE_HINT}"
+        return number, str(error)
 
     def omissions(self, last_line: int) -> Iterator[tuple[int, str]]:
         """Yield a line number and a message for each thing that the lecture lacks."""
@@ -186,13 +218,16 @@ def keep_scenes_on_v2(parts: Sequence[Part]) -> Iterator[Part]:
         yield part
 
 
-def add_bullet_point(parts: list[Part], number: int, text: str) -> None:
+def add_bullet_point(parts: list[Part], number: int, text: str, written: str) -> None:
     """Add a bullet point to the preceding card, or an option to the preceding question."""
     match parts[-1:]:
         case [Card() as card]:
+            if numbered := NUMBER.match(written.lstrip()):  # an option gets a letter instead
+                text = f"{numbered[1]} {text}"
             parts[-1] = replace(card, points=(*card.points, text))
         case [QuestionPart(options=options) as part] if len(options) < MAX_OPTIONS:
             option = read_option(number, text)
+            option = replace(option, text=plain_text(option.text))
             if option.is_marked and part.marked_option is not None:
                 raise UserError("only one option of a question can be marked `: correct`.")
             parts[-1] = replace(part, options=(*options, option))
@@ -260,7 +295,7 @@ def add_scene_setting(parts: list[Part], keyword: str, value: str) -> None:
             if keyword == "picture":
                 parts[-1] = replace(part, picture=value)
             else:
-                parts[-1] = replace(part, caption=value)
+                parts[-1] = replace(part, caption=plain_text(value))
         case _:
             message = f"`{keyword}:` must directly follow `scene:`."
             if keyword == "question":
@@ -279,6 +314,7 @@ def group_actions_into_part(
     """
     (written,) = scene_file.parse_body_line(number, line)
     caption, _, until = parse_caption(written.text)
+    caption = plain_text(caption)
     if _continues_divided_line(parts, start):
         parts.append(ActionPart(number))  # the rest of a divided line
     if not (caption or until):

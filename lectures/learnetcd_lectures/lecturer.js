@@ -7,10 +7,11 @@ import { follow } from "./news.js";
 /** @typedef {"play" | "pause" | "faster" | "slower" | "hold" | "release"} PlayKey */
 /** @typedef {{is_playing?: boolean, is_held?: boolean, speed?: number}} Playback */
 /** @typedef {{digest: string, description: string}} CardImage */
-/** @typedef {{kind: string, title?: string, points?: string[], image?: CardImage, has_two_columns?: boolean, script?: Script}} Slide */
+/** @typedef {{kind: string, title?: string, points?: string[], spans?: [text: string, tag: string][][], image?: CardImage, has_two_columns?: boolean, script?: Script}} Slide */
+/** @typedef {{position: number, kind: string, title: string}} Heading */
 /** @typedef {{title: string, lines: string[]}} Why */
 /** @typedef {{is_detour?: boolean, can_undo?: boolean, pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */
-/** @typedef {Slide & Detour & Playback & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide, scenes?: SceneBoards[]}} Screen */
+/** @typedef {Slide & Detour & Playback & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide, scenes?: SceneBoards[], outline?: Heading[]}} Screen */
 
 /** @type {Record<string, Key>} */
 const KEYS = {
@@ -53,6 +54,12 @@ export function element(tag, className, ...children) {
   const made = Object.assign(document.createElement(tag), { className });
   made.append(...children);
   return made;
+}
+
+/** The list items for a slide's points, with any bold text and code. @param {Slide} slide */
+export function pointElements({ points = [], spans }) {
+  if (!spans) return points.map((point) => element("li", "", point));
+  return spans.map((point) => element("li", "", ...point.map(([text, tag]) => element(tag, "", text))));
 }
 
 /** The element for a card's picture or listing. Creating it starts the download. @param {CardImage} image */

@@ -4,6 +4,7 @@
     {"do": "cut", "words": "12|345"}
     {"do": "logs", "words": "1 1 2 / 1 1 / 1"}
     {"do": "counts", "words": "4 19 2"}
+    {"do": "go_to", "target": "12"}             the lecture's twelfth part
     {"do": "played", "words": "57"}             the page has played step 57; see `lecturer.playback`
     {"do": "raced", "words": "57"}              it has shown the race in the beat that ends there
 
@@ -59,6 +60,7 @@ TARGETS = {
     "outlook": "",
     "show_loss": "",
     "counts": "",
+    "go_to": NUMBER,
 }
 """Each action, with the pattern that its target must match. An empty one allows no target."""
 

@@ -31,7 +31,7 @@ class Part:
     number: int
     """Its line in the file."""
     speaker_note: str = ""
-    """What the lecturer says before this part."""
+    """What the lecturer says before this part, or while it is shown if it is a card."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +52,7 @@ class Card(Part):
 
     title: str = ""
     points: tuple[str, ...] = ()
+    """They keep their numbers, and the marks of `emphasis`."""
     figure: FigureSource | None = None
     image: Image | None = None
     """The figure, once the rehearsal has loaded it."""
@@ -213,6 +214,8 @@ class Lecture:
     parts: tuple[Part, ...]
     text: str
     """The file's contents."""
+    warnings: tuple[str, ...] = ()
+    """About lines that are valid, but probably not what their author meant."""
 
 
 def latest_question(parts: Sequence[Part], position: int) -> QuestionPart | None:

@@ -22,6 +22,7 @@ from learnetcd.views.controller.idle_time import step_back
 from learnetcd.views.controller.keys import Key
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import revealed_votes
+from learnetcd_lectures.emphasis import plain_text
 from learnetcd_lectures.lecturer.playback import Playback
 from learnetcd_lectures.no_op import enable_no_op
 from learnetcd_lectures.parts import (
@@ -279,7 +280,7 @@ class Presentation:
         with self.room.lock:  # a new picture closes the vote, so no vote may arrive in between
             self.show_cluster()
             part = None if self.record.is_away else self.part
-            card = [part.title, *part.points] if isinstance(part, Card) else []
+            card = [part.title, *map(plain_text, part.points)] if isinstance(part, Card) else []
             self.room.show_card(card)
             if isinstance(part, QuestionPart):
                 self.room.ask(part.question, part.number, is_quiz=self.is_at_quiz)

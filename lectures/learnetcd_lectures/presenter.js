@@ -1,8 +1,8 @@
 // The presenter page: what the class sees, what comes next, what to say, and the answers so far.
 
 import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
-import { askWhatIf, clickableStage, countHands, drawDetour } from "./detour.js";
-import { element, find, imageElement, lead, press, shrinkToFit } from "./lecturer.js";
+import { askWhatIf, clickableStage, countHands, dialog, drawDetour } from "./detour.js";
+import { element, find, imageElement, lead, pointElements, press, send, shrinkToFit } from "./lecturer.js";
 
 /** @typedef {import("./lecturer.js").Slide} Slide */
 /** @typedef {{text: string, options: string[], reasons: string[], right: number | null}} Question */
@@ -16,15 +16,36 @@ next.element.classList.add("bare");
 next.element.tabIndex = -1;
 find("preview").prepend(next.element);
 
+/** @type {import("./lecturer.js").Heading[]} */
+let outline = [];
+let shownPosition = 1;
+const headings = element("nav", "");
+const goTo = dialog("Go to a card or a scene", headings);
+goTo.className = "outline";
+
+function showOutline() {
+  const buttons = outline.map(({ position, kind, title }) => {
+    const button = element("button", kind, element("span", "", `${position}`), title);
+    button.onclick = () => {
+      goTo.close();
+      send({ do: "go_to", target: `${position}` });
+    };
+    return button;
+  });
+  headings.replaceChildren(...buttons);
+  goTo.showModal();
+  const current = buttons[outline.filter(({ position }) => position <= shownPosition).length - 1];
+  current?.setAttribute("aria-current", "step");
+  current?.focus();
+}
+
 /** Cover a picture with a slide, unless the slide is the stage. @type {(id: string, slide: Slide) => void} */
-function drawSlide(id, { kind, title = "", points = [], image }) {
+function drawSlide(id, slide) {
+  const { kind, title = "", image } = slide;
   const box = /** @type {HTMLElement} */ (find(id).querySelector(".slide"));
   box.dataset.kind = kind;
   box.hidden = kind === "stage";
-  box.replaceChildren(
-    element("h3", "", title),
-    element("ol", "", ...points.map((p) => element("li", "", p))),
-  );
+  box.replaceChildren(element("h3", "", title), element("ol", "", ...pointElements(slide)));
   if (image) box.append(imageElement(image));
   shrinkToFit(box);
 }
@@ -32,6 +53,7 @@ function drawSlide(id, { kind, title = "", points = [], image }) {
 /** @param {import("./lecturer.js").Screen} screen */
 function drawScreen(screen) {
   drawDetour(screen);
+  outline = screen.outline ?? [];
   find("why").ariaPressed = String(Boolean(screen.why));
   find("return").hidden = !screen.is_detour;
   find("hands").hidden = !screen.option_count;
@@ -82,6 +104,7 @@ function drawNotes({ notes: { time, ...notes }, counts, loss }) {
   const wanted = JSON.stringify([notes, counts, loss]);
   if (wanted === drawn) return;
   drawn = wanted;
+  shownPosition = notes.position;
   find("title").textContent = notes.title;
   find("position").textContent = `${notes.position} of ${notes.length}`;
   document.body.style.setProperty("--progress", `${(100 * notes.position) / notes.length}%`);
@@ -107,6 +130,10 @@ addEventListener("resize", fit);
 for (const key of /** @type {const} */ (["back", "next", "blank", "address", "switch", "why", "return"])) {
   find(key).onclick = () => press(key);
 }
+find("go-to").onclick = showOutline;
+goTo.onkeydown = ({ key }) => {
+  if (key.startsWith("Page")) goTo.close(); // a clicker has no other key with which to leave it
+};
 find("hands").onclick = countHands;
 find("what-if").onclick = askWhatIf;
 lead({

@@ -1,7 +1,7 @@
 // The projector page: the stage, with a question beside it. A clicker drives the lecture from here.
 
 import { clickableStage, drawDetour } from "./detour.js";
-import { element, find, imageElement, lead, shrinkToFit, trouble } from "./lecturer.js";
+import { element, find, imageElement, lead, pointElements, shrinkToFit, trouble } from "./lecturer.js";
 
 /** @typedef {{text: string, options: string[]}} Question */
 /** @typedef {{counts: number[], right: number | null, why: string}} Result */
@@ -56,7 +56,7 @@ function draw() {
   const isInvitation = screen.kind === "address";
   find("title").textContent = isInvitation ? "Answer with your phone" : (screen.title ?? "");
   const points = isInvitation ? [screen.address ?? ""] : (screen.points ?? []);
-  find("points").replaceChildren(...points.map((point) => element("li", "", point)));
+  find("points").replaceChildren(...pointElements({ ...screen, points }));
   find("slide").classList.toggle("wordy", points.join("").length > WORDY_CARD);
   const hasRoomForKeys = isInvitation || screen.kind === "card"; // a picture has its caption there
   find("keys").hidden = !screen.is_start || !hasRoomForKeys || Boolean(document.fullscreenElement);

@@ -1,5 +1,6 @@
 """A card's picture or listing: its line, its errors, and where it appears."""
 
+from base64 import b64decode
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -32,6 +33,11 @@ def folder(tmp_path: Path) -> Path:
     (tmp_path / "words.png").write_text("not a picture")
     (tmp_path / "retry.go").write_text("for {\n\tput()\n}\n")
     (tmp_path / "long.py").write_text("pass\n" * 41)
+    (tmp_path / "wide.py").write_text("x" * 150)
+    (tmp_path / "padded.py").write_text("pass" + " " * 200)
+    (tmp_path / "link.svg").write_text(DRAWING.replace("<title>", '<image href="a.png"/><title>'))
+    start_with_thumbnail = b"\xff\xd8\xff\xe1\x00\x08\xff\xd8\xff\xda\xff\xd9"
+    (tmp_path / "half.jpg").write_bytes(start_with_thumbnail + JPEG.read_bytes()[2:2000])
     with (tmp_path / "huge.jpg").open("wb") as file:
         file.truncate(PICTURE.maximum + 1)
     return tmp_path
@@ -48,6 +54,7 @@ def with_card(lines: str, folder: Path) -> RehearsedLecture:
         ('Figure: "my disk.PNG"', "image/png", "Picture: my disk.PNG"),
         ("![A rack](photo.jpeg)\n- a\n- b\n- c", "image/jpeg", "Picture: A rack"),
         ("- a point\nfigure: disk.svg", SVG, "A disk"),
+        ("code: padded.py", SVG, "pass"),
         ("code: retry.go", SVG, "for {\n    put()\n}"),
         ("code: learnetcd.tiny.raft:Raft.tick", SVG, "def tick("),
         ("code:\n```nolang\n# a < b\n\n  - card: x\n```\n- a", SVG, "# a < b\n\n  - card: x"),
@@ -56,6 +63,7 @@ def with_card(lines: str, folder: Path) -> RehearsedLecture:
 def test_a_card_has_its_image_on_its_slide(folder: Path, lines, media_type, description):
     rehearsed = with_card(lines, folder)
     (card,) = rehearsed.parts
+    assert rehearsed.warnings == ()
     assert card.image.media_type == media_type
     assert card.image.description.startswith(description)
     (slide,) = draw_slides(rehearsed, folder)
@@ -78,6 +86,7 @@ def test_a_card_has_its_image_on_its_slide(folder: Path, lines, media_type, desc
         ("scene: split\nfigure: disk.svg", "belongs on a card"),
         ("picture: disk.svg", "use `figure:`"),
         ("image: disk.svg", "use `figure:`"),
+        ("```python\ndef f():\n    pass\n```", r"^[^\n]*line 3: .*a `code:` line above it.*$"),
         ("code: long.py", "41 lines"),
         ("code:\n- a point", "needs a file"),
         ("code:\n```\npass", "never ends"),
@@ -87,6 +96,73 @@ def test_a_card_has_its_image_on_its_slide(folder: Path, lines, media_type, desc
 def test_a_bad_figure_is_reported_before_the_class(folder: Path, lines: str, message: str):
     with pytest.raises(InvalidLectureError, match=message):
         with_card(lines, folder)
+
+
+@pytest.mark.parametrize(
+    ("lines", "message"),
+    [
+        ("figure: link.svg", "links to 'a.png'"),
+        ("figure: half.jpg", "incomplete"),
+        ("code: wide.py", "too small"),
+        ("code: learnetcd.tiny.raft:Raft.gone", "shows no code"),
+        ("code: learnetcd.gone.raft:Raft", "shows no code"),
+        ("code: learnetcd.tiny.raft:Raft", "room for 40 lines"),
+        ("```yaml\n- name: etcd\n```", "a `code:` line above it"),
+    ],
+)
+def test_a_card_that_will_look_wrong_opens_with_a_warning(folder: Path, lines, message):
+    (warning,) = with_card(lines, folder).warnings
+    assert warning.startswith("line 3: ")
+    assert message in warning
+
+
+@pytest.mark.parametrize("keyword", ["figure", "code"])
+@pytest.mark.parametrize(
+    ("name", "pasted"),
+    [
+        ("a b.svg", "'img/a b.svg'"),
+        ("a b.svg", "“img/a b.svg”"),
+        ("a b.svg", r"img/a\ b.svg"),
+        ("a b.svg", "{url}/img/a%20b.svg"),
+        ("a.svg copy.svg", '"img/a.svg copy.svg"'),
+        ("a.svg", "~/img/a.svg"),
+        ("a.svg", "\u202aimg\\a.svg"),
+        ("9.41\u202fAM #2\u200b.svg", "img/9.41\u202fAM #2\u200b.svg"),
+        ("cafe\u0301.svg", "img/café.svg"),
+    ],
+)
+def test_a_files_name_works_as_it_is_pasted(tmp_path: Path, monkeypatch, keyword, name, pasted):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    (tmp_path / "img").mkdir()
+    (tmp_path / "img" / name).write_text(DRAWING)
+    (card,) = with_card(f"{keyword}: {pasted.format(url=tmp_path.as_uri())}", tmp_path).parts
+    assert "A disk" in card.image.description
+
+
+def test_a_drawing_keeps_its_shape_and_its_light_colors_on_a_slide():
+    style = "svg{color-scheme: light dark} @media (prefers-color-scheme: dark){}"
+    drawing = f'<!-- <svg > --><svg width="1in" height="200"><style>{style}</style></svg>'
+    _, _, encoded = Image(SVG, drawing.encode(), "").data_url.partition(",")
+    root = ElementTree.fromstring(b64decode(encoded))
+    assert root.get("viewBox") == "0 0 96 200"
+    assert "dark" not in root.findtext("style")
+
+
+def test_a_slide_has_styles_and_numbers_instead_of_markdown(tmp_path: Path):
+    rehearsed = with_card("1. Call `a<b` **first**\n- 2. Wait 2**3 or 2**4 s & go", tmp_path)
+    (slide,) = draw_slides(rehearsed, tmp_path)
+    assert slide.words == "Disks 1. Call a<b first 2. Wait 2**3 or 2**4 s & go"
+    spans = ElementTree.fromstring(slide.svg).iterfind(".//{*}tspan")
+    styles = [(span.text, *span.attrib) for span in spans]
+    assert styles == [("a<b", "font-family"), ("first", "font-weight")]
+
+
+def test_the_terminal_scrolls_to_the_end_of_a_long_listing(tmp_path: Path):
+    listing = "\n".join(f"step_{number}()" for number in range(1, 29))
+    (tmp_path / "mine.txt").write_text(f"title: A\ncard: B\ncode:\n```\n{listing}\n```\ncard: C")
+    screen = terminal_after(start_presentation(str(tmp_path / "mine.txt")), "down")
+    assert "step_28()" in screen
+    assert "scroll this slide" in screen
 
 
 def test_clients_and_fences_keep_their_meaning(tmp_path: Path):

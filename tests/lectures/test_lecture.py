@@ -41,7 +41,7 @@ def test_option_without_a_condition_is_the_fallback_answer():
     [
         *(
             (f"card: A\n{bullet}one", "card: A\n- one")
-            for bullet in ("* ", "+ ", "•\t", "•", "1. ")
+            for bullet in ("* ", "+ ", "•\t", "•", "a) ")
         ),
         *((f"card: A\n{rule}", "card: A") for rule in ("---", "* * *", "===", "—", "```text")),
         *((card, "card: A") for card in ("card:A", "Card: A", "card : A", "card:\xa0A")),

@@ -16,13 +16,16 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from learnetcd.errors import UserError
-from learnetcd.util.text import read_bytes
+from learnetcd.util.text import printable, read_bytes
+from learnetcd_lectures.figures.svg_embedding import for_embedding
 
 SVG = "image/svg+xml"
+JPEG = "image/jpeg"
+XLINK_HREF = "{http://www.w3.org/1999/xlink}href"
 SVG_NAMESPACE = "http://www.w3.org/2000/svg"
 MARKERS = {
     "image/png": (b"\x89PNG\r\n\x1a\n", b"IDAT", b"IEND"),
-    "image/jpeg": (b"\xff\xd8\xff", b"\xff\xda", b"\xff\xd9"),
+    JPEG: (b"\xff\xd8\xff", b"\xff\xda", b"\xff\xd9"),
 }
 """The bytes that begin a file of each type, that begin its pixels, and that end them."""
 
@@ -35,6 +38,8 @@ class Image:
     data: bytes = field(repr=False)
     description: str
     """What a terminal or a screen reader gets instead. Its lines may be indented."""
+    warning: str = ""
+    """Why the class may not see all of it."""
 
     @cached_property
     def digest(self) -> str:
@@ -44,23 +49,47 @@ class Image:
     @property
     def data_url(self) -> str:
         """The whole image as a URL, for a slide that must not depend on other files."""
-        return f"data:{self.media_type};base64,{b64encode(self.data).decode()}"
+        data = for_embedding(self.data) if self.media_type == SVG else self.data
+        return f"data:{self.media_type};base64,{b64encode(data).decode()}"
 
 
 def read_image(path: Path, description: str = "") -> Image:
     """Read a picture, whose content decides its type. An SVG file may describe itself."""
     data = read_bytes(path, "picture")
-    label = f"Picture: {description or path.name}"
+    label = printable(f"Picture: {description or path.name}")
+    incomplete = f"{path} is incomplete. Copy or export the picture again."
     for media_type, (start, pixels, end) in MARKERS.items():
         if data.startswith(start):
             if not 0 < data.find(pixels) < data.rfind(end):
-                raise UserError(f"{path} is incomplete. Copy or export the picture again.")
+                raise UserError(incomplete)
+            if media_type == JPEG and data.rfind(end) < _jpeg_header_length(data):
+                return Image(JPEG, data, label, incomplete)  # only its thumbnail has an end
             return Image(media_type, data, label)
     root = _parse_svg(data, path)
     own_description = svg_text(root, "desc") or svg_text(root, "title")
     if own_description and not description:
         label = own_description
-    return Image(SVG, data, label)
+    return Image(SVG, data, label, _describe_linked_file(root, path))
+
+
+def _jpeg_header_length(data: bytes) -> int:
+    """Skip the segments before the pixels. Each begins with a marker and its length."""
+    _, pixels, _ = MARKERS[JPEG]
+    offset = 2
+    while data.startswith(b"\xff", offset) and not data.startswith(pixels, offset):
+        offset += 2 + int.from_bytes(data[offset + 2 : offset + 4])
+    return offset
+
+
+def _describe_linked_file(root: ElementTree.Element, path: Path) -> str:
+    for node in (*root.iterfind(".//{*}image"), *root.iterfind(".//{*}use")):
+        link = node.get("href", node.get(XLINK_HREF, "")).strip()
+        if link and not link.startswith(("data:", "#")):
+            return (
+                f"{path} links to {link!r}, which a card cannot load. "
+                "Embed that picture, or export the whole drawing as a PNG."
+            )
+    return ""
 
 
 def svg_text(root: ElementTree.Element, tag: str) -> str:

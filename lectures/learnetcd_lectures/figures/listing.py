@@ -21,6 +21,12 @@ MAX_COLUMNS = 160
 MIN_COLUMNS = 56
 """A narrower listing is padded, or its type would be larger than the card's title."""
 
+CARD_WIDTH = 1200
+CARD_HEIGHT = 590
+SMALLEST_TYPE = 14
+"""In pixels, on a slide of 1280 by 720."""
+EXCERPT_HINT = "To show an excerpt, paste it below a bare `code:`, between two ``` lines."
+
 FONT_SIZE = 20
 COLUMN_WIDTH = 12.1
 LINE_HEIGHT = 28
@@ -29,14 +35,15 @@ PADDING = 20
 
 def draw_listing(code: str, language: str) -> Image:
     """Draw code. It is highlighted if Pygments knows the language."""
-    lines = [printable(line) for line in dedent(code.expandtabs(4)).strip("\n").splitlines()]
+    code = dedent(code.expandtabs(4)).strip("\n")
+    lines = [printable(line.rstrip()) for line in code.splitlines()]
     if not lines:
         raise UserError("the listing is empty. Add some code, or remove `code:`.")
     columns = max(map(cell_len, lines))
+    size = f"the listing has {count(len(lines), 'line')} of up to {columns} characters"
     if len(lines) > MAX_LINES or columns > MAX_COLUMNS:
         raise UserError(
-            f"the listing has {count(len(lines), 'line')} of up to {columns} characters, but a "
-            f"card has room for {MAX_LINES} lines of {MAX_COLUMNS}. Show an excerpt."
+            f"{size}, but a card has room for {MAX_LINES} lines of {MAX_COLUMNS}. {EXCERPT_HINT}"
         )
     code = "\n".join(lines)
     highlighted = Syntax(code, language or "text", theme="xcode").highlight(code)
@@ -52,7 +59,10 @@ def draw_listing(code: str, language: str) -> Image:
         font_size=FONT_SIZE,
         **{"xml:space": "preserve"},  # or librsvg drops a line's indentation
     )
-    return Image(SVG, svg.encode(), code)
+    warning = ""
+    if FONT_SIZE * min(CARD_WIDTH / width, CARD_HEIGHT / height) < SMALLEST_TYPE:
+        warning = f"{size}, so its type is too small for a class. {EXCERPT_HINT}"
+    return Image(SVG, svg.encode(), code, warning)
 
 
 def _draw_line(line: Text, row: int) -> Markup:

@@ -18,18 +18,24 @@ from learnetcd.util.text import read_text
 from learnetcd_lectures.figures.chapter_figures import chapter_figures, find_figure
 from learnetcd_lectures.figures.image import Image, read_image
 from learnetcd_lectures.figures.listing import draw_listing
+from learnetcd_lectures.figures.paths import DIRECTION_MARKS, QUOTES, find_file
 from learnetcd_lectures.parts import FigureSource
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.lesson import source_text
 
-PICTURE_FILE = re.compile(r"""["']?(.+?\.(?:png|jpe?g|svg))["']?(?:[:,]? +(.*))?""", re.I)
+PICTURE_NAME = r".+?\.(?:png|jpe?g|svg)"
+PICTURE_FILE = re.compile(
+    rf"([{QUOTES}]{PICTURE_NAME}[{QUOTES}]|{PICTURE_NAME}[{QUOTES}{DIRECTION_MARKS}]?)"
+    r"(?:[:,]?\s+(.*))?",
+    re.I,
+)
 """The groups are a path, which may contain spaces, and a description."""
-CHAPTER_FIGURE = re.compile(r"([0-9]{1,3})(?: +(.*))?")
+CHAPTER_FIGURE = re.compile(r"([0-9]{1,3})(?:\s+(.*))?")
 SYMBOL = re.compile(r"learnetcd[\w.]*:[\w.]+")
 
 
 class UnknownFigureError(UserError):
-    """A chapter has no such figure. It may have had one when the lecture was written."""
+    """One of our figures or symbols cannot be shown. It may have been in an earlier version."""
 
 
 def load_image(source: FigureSource, folder: Path) -> Image:
@@ -56,7 +62,7 @@ def load_picture(name: str, folder: Path) -> Image:
     """Return the picture that follows `figure:`."""
     if match := PICTURE_FILE.fullmatch(name):
         path, description = match.groups(default="")
-        return read_image(folder / path, description)
+        return read_image(find_file(path, folder), description)
     if match := CHAPTER_FIGURE.fullmatch(name):
         number, words = match.groups(default="")
         return _load_chapter_figure(int(number), words)
@@ -81,6 +87,9 @@ def _load_listing(source: FigureSource, folder: Path) -> Image:
     if not source.name:
         return draw_listing(source.code, source.language)
     if SYMBOL.fullmatch(source.name):
-        return draw_listing(source_text(source.name), "python")
-    code = read_text(folder / source.name, "listing")
-    return draw_listing(code, Syntax.guess_lexer(source.name))
+        try:
+            return draw_listing(source_text(source.name), "python")
+        except UserError as error:  # the symbol may have moved, or grown
+            raise UnknownFigureError(f"{error} For now, the card shows no code.") from None
+    path = find_file(source.name, folder)
+    return draw_listing(read_text(path, "listing"), Syntax.guess_lexer(path.name))

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd_lectures.parts import AnswerPart, Part, QuestionPart
+from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart
 
 NO_PHONES_TITLE = "Phones cannot connect"
 NO_PHONES_ADVICE = (
@@ -26,15 +26,23 @@ def hands_example(option_count: int) -> str:
 
 
 def notes_at(parts: Sequence[Part], position: int) -> tuple[str, str]:
-    """The note to say before the next part, and the note after that one."""
-    # A note is shown one part early. The first part has no predecessor, so it also shows its own.
-    # So does a question that is followed directly by its answer, which has no note.
-    part = parts[position]
-    keeps_note = position == 0 or (isinstance(part, QuestionPart) and part.is_answered_at_once)
-    own = part.speaker_note if keeps_note else ""
-    next_note = parts[position + 1].speaker_note if position + 1 < len(parts) else ""
-    later = next((part.speaker_note for part in parts[position + 2 :] if part.speaker_note), "")
-    return f"{own} {next_note}".strip(), later
+    """What to say now, and the note after that."""
+    now = []
+    for index, part in enumerate(parts[position:], position):
+        if _is_note_due(part, index, position):
+            now.append(part.speaker_note)
+        elif index > position and part.speaker_note:
+            return " ".join(now).strip(), part.speaker_note
+    return " ".join(now).strip(), ""
+
+
+def _is_note_due(part: Part, index: int, position: int) -> bool:
+    """A note announces its step, but accompanies its card. Nothing precedes the first part."""
+    if isinstance(part, Card) or index == 0:
+        return position == index
+    if isinstance(part, QuestionPart) and part.is_answered_at_once:  # its answer has no note
+        return position in (index - 1, index)
+    return position == index - 1
 
 
 def format_time_left(seconds: float) -> str:

@@ -44,6 +44,9 @@ SLIDE_KEYS: dict[str, Action] = {
 }
 """The keys of a slide and of the notes. Some clickers send arrows or a period."""
 
+SCROLL_KEYS = {"down": 1, "up": -1}
+"""These leave a slide that is too tall only once they have scrolled to its edge."""
+
 COUNT_SEPARATORS = ("space", "comma", "enter")
 """After a digit, these belong to a show of hands, even if it is typed too early or too late."""
 

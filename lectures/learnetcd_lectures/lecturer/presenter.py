@@ -168,6 +168,8 @@ class Presenter:
             return
         if command.action == "counts":
             self._record_counts_from_page(command.words)
+        elif command.action == "go_to":
+            self._jump_to(int(command.target) - 1)
         elif command.action in REVEALING and self.presentation.is_voting:
             self._remind_of_vote()
         else:
@@ -181,6 +183,16 @@ class Presenter:
         self._page_notice = "" if controller.notice == NEW_BRANCH else controller.notice
         self.presentation.follow_manual_steps()
         self.publish()
+
+    def _jump_to(self, position: int) -> None:
+        presentation = self.presentation
+        if position not in range(len(presentation.parts)):
+            self.controller.notice = f"This lecture has steps 1 to {len(presentation.parts)}."
+            return
+        self.cover = ""
+        self._close_explanation()
+        presentation.record_counts()
+        presentation.go_to(position)
 
     def _at_shown_time(self, command: PageCommand) -> AbstractContextManager[None]:
         is_racing = self.playback.race_step is not None

@@ -21,6 +21,7 @@ from learnetcd.stepping.simulator.log_tables.table import parse_table
 from learnetcd.stepping.stage import Beat
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.widgets.stage_script import build_recorded_script
+from learnetcd_lectures.emphasis import split_spans
 from learnetcd_lectures.lecturer.cues import (
     NO_PHONES_ADVICE,
     NO_PHONES_TITLE,
@@ -43,7 +44,7 @@ from learnetcd_lectures.parts import (
 )
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.qr_code import qr_image
-from learnetcd_lectures.rehearsal import open_scene, perform
+from learnetcd_lectures.rehearsal import RehearsedLecture, open_scene, perform
 from learnetcd_lectures.spoilers import LectureStage
 
 Cover = Literal["", "blank", "address"]
@@ -110,10 +111,23 @@ def _build_slide(presentation: Presentation) -> dict[str, Any]:
 
 def _build_card(card: Card) -> dict[str, Any]:
     slide: dict[str, Any] = {"kind": "card", "title": card.title, "points": card.points}
+    slide["spans"] = [split_spans(point) for point in card.points]
     if card.image:
         slide["image"] = {"digest": card.image.digest, "description": card.image.description}
         slide["has_two_columns"] = card.has_two_columns
     return slide
+
+
+def build_outline(rehearsed: RehearsedLecture) -> list[dict[str, Any]]:
+    """For the lecturer: the cards and scenes, at positions that count from 1."""
+    outline = []
+    for position, part in enumerate(rehearsed.parts, 1):
+        if isinstance(part, Card):
+            outline.append({"position": position, "kind": "card", "title": part.title})
+        elif isinstance(part, ScenePart):
+            title = rehearsed.storyboards[position - 1].question or part.scene
+            outline.append({"position": position, "kind": "scene", "title": title})
+    return outline
 
 
 def build_why(explanation: Explanation) -> dict[str, Any]:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from learnetcd_lectures.lecturer.projector import (
     Overlays,
+    build_outline,
     build_screen,
     preview_next_screen,
     speaker_notes,
@@ -53,7 +54,11 @@ class Publisher:
         self._write_record()
         self.publish_notes()
         screen = build_screen(presentation, self._address, overlays)
-        ahead = {"next": self._next_screen(), "scenes": self._nearby_scenes()}
+        ahead = {
+            "next": self._next_screen(),
+            "scenes": self._nearby_scenes(),
+            "outline": build_outline(presentation.rehearsed),
+        }
         presentation.room.set_screen(screen | ahead)
 
     def publish_notes(self) -> None:

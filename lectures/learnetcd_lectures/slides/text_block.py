@@ -8,19 +8,25 @@ SVG does not wrap text, so each line is an element of its own.
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from html import escape
+from itertools import groupby
 from typing import NamedTuple
 
+from learnetcd.stepping.labels import width_in_cells
 from learnetcd.stepping.labels.wrapping import break_lines
+from learnetcd.util.text import printable
 from learnetcd.views.figures.stage.colors import INK, VOTE
 from learnetcd.views.figures.stage.stage_layout import PixelBox, prose_width
-from learnetcd.views.figures.stage.stage_sprites import BOLD, text
+from learnetcd.views.figures.stage.stage_sprites import BOLD, MONO, text
 from learnetcd.views.figures.svg import Markup, element
+from learnetcd_lectures.emphasis import Span, plain_text, split_spans
 
 # In units of the block's font size.
 INDENT = 1.5
 LINE_HEIGHT = 1.25
 NARROW_LETTER = 0.4
+CODE_LETTER = 0.61
 
 SHRINK_FACTOR = 0.95
 
@@ -29,6 +35,7 @@ class Paragraph(NamedTuple):
     """A title, a point, an option or an explanation."""
 
     words: str
+    """They may have the marks of `emphasis`."""
     label: str | None = None
     """A bullet or a letter. Even an empty one indents the paragraph."""
     size: float = 1
@@ -67,20 +74,46 @@ def _draw_paragraphs(
             font = {"font_size": size, "font_weight": BOLD}
             shapes.append(text(0, top + pitch / 2, paragraph.label, color, **font))
         weight = BOLD if paragraph.is_bold else None
-        for line in _wrap(paragraph, width - left, size):
+        for spans in _wrap(paragraph, width - left, size):
+            line = Markup("".join(map(_draw_span, spans)))
             y = top + pitch / 2
             shapes.append(text(left, y, line, paragraph.color, font_size=size, font_weight=weight))
             top += pitch
     return shapes, top
 
 
-def _wrap(paragraph: Paragraph, width: float, size: float) -> list[str]:
+def _wrap(paragraph: Paragraph, width: float, size: float) -> list[list[Span]]:
     """Break a paragraph after as many letters as its widest line allows."""
     columns = int(width / (NARROW_LETTER * size))
     while True:
-        lines = break_lines(paragraph.words, columns)
-        widths = (prose_width(line, size, is_bold=paragraph.is_bold) for line in lines)
+        lines = list(_styled_lines(paragraph.words, columns))
+        widths = (sum(_width(span, paragraph, size) for span in line) for line in lines)
         widest = max(widths, default=0)
         if widest <= width:
             return lines
         columns = int(columns * width / widest)
+
+
+def _styled_lines(words: str, columns: int) -> Iterator[list[Span]]:
+    plain = plain_text(words)
+    letters = [Span(letter, span.style) for span in split_spans(words) for letter in span.text]
+    end = 0
+    for line in break_lines(plain, columns):
+        start = plain.index(line, end)
+        end = start + len(line)
+        runs = groupby(letters[start:end], key=lambda letter: letter.style)
+        yield [Span("".join(letter.text for letter in run), style) for style, run in runs]
+
+
+def _width(span: Span, paragraph: Paragraph, size: float) -> float:
+    if span.style == "code":
+        return width_in_cells(span.text) * CODE_LETTER * size
+    return prose_width(span.text, size, is_bold=paragraph.is_bold or span.style == "strong")
+
+
+def _draw_span(span: Span) -> str:
+    if span.style == "code":
+        return element("tspan", span.text, font_family=MONO)
+    if span.style == "strong":
+        return element("tspan", span.text, font_weight=BOLD)
+    return escape(printable(span.text), quote=False)

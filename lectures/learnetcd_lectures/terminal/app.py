@@ -163,6 +163,8 @@ class LectureApp(Application):
             self._press_lecture_key(name)
 
     def _press_lecture_key(self, name: str) -> None:
+        if name in keys.SCROLL_KEYS and self.view.scroll_slide(keys.SCROLL_KEYS[name]):
+            return
         meaning = keys.meaning(name, self.presentation, self.view.shown)
         if meaning == "tui":
             if name in keys.STEP_KEYS and not self.player.is_playing:

@@ -73,11 +73,12 @@ class Page(Vertical):
     def __init__(self, *, classes: str = "") -> None:
         super().__init__(classes=classes)
         self._body = Words(classes="body")
+        self.scroller = VerticalScroll(self._body, can_focus=False)
         self._footer = Words(classes="footer")
 
     def compose(self) -> ComposeResult:
         """The body and the footer."""
-        yield VerticalScroll(self._body, can_focus=False)
+        yield self.scroller
         yield self._footer
 
     def show(self, body: Wrap, footer: Wrap = no_lines, *, is_centered: bool = False) -> None:

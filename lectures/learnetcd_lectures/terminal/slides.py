@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from string import ascii_uppercase
 
 from learnetcd.util.text import printable
+from learnetcd_lectures.emphasis import plain_text, split_label
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
 from learnetcd_lectures.qr_code import qr_code
 from learnetcd_tui.canvas import Line, code_lines, item, prose, split_to_width
@@ -26,8 +27,8 @@ def card_lines(card: Card, width: int) -> list[Line]:
     """A title, its points, and its listing or the description of its picture."""
     lines = prose(card.title, width, "key")
     lines.append(Line("━" * max((line.width for line in lines), default=0), "key"))
-    for point in card.points:
-        lines += [Line(), *item("• ", point, width, "strong", label_style="key")]
+    for label, words in map(split_label, card.points):
+        lines += [Line(), *item(f"{label} ", plain_text(words), width, "strong", label_style="key")]
     if card.image:
         lines.append(Line())
         for row in card.image.description.splitlines():

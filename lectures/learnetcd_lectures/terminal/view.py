@@ -51,6 +51,8 @@ class LectureView:
         self.is_slide_aside = False
         """Whether the lecturer has set the slide aside, to see or change the cluster."""
         self._full_page = Page()
+        self._scrolled_position: int | None = None
+        """The part whose slide the lecturer has scrolled."""
         self._question_page = Page(classes="-brief")
 
     @property
@@ -154,6 +156,9 @@ class LectureView:
         """The words that take the place of the picture."""
         presenter = self._presenter
         page = self._full_page
+        if self._scrolled_position not in (None, self._presentation.position):
+            self._scrolled_position = None
+            page.scroller.scroll_y = 0
         if self.shows_notes:
             rehearsed = self._presentation.rehearsed
             record = self._presentation.record
@@ -171,10 +176,20 @@ class LectureView:
             card = Card(0, title=NO_PHONES_TITLE, points=NO_PHONES_ADVICE)
             page.show(partial(slides.card_lines, card), is_centered=True)
         elif self.hides_picture:
-            page.show(self._slide(), self._slide_footer, is_centered=True)
+            page.show(self._slide(), partial(self._slide_footer, height), is_centered=True)
         else:
             return None
         return page
+
+    def scroll_slide(self, direction: int) -> bool:
+        """Scroll a tall slide down (1) or up (-1) by half a page; return whether it has moved."""
+        if self.shown != "slide" or not self.hides_picture:
+            return False
+        scroller = self._full_page.scroller
+        before = scroller.scroll_y
+        scroller.scroll_y += direction * (scroller.size.height // 2)
+        self._scrolled_position = self._presentation.position
+        return scroller.scroll_y != before
 
     def _slide(self) -> Wrap:
         match part := self._presentation.part:
@@ -185,8 +200,11 @@ class LectureView:
         assert isinstance(part, Card)
         return partial(slides.card_lines, part)
 
-    def _slide_footer(self, width: int) -> list[Line]:
-        return prose(self._notice() or self._hint(), width, "warn")
+    def _slide_footer(self, height: int, width: int) -> list[Line]:
+        lines = prose(self._notice() or self._hint(), width, "warn")
+        if len(self._slide()(width)) + len(lines) >= height:  # the keys take one line
+            lines += prose("↓ and ↑ scroll this slide.", width, "dim")
+        return lines
 
     def _invitation_footer(self, width: int) -> list[Line]:
         return prose(self._notice() or "Press → to go on.", width, "dim")

@@ -15,7 +15,7 @@ WORDS_IN_NAME = 4
 
 
 def write_figure_files(text: str, lecture_path: Path) -> str:
-    """Write a draft's figures, and return a draft that refers to those files."""
+    """Write a review's figures, and return a text that refers to those files."""
     folder = lecture_path.with_name(f"{lecture_path.stem}-figures")
 
     def copy(line: re.Match[str]) -> str:
