@@ -42,7 +42,7 @@ UNKNOWN_LEADER = Need(
     ("to reach {peer}", "for {peer}"), "{peer} leads, but {member} holds it until it hears that."
 )
 MAJORITY = Need(
-    ("for a majority", "majority"),
+    ("for a majority", "for majority", "majority"),
     "{peer} commits its entry once it knows that a majority has it on disk.",
 )
 COMMIT = Need(
