@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -79,7 +80,7 @@ class Members:
         tracer = ["-c", TRACER, " ".join(traced)] if traced else []
         for name in names:
             with (self.folder / name).open("w") as log:
-                command = [sys.executable, *tracer, *self.arguments(name)]
+                command = [sys.executable, *tracer, *self.arguments(name), "--trace"]
                 self.processes[name] = subprocess.Popen(
                     command, cwd=self.folder, stdout=log, stderr=log
                 )
@@ -159,6 +160,7 @@ def test_a_lagging_follower_gets_a_snapshot_and_keeps_it(members):
     members.start("m3", traced=[restore])
     assert keys_at(members.ports["m3"]) == set(keys)
     assert restore in members.log("m3")
+    assert trace_in(passage("## A snapshot", "## A restart")) in anonymous(members.log("m3"))
     members.kill("m3")
     members.start("m3")
     assert keys_at(members.ports["m3"]) == set(keys)
@@ -205,6 +207,45 @@ def test_a_member_that_cannot_start_says_why(members):
 
 def passage(start, end):
     return TOUR[TOUR.index(start) : TOUR.index(end)]
+
+
+def anonymous(trace):
+    """Any member may lead, and either follower may reply first."""
+    return re.sub(r"\bm\d", "m", trace)
+
+
+def trace_in(text):
+    return anonymous(text.split("```")[1])
+
+
+def test_the_trace_of_a_put_is_the_tours_and_a_wiped_member_says_how_to_start_over(members):
+    expected = trace_in(passage("## A put", "### From"))
+
+    def find_leader():
+        for name in NAMES:
+            members.put(name, "x")
+            if expected in anonymous(members.log(name)):
+                return name
+        return None
+
+    members.start(*NAMES)
+    leader = wait_until(find_leader, lambda: [*map(members.log, NAMES)])
+    assert not re.search(r"^MessageReceived: Heartbeat.*\n\w", members.log(leader), re.M)
+
+    def fails_after_a_wipe():
+        """Only a leader that remembers m3's log notices, and that may take another try."""
+        members.put("m3", "y")
+        members.kill("m3")
+        shutil.rmtree(members.folder / "m3.etcd")
+        members.start("m3")
+        process = members.processes["m3"]
+        wait_until(lambda: process.poll() or try_request(members.ports["m3"], "range", key="y"))
+        return process.poll()
+
+    assert wait_until(fails_after_a_wipe) == 1
+    del members.processes["m3"]
+    assert "delete m1.etcd, m2.etcd and m3.etcd" in members.log("m3")
+    assert "Traceback" not in members.log("m3")
 
 
 def symbols_in(text):
