@@ -149,6 +149,17 @@ def test_an_earlier_request_never_shows_a_shorter_wait_than_a_later_one(page: Pa
     page.clock.pause_at(3600)
     view.press("Next")
     page.clock.run_for(800)
-    waits = view.stage.locator(".board .pill.active").all_text_contents()
-    assert sorted(waits) == ["2.5 s", "2.6 s"]
+    board = view.stage.locator(".board")
+    pills = board.locator(".pill.active").all()
+
+    def middle(element):
+        box = element.bounding_box()
+        return box["y"] + box["height"] / 2
+
+    def wait_of(client):
+        row = middle(board.locator("text", has_text=f"{client}:"))
+        return min(pills, key=lambda pill: abs(middle(pill) - row)).text_content()
+
+    assert len(pills) == 2
+    assert (wait_of("Ann"), wait_of("Cy")) == ("2.6 s", "2.5 s")
     assert PAGE_ERRORS == []
