@@ -106,8 +106,10 @@ def blamed_call(result):
     ],
 )
 def test_the_text_describes_the_call_on_which_the_film_opens(id_, old, new, lesson_folder):
-    _, beat = blamed_call(check(lesson_folder, id_, answer(id_).replace(old, new)))
-    assert beat["code"]["function"] == exercise_by_id(id_)[1].function
+    chapter, exercise = exercise_by_id(id_)
+    wrong = chapter.attempt(exercise, "solution.py").replace(old, new)
+    _, beat = blamed_call(check(lesson_folder, id_, wrong))
+    assert beat["code"]["function"] == exercise.function
 
 
 def test_a_listing_names_the_class_of_each_of_its_methods():

@@ -43,6 +43,8 @@ def test_the_collision_has_one_winner_whom_one_lost_message_changes(run_cells):
     assert leaders(mine) == ["S1"]
     while mine["S2"].term:
         mine.back()
+    assert f"rewind to step {mine._run.number}," in chapter_by_number(3).text("lesson.md")
+    assert [each.kind for each in mine.messages] == ["RequestVote"] * 4
     link = mine["S1"], mine["S2"]
     (request,) = [each for each in mine.messages if (each.sender, each.receiver) == link]
     request.drop()

@@ -1,4 +1,4 @@
-# gets: but it keeps entries 1, 2, 3, 4
+# gets: but it keeps entry 1
 def compact(self, snapshot: Snapshot) -> None:
     self.snapshot = snapshot
     agrees = self.term_at(snapshot.index) == snapshot.term
