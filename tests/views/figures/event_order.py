@@ -9,7 +9,10 @@ from learnetcd.views.figures.whole_scene.scene import sequence_diagram, steps_ah
 
 def assert_diagram_keeps_the_order(stage: Stage) -> None:
     opening, steps = steps_ahead(stage)
-    diagram = sequence_diagram(opening, steps)
+    assert_keeps_the_order(sequence_diagram(opening, steps), steps)
+
+
+def assert_keeps_the_order(diagram, steps) -> None:
     notes = {note.id: box.y for note, box in diagram.boxes.items()}
     # An arrow for many heartbeats has no single place in the run.
     arrows = {one.arrow.id: one.points for one in diagram.strokes if one.arrow.repeats == 1}
@@ -21,7 +24,7 @@ def assert_diagram_keeps_the_order(stage: Stage) -> None:
             case Transit(phase="arrived") if item.id in arrows:
                 heights[item.receiver].append(arrows[item.id][-1][1])
             case Transit(phase="sent") if item.id in arrows:
-                (_, start), (_, end) = arrows[item.id]
+                (_, start), *_, (_, end) = arrows[item.id]
                 assert max(heights[item.sender], default=0) <= start <= end, item
     for party, in_order_of_run in heights.items():
         assert in_order_of_run == sorted(in_order_of_run), party

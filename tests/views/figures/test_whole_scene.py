@@ -6,7 +6,9 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.diagram.notes import WORDINGS
 from learnetcd.views.figures.drawing import preview
+from learnetcd.views.figures.whole_scene.glosses import Gloss
 from learnetcd.views.figures.whole_scene.scene import steps_ahead, whole_scene
 from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT
 from learnetcd_lessons.content.chapter import chapter_by_number
@@ -72,6 +74,19 @@ def test_a_candidate_votes_for_itself_but_not_in_a_pre_vote():
 def test_a_key_explains_only_the_labels_in_its_figure():
     assert "would you vote for me?" in drawn_text(16, "one-way-cut-pre-vote")
     assert "would you vote for me?" not in drawn_text(3, "yes-to-everybody")
+
+
+def test_rewording_a_note_leaves_the_key_alone(monkeypatch):
+    reworded = WORDINGS["has-newer-log"]._replace(words="knows more")
+    monkeypatch.setitem(WORDINGS, "has-newer-log", reworded)
+    (figure,) = whole_scene(Stage.open("removed-member-disrupts"))
+    assert "knows more" in figure.svg
+    assert Gloss.NEWER_LOG.value in figure.svg
+
+
+def test_only_a_deployment_with_an_image_is_said_to_have_one():
+    assert Gloss.DEPLOYMENT.value in drawn_text(20, "lost-update")
+    assert Gloss.DEPLOYMENT.value not in drawn_text(20, "registry-full")
 
 
 def test_the_first_figure_has_nothing_that_later_chapters_explain():

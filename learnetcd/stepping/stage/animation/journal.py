@@ -238,11 +238,11 @@ class Journal:
         if has_voted and new.voted_for not in ("", name):
             self.note(name, "voted", new.voted_for)
 
-    def _add_tally(self, ballots: Iterable[str], term: int) -> None:
-        """Say by how many votes, including its own, the latest change has elected a member."""
+    def _add_tally(self, replies: Iterable[str], term: int = 0) -> None:
+        """Give the latest change its count: the senders of some replies, and its own member."""
         change = self._occurrences[-1]
         assert isinstance(change, Change)
-        voters = {change.party, *(self._sent[id_].sender for id_ in ballots)}
+        voters = {change.party, *(self._sent[id_].sender for id_ in replies)}
         self._occurrences[-1] = change._replace(
             term=term, tallies=(Tally(len(voters), len(self._ids)),)
         )
@@ -269,6 +269,7 @@ class Journal:
                     acknowledgments.setdefault(self._messages[id_].sender, id_)
             counted = [*causes, *acknowledgments.values(), self._writes.get((name, index), "")]
             change = self._note_entries(name, "committed", entries, counted)
+            self._add_tally(acknowledgments.values())
             causes.append(change)
         else:
             change = self._note_entries(name, "learned-commit", entries, causes)

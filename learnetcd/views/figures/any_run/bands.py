@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from itertools import groupby
+from itertools import groupby, pairwise
 from operator import attrgetter
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
@@ -12,7 +12,7 @@ from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow,
 from learnetcd.stepping.stage.diagram.packing import pack
 from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS, BeatSection, rows_by_beat
 from learnetcd.stepping.stage.model import Frame
-from learnetcd.stepping.stage.occurrences import Occurrence, Transit
+from learnetcd.stepping.stage.occurrences import Occurrence, Party, Transit
 from learnetcd.util.text import count
 from learnetcd.views.figures.any_run.editing import has_request
 from learnetcd.views.figures.any_run.folding import CAMPAIGNS, story_of
@@ -45,6 +45,8 @@ def build_bands(steps: Sequence[Step], order: Sequence[int], everyone: Frame) ->
         band = Band(step, [part for row in pack(timed, order, fans=True) for part in _split(row)])
         shows_tallies = step.is_written and is_about_a_count(band)
         bands.append(band._replace(footnote=_footnote(band), shows_tallies=shows_tallies))
+    for previous, band in pairwise(bands):
+        _move_leftovers(band, previous)
     return bands
 
 
@@ -77,7 +79,7 @@ def _select(rows: Sequence[DiagramRow], step: Step, story: Collection[str]) -> l
     marked = [row for row in rows if row.marks]
     if step.is_current or (step.is_written and _is_about_routine(step)):
         return marked
-    missed = _missed_heartbeats([row.marks[0] for row in marked], story)
+    missed = _missed_heartbeats([row.marks[0] for row in marked], step.beat.before)
     selected = [row for row in marked if row.marks[0].id in story or row.marks[0].id in missed]
     return marked if step.is_written and not selected else selected
 
@@ -86,18 +88,30 @@ def _is_about_routine(step: Step) -> bool:
     return mentions(Topic.NO_OP, step.beat) or mentions(Topic.REJECTION, step.beat)
 
 
-def _missed_heartbeats(marks: Sequence[Mark], story: Collection[str]) -> set[str]:
-    """For each member that times out, the longest series of heartbeats that it has missed."""
-    lost: list[Arrow] = []
-    missed = set()
+def _missed_heartbeats(marks: Sequence[Mark], before: Frame) -> set[str]:
+    """For each follower that times out, the longest series of heartbeats that it has missed."""
+    followers = {member.id for member in before.members if member.role == "follower"}
+    longest: dict[tuple[Party, Party], Arrow] = {}
+    missed: set[str] = set()
     for mark in marks:
-        if isinstance(mark, Arrow) and (mark.kind, mark.ending) == ("heartbeat", "lost"):
-            lost.append(mark)
-        elif isinstance(mark, Note) and mark.kind in CAMPAIGNS and mark.id in story:
-            own = [arrow for arrow in lost if arrow.receiver == mark.party]
-            if own:
-                missed.add(max(own, key=lambda arrow: arrow.repeats).id)
+        match mark:
+            case Arrow(kind="heartbeat", ending="lost"):
+                link = (mark.sender, mark.receiver)
+                longest[link] = max(longest.get(link, mark), mark, key=attrgetter("repeats"))
+            case Note(party=int(member)) if mark.kind in CAMPAIGNS and member in followers:
+                followers.remove(member)
+                missed.update(one.id for one in longest.values() if one.receiver == member)
     return missed
+
+
+def _move_leftovers(band: Band, previous: Band) -> None:
+    """A beat with a wait can begin with the last messages of the step before it."""
+    if band.step.is_current or band.step.is_written or previous.step.is_current:
+        return
+    if band.step.beat.waited_ms >= MIN_WAIT_MS:
+        sent = {message.id for message in sent_in(previous.step.beat) if not message.is_routine}
+        while band.rows and any(mark.id in sent for mark in band.rows[0].marks):
+            previous.rows.append(band.rows.pop(0))
 
 
 def _split(row: DiagramRow) -> list[DiagramRow]:

@@ -48,7 +48,7 @@ class Format(NamedTuple):
 
 
 IMAGE = Format(margin=140, min_width=425, min_lane_width=62, names_every=380)
-PANE = Format(margin=104, min_width=340, min_lane_width=44, names_every=inf)
+PANE = Format(margin=104, min_width=350, min_lane_width=44, names_every=inf)
 
 
 def draw_run(run: Beats, first_step: int = 0) -> Figure:
@@ -91,6 +91,7 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
     lanes = Lanes(sheet, shares, everyone)
     wording = RunWording(beats, votes_are_saved=excerpt.votes_are_saved)
     diagram = Diagram(sheet, lanes, wording, late_arrows(bands), everyone)
+    diagram.distance_to_go = lanes.width / 3
     diagram.add_head(opening.after)
     if excerpt.omits_start:
         omission = (

@@ -15,6 +15,7 @@ from itertools import zip_longest
 
 from learnetcd.stepping.labels.entries import is_no_op
 from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS
 from learnetcd.stepping.stage.occurrences import Change, Occurrence, Transit
 from learnetcd.views.figures.whole_scene.sheet import Step
 from learnetcd.views.figures.whole_scene.thinning import changes_in
@@ -67,7 +68,7 @@ def edit(steps: Sequence[Step]) -> list[Step]:
     for step, following in zip_longest(steps, steps[1:]):
         if not step.beat.caption and not step.is_current:
             waiting.append(step)
-        elif _stands_alone(step) or step.beat.kind in CAUSES:
+        elif _stands_alone(step) or _is_cause(step.beat):
             _attach(waiting, groups)
             waiting = []
             if _is_yet_another_election(step, groups):
@@ -78,6 +79,9 @@ def edit(steps: Sequence[Step]) -> list[Step]:
             _attach([*waiting, step], groups)
             waiting = []
         elif any(map(_is_outcome, step.beat.occurrences)) or _stalls(step.beat, following):
+            if step.beat.waited_ms >= MIN_WAIT_MS:  # what came before has not led to it
+                _attach(waiting, groups)
+                waiting = []
             groups.append(_Group(step, [*waiting, step]))
             waiting = []
         else:
@@ -118,6 +122,12 @@ def _without_old_commits(steps: Sequence[Step]) -> Iterator[Step]:
 def _stands_alone(step: Step) -> bool:
     """An author has already joined a written step's beats, and a board has joined its own."""
     return step.is_current or step.is_written or step.beat.board is not None
+
+
+def _is_cause(beat: Beat) -> bool:
+    if beat.kind in ("partition", "heal"):
+        return beat.before.links != beat.after.links
+    return beat.kind in CAUSES
 
 
 def _attach(steps: list[Step], groups: list[_Group]) -> None:

@@ -7,7 +7,7 @@ when it commits an earlier term's write.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterator, Sequence
 
 from learnetcd.stepping.stage.diagram.causes import with_causes
 from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
@@ -35,12 +35,14 @@ def story_of(steps: Sequence[Step]) -> set[str]:
     news.update(_first_losses(items), _awaited_acknowledgments(items))
     news.difference_update(id_ for step in steps for id_ in _earlier_elections(step))
     links = [_without_prompt(item) for item in items]
-    return with_causes(links, news).difference(_implied_changes(items))
+    story = with_causes(links, news).difference(_implied_changes(items))
+    return story.difference(_uncounted_no_ops([item for item in items if item.id in story]))
 
 
 def _news_in(step: Step) -> Iterator[str]:
+    waiting = {client.member for client in step.beat.before.clients if client.state == "waiting"}
     for item in step.beat.occurrences:
-        if _is_news(item):
+        if _is_news(item) or _withholds_commit(item, waiting):
             yield item.id
     if step.is_written:
         yield from (subject.removeprefix("message-") for subject in step.beat.subjects)
@@ -66,23 +68,31 @@ def _is_news(item: Occurrence) -> bool:
             )
 
 
+def _withholds_commit(item: Occurrence, waiting: Collection[Party]) -> bool:
+    """Whether a member at which a client waits misses the news of a commit."""
+    if not isinstance(item, Transit) or item.phase != "lost":
+        return False
+    return item.content.purpose == "commit" and item.receiver in waiting
+
+
 def _first_losses(items: Sequence[Occurrence]) -> Iterator[str]:
     """The messages that are dropped, and the first attempt at each that a known fault stops."""
     seen: set[Hashable] = set()
     for item in items:
         if not isinstance(item, Transit) or item.phase != "lost":
             continue
-        if not item.causes and not item.is_routine:
+        is_dropped = not item.causes and not item.is_routine
+        if is_dropped or item.kind == "ballot":
             yield item.id
-        elif item.kind not in ("heartbeat", "heartbeat-reply") and has_request(item):
+        elif item.kind in ("entry", "snapshot", "other") and has_request(item):
             attempt = (item.link, item.kind, item.content)
-            if attempt not in seen or item.kind == "ballot":
+            if attempt not in seen:
                 seen.add(attempt)
                 yield item.id
 
 
 def _awaited_acknowledgments(items: Sequence[Occurrence]) -> Iterator[str]:
-    """Those that arrive while a request's entry is short of a majority, even if it stays so."""
+    """Those for a request's entry that is still short of a majority, whether or not they arrive."""
     awaited: set[tuple[Party, int]] = set()
     committed = 0
     for item in items:
@@ -91,7 +101,9 @@ def _awaited_acknowledgments(items: Sequence[Occurrence]) -> Iterator[str]:
                 awaited.add((item.party, item.indexes[-1]))
             case Change(kind="committed" | "learned-commit"):
                 committed = max(committed, item.indexes[-1])
-            case Transit(kind="ack", phase="arrived") if item.content.log_index > committed:
+            case Transit(kind="ack", phase="arrived" | "lost") if (
+                item.content.log_index > committed
+            ):
                 if (copy := (item.sender, item.content.log_index)) in awaited:
                     awaited.remove(copy)
                     yield item.id
@@ -132,3 +144,13 @@ def _implied_changes(items: Sequence[Occurrence]) -> Iterator[str]:
                     appends.pop((item.party, index), None)
             case Change() if item.kind in (*ROUTINE, "saved"):
                 yield item.id
+
+
+def _uncounted_no_ops(story: Sequence[Occurrence]) -> Iterator[str]:
+    """The copies of a no-op that have only kept a disk busy before a write."""
+    changes = [item for item in story if isinstance(item, Change) and item.indexes]
+    counted = {change.indexes[-1] for change in changes if change.kind == "committed"}
+    counted.update(item.content.log_index for item in story if isinstance(item, Transit))
+    for change in changes:
+        if not has_request(change) and change.indexes[-1] not in counted:
+            yield change.id

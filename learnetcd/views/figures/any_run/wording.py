@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.labels.entries import is_no_op
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
-from learnetcd.stepping.stage.occurrences import Change
+from learnetcd.stepping.stage.occurrences import Change, Party, Transit
 from learnetcd.views.figures.any_run.editing import has_request
 from learnetcd.views.figures.whole_scene.shapes import without_symbol
 from learnetcd.views.figures.whole_scene.wording import MAX_LABEL_LENGTH, Wording
+
+MAX_ACKNOWLEDGED_LENGTH = 8
 
 
 class RunWording(Wording):
@@ -23,6 +25,7 @@ class RunWording(Wording):
         super().__init__(beats)
         self.votes_are_saved = votes_are_saved
         self._labels = {label for change in self._changes.values() for label in change.entries}
+        self._acknowledged = dict(_acknowledged_entries(beats))
         self._name = beats[-1].after.name
 
     def _of_content(self, arrow: Arrow) -> str:
@@ -30,6 +33,8 @@ class RunWording(Wording):
             return self._list(arrow.content.entries)
         words = super()._of_content(arrow)
         match arrow:
+            case Arrow(kind="ack") if arrow.id in self._acknowledged:
+                return f"{words} {self._acknowledged[arrow.id]}"
             case Arrow(ending="lost", receiver=int(leader)) if arrow.content.purpose == "forward":
                 return f"{words} to {self._name(leader)}"  # it may end at a wall, far from there
         return words
@@ -58,3 +63,18 @@ class RunWording(Wording):
             fit_label(one, MAX_LABEL_LENGTH // 2, self._labels) for one in (named[0], named[-1])
         )
         return ", ".join(ends) if len(named) == 2 else " … ".join(ends)
+
+
+def _acknowledged_entries(beats: Sequence[Beat]) -> Iterator[tuple[str, str]]:
+    """The ID of each acknowledgment, and the entry that tells it from those of other writes."""
+    saved: dict[tuple[Party, int], str] = {}
+    for item in (item for beat in beats for item in beat.occurrences):
+        match item:
+            case Change(kind="saved") if item.indexes:
+                # After `saves x=1`, which omits a no-op, `ack no-op` would be a surprise.
+                requests = [label for label in item.entries if not is_no_op(label)]
+                saved[item.party, item.indexes[-1]] = (requests or [item.object])[-1]
+            case Transit(kind="ack", phase="sent"):
+                label = saved.get((item.sender, item.content.log_index), "")
+                if 0 < len(label) <= MAX_ACKNOWLEDGED_LENGTH:
+                    yield item.id, label

@@ -36,7 +36,7 @@ def board_glosses(board: Board) -> Iterator[Gloss]:
     yield from (PART_GLOSSES[part.id] for part in board.parts if part.id in PART_GLOSSES)
     for tile in board.tiles:
         yield from entry_glosses(tile.text)
-    if any(row.object_kind == "Deployment" for row in board.rows):
+    if any(row.shows_image for row in board.rows):
         yield Gloss.DEPLOYMENT
     if board.axis in VERSION_AXES and any(band.style == "hatched" for band in board.bands):
         yield Gloss.COMPACTED

@@ -167,11 +167,10 @@ class ObjectGrid:
 
     def rows(self, *, counts_pods: bool) -> Iterator[BoardRow]:
         """With `counts_pods`, a Deployment says how far it is from its desired state."""
-        for key in self.versions:
+        for key, records in self.versions.items():
             notes = self._replica_status(key) if counts_pods else ()
-            name = parse_key(key)
-            kind = name.kind if name else ""
-            yield BoardRow(row_id(key), texts.label(key), notes=notes, object_kind=kind)
+            shows_image = any(texts.summarize(one.kv.value).shows_image for one in records)
+            yield BoardRow(row_id(key), texts.label(key), notes=notes, shows_image=shows_image)
         known = sum(self.keys.get(key) is not None for key in (*self.versions, COMPACT_KEY))
         if others := self.keys.key_count - known:
             yield BoardRow("more", "…", notes=(Text(texts.count(others, "more key"), "muted"),))

@@ -19,6 +19,8 @@ class Summary(NamedTuple):
     """For a tile: `2 × v1`, `1 of 2`."""
     replicas: int = 0
     owner: str = ""
+    shows_image: bool = False
+    """Whether the text is the replicas and the image."""
 
 
 @lru_cache(maxsize=512)
@@ -33,11 +35,13 @@ def summarize(value: bytes) -> Summary:
     wanted = fields.get("spec.replicas", "0")
     image = next((text for path, text in fields.items() if path.endswith("[0].image")), "")
     _, _, image = image.rpartition("/")  # without its registry
+    shows_image = False
     match obj["kind"]:
         case "ReplicaSet":
             text = f"{fields.get('status.replicas', '0')} of {wanted}"
         case "Deployment" | "StatefulSet" if image:
             text = f"{wanted} × {image}"
+            shows_image = True
         case "Deployment" | "StatefulSet":
             text = "1 Pod" if wanted == "1" else f"{wanted} Pods"
         case "Lease":
@@ -48,7 +52,7 @@ def summarize(value: bytes) -> Summary:
     # The value is untrusted, so this field may be any text, or an absurdly long number.
     replicas = int(wanted) if wanted.isdecimal() and len(wanted) < TILE_LENGTH else 0
     owner = fields.get("metadata.ownerReferences[0].name", "")
-    return Summary(text and value_label(text), replicas, owner)
+    return Summary(text and value_label(text), replicas, owner, shows_image)
 
 
 def short_name(key: bytes) -> str:

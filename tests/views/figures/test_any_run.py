@@ -1,0 +1,172 @@
+"""Any run as a figure: folding keeps the order of events, each outcome, and its cause."""
+
+import re
+from xml.etree import ElementTree
+
+import pytest
+
+from learnetcd import Cluster, TinyCluster, UserError, events
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.diagram.model import Note
+from learnetcd.views.figures.any_run import drawing
+from learnetcd.views.figures.any_run.excerpt import excerpt_of
+from learnetcd.views.figures.exports import ExportRequest, export
+from learnetcd.views.figures.whole_scene.shapes import width_of, wrap
+from tests.views.figures.event_order import assert_keeps_the_order
+from tests.views.figures.faulty_runs import faulty_run
+
+WRITE = re.compile(r"x=\d")
+ALWAYS_DRAWN = ("elected", "stepped-down", "crashed", "started", "no-response", "refused")
+
+
+def run_of(cluster):
+    if isinstance(cluster, TinyCluster):
+        return cluster._run
+    stage = Stage(cluster._runner.session)
+    stage.widen()
+    return stage
+
+
+def drawn_text(figure):
+    return " ".join(one.text for one in ElementTree.fromstring(figure.svg).findall(".//{*}text"))
+
+
+@pytest.mark.parametrize(("seed", "is_tiny"), [*((n, False) for n in range(8)), (4, True)])
+def test_folding_never_changes_the_story(seed, is_tiny):
+    run = run_of(faulty_run(seed, is_tiny=is_tiny))
+    view = run.view()
+    excerpt = excerpt_of(run, view, 1, view.number, is_played=False)
+    diagram = drawing.lay_out(excerpt, drawing.IMAGE)
+    assert_keeps_the_order(diagram, excerpt.steps)
+    assert_each_outcome_is_drawn(diagram, run.beats(1))
+    assert_each_outcome_has_its_cause_above_it(diagram, len(view.beat.after.members))
+
+
+def assert_each_outcome_is_drawn(diagram, beats):
+    drawn = {mark.id: words for mark, words in diagram.descriptions.items()}
+    committed = set()
+    for item in (item for beat in beats for item in beat.occurrences):
+        kind = getattr(item, "kind", "")
+        if kind in (*ALWAYS_DRAWN, "request", "response"):
+            assert item.id in drawn, item
+        elif kind in ("committed", "saved", "discarded", "lost-entries"):
+            writes = set(WRITE.findall(" ".join(item.entries)))
+            if kind == "committed":
+                writes -= committed
+                committed |= writes
+            assert writes <= set(WRITE.findall(drawn.get(item.id, ""))), item
+
+
+def assert_each_outcome_has_its_cause_above_it(diagram, size):
+    """Read the figure from the top, and count only what it shows."""
+    above = []
+    for mark, words in diagram.descriptions.items():
+        party = mark.party if isinstance(mark, Note) else getattr(mark, "sender", None)
+        notes = [one for one in above if isinstance(one, Note) and one.party == party]
+        arrows = [one for one in above if getattr(one, "ending", "") == "arrives"]
+        received = [one for one in arrows if one.receiver == party]
+        match getattr(mark, "kind", ""):
+            case "elected":
+                *_, start = (one for one in notes if one.kind in ("timed-out", "campaigned"))
+                votes = [one for one in received if one.kind == "ballot" and one.step > start.step]
+                assert len({one.sender for one in votes}) >= size // 2, words
+            case "committed":
+                index = int(mark.element.rpartition("-")[2])
+                acks = [one for one in received if one.kind == "ack"]
+                assert (
+                    len({one.sender for one in acks if one.content.log_index >= index}) >= size // 2
+                ), words
+            case "discarded":
+                assert any(one.kind == "entry" and one.step > notes[0].step for one in received)
+            case "lost-entries":
+                assert notes[-1].kind == "crashed", words
+            case "ballot":
+                assert any(one.kind in ("voted", "pre-voted") for one in notes), words
+            case "response" if "OK" in words or "Created" in words:
+                (request,) = (
+                    one for one in received if one.id == mark.id.replace("response", "request")
+                )
+                commits = (one for one in above if getattr(one, "kind", "") == "committed")
+                (write,) = WRITE.findall(request.label)
+                assert any(write in diagram.descriptions[one] for one in commits), words
+        above.append(mark)
+
+
+def test_a_no_op_is_drawn_only_if_it_commits_a_write():
+    cluster = Cluster(3, seed=1)
+    cluster.put("x", "1")
+    assert "saves no-op" not in cluster.draw("space-time").text
+    cluster.run(ms=100)
+    cluster.put("x", "2", wait=False)
+    cluster.run(ms=15)
+    cluster.leader.crash()
+    cluster.run(seconds=3)
+    assert "commits its no-op, and so x=2: 2 of 3" in cluster.draw("space-time").text
+
+
+def test_an_idle_minute_is_one_row():
+    cluster = Cluster(seed=1)
+    cluster.put("x", "1")
+    cluster.run(seconds=60)
+    text = drawn_text(cluster.draw("space-time"))
+    assert "commits x=1" in text
+    assert "60.0 s later" in text
+    assert "left out: heartbeats" in text
+
+
+def test_a_series_of_failed_elections_is_counted():
+    cluster = Cluster(3, seed=1)
+    cluster.put("x", "1")
+    cluster.isolate(cluster.followers[0])
+    cluster.run(seconds=10)
+    text = drawn_text(cluster.draw("space-time"))
+    (omitted,) = re.findall(r"(\d+) failed elections left out", text)
+    assert int(omitted) + text.count("times out: term") == len(
+        cluster.trace(events.ElectionStarted)
+    )
+
+
+@pytest.mark.parametrize("kind", [Cluster, TinyCluster])
+def test_a_figure_that_lacks_the_start_says_so(kind, monkeypatch):
+    cluster = kind(seed=1)
+    assert cluster.draw("space-time").svg
+    for value in "123":
+        cluster.put("x", value)
+    assert "are left out" not in cluster.draw("space-time").text
+    since = cluster.draw("space-time", since=cluster.trace(events.EntryCommitted)[-1]).text
+    monkeypatch.setattr(drawing, "MAX_CAUSES", 1)
+    for text in (since, cluster.draw("space-time").text):
+        assert "are left out" in text
+        assert "commits x=3" in text
+        assert "put x=2" not in text
+
+
+def test_a_tiny_cluster_rejects_what_it_cannot_draw():
+    cluster = TinyCluster()
+    assert "<svg" in cluster.draw().svg
+    with pytest.raises(UserError, match="space-time"):
+        cluster.draw("disks")
+    with pytest.raises(UserError, match="trace"):
+        cluster.draw("space-time", since=3)
+
+
+def test_an_export_has_a_scenes_captions_and_does_not_move_its_session():
+    stage = Stage.open("fig8")
+    before = stage.session.view()
+    image = ElementTree.fromstring(export(stage.session, ExportRequest("svg")))
+    description = image.find("{*}desc").text
+    assert [beat.caption for beat in stage.beats(1) if beat.caption not in description] == []
+    assert stage.session.view() == before
+
+
+@pytest.mark.parametrize(
+    "word",
+    [
+        "/registry/services/endpoints/kube-system/kube-controller-manager",
+        "领导者把日志复制给多数成员" * 3,
+    ],
+)
+def test_a_caption_without_spaces_stays_in_its_margin(word):
+    lines = wrap(word, 80, 8.5)
+    assert "".join(lines) == word
+    assert max(width_of(line, 8.5) for line in lines) <= 80
