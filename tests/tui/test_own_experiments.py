@@ -50,7 +50,7 @@ def test_a_read_that_overtakes_a_commit_says_why_it_may():
 def test_a_read_does_not_proceed_once_its_client_has_gone():
     timeout = (*ELECTION, "1", "K", "3", "K", "escape", "G", "enter", *["right"] * 4)
     screen = screen_after(new_app(), *timeout, "U", "U", "right", "right", size=SMALL)
-    assert "its client has stopped waiting" in screen
+    assert "whose client has stopped waiting" in screen
 
 
 @pytest.mark.parametrize("make_app", [new_app, tiny_app])

@@ -42,7 +42,7 @@ def test_every_help_example_parses(form):
         ("put x=1", "For example: put S1 x=1."),
         ("v3 put S1 x", "For example: v3 put S1 x=1."),
         ("crash", "For example: crash S2, or crash S2 torn 3."),
-        ("crash S9", "For example: crash S2, or crash S2 torn 3."),
+        ("crash Sx", "For example: crash S2, or crash S2 torn 3."),
         ("rule own-trem off", "Did you mean 'own-term'?"),
         ("profile papr", "Did you mean 'paper'?"),
         ("run until leadr", "'leadr' is not a valid condition. Did you mean 'leader'?"),

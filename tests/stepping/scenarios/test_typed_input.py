@@ -112,7 +112,8 @@ def test_a_correction_keeps_the_member_the_key_and_the_numbers(typed: str, meant
 @pytest.mark.parametrize(
     ("typed", "fault"),
     [
-        ("crash S9", "found 'S9', expected a member"),
+        ("crash S9", "There is no member S9"),
+        ("crash Sx", "found 'Sx', expected a member"),
         ("put y=5", "expected a member (S1 to S7) after 'put'"),
         ("run 5", "expected 'ms' or 's' after '5'"),
         ("run 2 min", "found 'min'"),

@@ -83,3 +83,11 @@ def test_each_new_lease_suggests_an_action_that_attaches_a_key_to_it():
         assert command.endswith(f"lease:{grant.answer.response.ID}")
         controller.do("more", command)
         assert not controller.boxes.remark
+
+
+@pytest.mark.parametrize(("faults", "proceeds"), [((), True), (("crash S1",), False)])
+def test_a_forwarded_read_proceeds_only_if_its_client_waits(faults, proceeds):
+    beats = after("v3 get S1 x", *faults, "run 100 ms").stage.beats()
+    (caption,) = (beat.caption for beat in beats if beat.topic == "read-index")
+    assert ("can proceed" in caption) == proceeds
+    assert ("stopped waiting" in caption) != proceeds

@@ -93,7 +93,7 @@ def _read_confirmed(event: membership.ReadIndexGiven, who: CaptionSubject, span:
     facts = event.verdict.facts
     reason = requests.READ_INDEX
     if _is_abandoned(who.members[0], span):
-        template = "{who} confirms the read too late: its client has stopped waiting."
+        template = "{who} confirms an earlier read, whose client has stopped waiting."
         reason = requests.ABANDONED_READ
     elif facts.lease:
         template = "{who} trusts its lease, so the read can proceed without a majority."
@@ -107,15 +107,13 @@ def _read_confirmed(event: membership.ReadIndexGiven, who: CaptionSubject, span:
 
 def _is_abandoned(leader: int, span: Span) -> bool:
     """Whether no client waits for the reads that a leader confirms in a span."""
-    still_held = _held_reads(span.after, leader)
-    reads = list(_held_reads(span.before, leader) - still_held)
-    for step in span.causes:
-        if step.packet and isinstance(step.packet.message, ForwardRead):
-            reads.append(step.packet.message.context)
-    clients = span.after.clients
-    return bool(reads) and all(
-        id_ in clients and clients[id_].outcome == "unknown" for id_ in reads
-    )
+    reads = _held_reads(span.before, leader)
+    for step in span.steps:
+        if step.packet and not step.is_lost and isinstance(step.packet.message, ForwardRead):
+            reads[step.packet.message.context] += 1
+    confirmed = reads - _held_reads(span.after, leader)
+    clients = span.before.clients
+    return bool(confirmed) and all(id_ in clients and clients[id_].answer for id_ in confirmed)
 
 
 def _held_reads(world: World, leader: int) -> Counter[int]:

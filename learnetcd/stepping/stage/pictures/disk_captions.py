@@ -8,7 +8,7 @@ from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.wal import WalContents, has_torn_record, read_wal
-from learnetcd.stepping.stage.reasons import disks, faults, snapshots
+from learnetcd.stepping.stage.reasons import disks, faults, restarts, snapshots
 from learnetcd.stepping.stage.reasons import replication as log_reasons
 from learnetcd.stepping.stage.sentence import Look, Noun
 
@@ -76,10 +76,11 @@ def _describe_progress(
             return say(
                 template, disks.CONSISTENT_INDEX, member=name, store=STORE, database=DATABASE
             )
+        reason = restarts.with_differences(disks.RECOVERY, context.world, member)
         if new.replaced_index:
             template = "{member} starts and reads its {snapshot} and its {wal}."
-            return say(template, disks.RECOVERY, member=name, snapshot=SNAPSHOT, wal=WAL)
-        return say("{member} starts and reads its {wal}.", disks.RECOVERY, member=name, wal=WAL)
+            return say(template, reason, member=name, snapshot=SNAPSHOT, wal=WAL)
+        return say("{member} starts and reads its {wal}.", reason, member=name, wal=WAL)
     if any(step.has(elections.BecameLeader) for step in context.steps):
         return None  # Raft's caption reports the election
     if storage.StoreRestored in kinds:

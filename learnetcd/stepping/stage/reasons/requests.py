@@ -93,8 +93,8 @@ LATE_WRITE = Reason(
 )
 ABANDONED_READ = Reason(
     "read-index",
-    "Raft is not told when a client gives up, so it still confirms the read. The member discards "
-    "the result.",
+    "A member repeats a slow request for a read index, and Raft confirms every copy. The member "
+    "discards a result for which no client is waiting.",
     "etcd 3.4 etcdserver/v3_server.go",
 )
 UNKNOWN_READ = Reason("unknown", "The request changes no key, so it is safe to send again.")
