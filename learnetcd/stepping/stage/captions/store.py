@@ -90,12 +90,12 @@ def _membership_changed(who: CaptionSubject, span: Span) -> Caption:
 
 
 def _read_confirmed(event: membership.ReadIndexGiven, who: CaptionSubject, span: Span) -> Caption:
-    facts = event.verdict.facts
-    reason = requests.READ_INDEX
     if _is_abandoned(who.members[0], span):
         template = "{who} confirms an earlier read, whose client has stopped waiting."
-        reason = requests.ABANDONED_READ
-    elif facts.lease:
+        return say(template, requests.ABANDONED_READ, who=who)
+    facts = event.verdict.facts
+    reason = requests.READ_INDEX
+    if facts.lease:
         template = "{who} trusts its lease, so the read can proceed without a majority."
         reason = requests.LEASE_READ
     elif facts.confirmed:

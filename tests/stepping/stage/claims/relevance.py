@@ -164,6 +164,7 @@ CONCERNS = [
     Concern("its client finds out", "no response arrives", "EntryApplied"),
     Concern("stopped waiting", "after all"),
     Concern("may have been replaced|stopped S.'s read", "read .*proceed", "ReadIndexGiven"),
+    Concern("Raft confirms every copy", "confirms an earlier read", "ReadIndexGiven"),
     Concern("linearizable read|local .* read|quorum read|lease reads|old versions", READS),
     Concern("A watch adds|notifies its watchers", "watch|notified|events"),
     Concern("watch existed only|Disconnecting", "disconnect|stops? watching"),
