@@ -12,7 +12,7 @@ from statistics import mean, median
 
 import pytest
 
-from learnetcd import Cluster
+from learnetcd import Cluster, events
 from learnetcd.views.figures.database_pages import used_pages
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell, Suggestion
@@ -115,14 +115,40 @@ def test_a_key_can_be_read_after_one_crash_but_not_after_two(results):
     run = results(1)
     assert run.printed(0).startswith("hello from S")
     assert "timed out" in run.tried("two_crashes").text
-    (survivor,) = [member for member in run["cluster"].members if member.running]
-    assert survivor.store == {"greeting": "hello"}
+
+
+def test_a_leader_that_is_cut_off_leads_until_the_network_heals(results):
+    run = results(1)
+    assert len(re.findall(r"^S\d  leader", run.printed(2), re.M)) == 2
+    assert run["cluster"]["S1"].role == "follower"
+
+
+def test_a_second_vote_makes_a_second_leader(results):
+    run = results(3)
+    leader = re.compile(r"^(S\d)  leader +term 1", re.M)
+    assert leader.findall(run.printed(0)) == ["S1"]
+    assert leader.findall(run.tried("two_votes").text) == ["S1", "S3"]
+
+
+def test_only_a_side_with_a_majority_can_write(results):
+    run = results(4)
+    status = re.compile(r"put x=\w+: (\w+)")
+    assert status.findall(run.printed(2)) == ["unknown", "unknown"]
+    assert status.findall(run.tried("fifth_member").text) == ["unknown", "ok"]
+
+
+def test_the_same_timeout_hides_a_kept_write_and_a_lost_one(results):
+    run = results(5)
+    timeout, outcome, *_ = run.printed(0).splitlines()
+    assert "timed out" in timeout
+    assert outcome == "The new leader has {'x': '1'}"
+    assert run.tried("earlier_cut").text.splitlines() == [timeout, "The new leader has {}"]
 
 
 def test_a_little_randomness_ends_split_votes_and_more_ends_them_sooner(results):
     run = results(3)
     downtimes = run["downtimes"]
-    assert run.printed(2) == "inf"
+    assert run.printed(4) == "inf"
     assert max(downtimes[50]) < max(downtimes[5]) < inf
     assert median(downtimes[50]) < PAPER_MEDIAN_MS < median(downtimes[5])
 
@@ -157,8 +183,26 @@ def test_a_write_waits_only_for_the_fastest_majority(results):
 
 
 def test_an_outage_loses_a_write_only_while_it_is_pending(results):
-    outcomes = re.findall(r"(\w+), and an outage leaves x=(\w+)", results(6).printed(0))
-    assert set(outcomes) == {("pending", "old"), ("pending", "new"), ("ok", "new")}
+    outcomes = re.findall(r"(\w+), and an outage (\w+) x", results(6).printed(1))
+    assert set(outcomes) == {("pending", "LOSES"), ("pending", "keeps"), ("ok", "keeps")}
+
+
+def test_fast_disks_only_hide_an_early_reply(results, capsys):
+    run = results(6)
+    broken_promise = "ok, and an outage LOSES x"
+    assert broken_promise in run.tried("early_reply").text
+    capsys.readouterr()
+    run["follow_write"](rules_off="sync-before-reply", fsync_ms=5)
+    assert broken_promise not in capsys.readouterr().out
+    run["follow_write"](rules_off="sync-before-reply", fsync_ms=5, latency_ms=2)
+    assert broken_promise in capsys.readouterr().out
+
+
+def test_without_the_term_check_a_follower_commits_its_own_entries(results):
+    run = results(7)
+    assert run.printed(1).count("rejects") == 1
+    assert "S2 [1, 3, 3, 4] committed up to 4" in run.printed(1)
+    assert "S2 [1, 2, 2, 4] committed up to 4" in run.tried("unchecked_term").text
 
 
 def test_a_later_term_beats_a_longer_log():
@@ -189,6 +233,14 @@ def test_invariants_catch_bugs_that_no_client_notices(results):
     assert (losses, alarms) == (0, runs)
 
 
+def test_only_the_majoritys_confirmation_stops_a_deposed_leaders_read(results):
+    run = results(9)
+    serializable, linearizable = run.printed(1).splitlines()
+    assert "rome" in serializable
+    assert "timed out" in linearizable
+    assert "rome" in run.tried("no_confirmation").text
+
+
 def test_a_serializable_read_is_stale_for_about_one_message(results):
     run = results(9)
     stale = {gap_ms: mean(reads) for gap_ms, reads in run["local"].items()}
@@ -200,15 +252,36 @@ def test_sleeping_does_not_make_a_serializable_read_safe(results):
     assert results(9).numbers("slow_follower") == [[pytest.approx(40, abs=3)], [0]]
 
 
-def test_an_isolated_store_reports_a_change_late_but_skips_none(results):
+def test_a_comparison_prevents_the_lost_update(results):
+    run = results(10)
+    assert run.printed(0).endswith("oak+ash at revision 4")
+    assert run.tried("compared").text.endswith("FAILURE oak+elm at revision 3")
+
+
+def test_a_watch_starts_at_its_revision(results):
     run = results(11)
-    assert run.printed(0).endswith("S2 reports blue\nS3 reports nothing")
-    assert run.tried("healed_watch").text.endswith("S3 reports blue")
+    value = re.compile(r"value='(\w+)'")
+    assert value.findall(run.printed(0)) == ["off"]
+    assert value.findall(run.tried("from_bookmark").text) == ["test", "fire", "off"]
+
+
+def test_an_isolated_member_reports_a_change_late_but_skips_none(results):
+    run = results(11)
+    assert run.printed(2).endswith("S2 reports ['blue']\nS3 reports []")
+    assert run.tried("healed_watch").text.endswith("S3 reports ['blue', 'green']")
+
+
+def test_a_follower_needs_a_snapshot_only_for_discarded_entries(results):
+    run = results(12)
+    assert "snapshot" not in run.printed(0)
+    assert "snapshot at index 11" in run.tried("long_absence").text
+    assert run["catch_up"](missed=12, keep_entries=9).trace(events.SnapshotInstalled)
+    assert not run["catch_up"](missed=12, keep_entries=10).trace(events.SnapshotInstalled)
 
 
 def test_snapshots_bound_the_replay_except_after_a_burst(results):
     run = results(12)
-    assert run.printed(2).startswith("51 ")
+    assert run.printed(3).startswith("51 ")
     assert 15 <= max(map(max, run["replayed"].values())) < 20
     assert run.tried("burst").value >= 50
 

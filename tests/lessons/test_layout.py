@@ -58,3 +58,10 @@ def test_only_missing_files_are_generated(lesson_folder, monkeypatch):
     monkeypatch.setattr(answer_sheet, "format_prediction_sheet", generated.append)
     folder.start(lesson_folder)
     assert [exercise.name for exercise in generated] == ["next_leader"]
+
+
+def test_a_link_whose_text_is_a_heading_leads_to_it(tmp_path):
+    text = '["You can [ask your own question](01_a_first_cluster.ipynb)"]'
+    resolved = resolve_links(text, tmp_path, tmp_path)
+    assert resolved.endswith('/01_a_first_cluster.ipynb#Ask-your-own-question)"]')
+    assert resolve_links(resolved, tmp_path, tmp_path) == resolved

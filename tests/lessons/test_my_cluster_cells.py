@@ -20,6 +20,8 @@ def run_cells(lesson_folder):
         for cell in code_cells(chapter):
             if cell.runs_my_etcd:
                 run(cell.code, names)
+                if place not in PAGES:
+                    run(cell.code, names)  # a chapter's cell is safe to run again
         return names["mine"]
 
     return run_cells_of

@@ -6,7 +6,7 @@ from symtable import symtable
 
 from learnetcd import Cluster
 from learnetcd_lessons.checks.exercise import Predict
-from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell, Prose, Suggestion
 from learnetcd_lessons.jupyter.notebook import exercise_cells
 from learnetcd_lessons.terminal.output import code_cells
@@ -19,6 +19,31 @@ def api_names():
     request = cluster.wait_for_leader().put("x", "1", wait=False)
     objects = [cluster, cluster.leader, request, cluster.messages[0]]
     return {name for instance in objects for name in dir(instance)}
+
+
+def command_table():
+    """Chapter 1's table of typed commands, which introduces their methods."""
+    _, section = chapter_by_number(1).text("lesson.md").split("## Ask your own question")
+    return section.split("```")[1].strip()
+
+
+def test_each_typed_command_of_the_table_does_what_its_python_does():
+    rows = [re.split(r"  +", row.strip())[:2] for row in command_table().splitlines()]
+    whole_lines = {
+        "--endpoints=S2": "etcdctl --endpoints=S2 put x 1",
+        "any other line": "delay S1>S3 50",
+    }
+    for command, code in rows:
+        typed = Cluster(3)
+        typed.act("elect S3")
+        called = typed.fork()
+        typed.act(whole_lines.get(command, command))
+        exec(code, {"cluster": called})
+        outcomes = []
+        for cluster in (typed, called):
+            cluster.run(ms=2500 - cluster.now_ms)
+            outcomes.append((str(cluster), cluster._runner.world.cuts))
+        assert outcomes[0] == outcomes[1], command
 
 
 def called_methods(cell):
@@ -37,7 +62,7 @@ def visible_parts(chapter):
 
 
 def test_each_method_is_introduced_before_its_first_use():
-    unused = api_names()
+    unused = api_names() - set(re.findall(r"\.(\w+)\(", command_table()))
     for chapter in chapters():
         introduced = set()
         new = set()

@@ -54,7 +54,8 @@ def _show_error(
     else:
         failure = _mistake(error, frames, shell.user_ns)
     if failure:
-        lines = [*map(_wrap, failure.message.splitlines()), _last_line_in_cells(frames)]
+        text = f"{_last_line_in_cells(frames)}\n{failure.message}"
+        lines = [_wrap(line) for line in text.strip().splitlines()]
         if isinstance(error, SyntaxError):  # IPython would ignore its `_render_traceback_`
             error = UserError(failure.message)
         error._render_traceback_ = lambda: lines  # type: ignore[attr-defined]  # IPython's protocol

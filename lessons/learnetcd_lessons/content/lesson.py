@@ -61,7 +61,7 @@ EMPHASIS = re.compile(r"(^    [^\n]*|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S
 """Matches either code, in which asterisks are literal, or emphasized text."""
 LINK = re.compile(r"(^    .*$|`[^`]+`)|\[([^\]]+)\]\((https?://[^)]+)\)", re.M)
 """Matches either code or a link."""
-PAGE_LINK = re.compile(r"\[([^\]]+)\]\((\w+\.ipynb)\)")
+PAGE_LINK = re.compile(r"\[([^\[\]]+)\]\((\w+\.ipynb)\)")
 """A link to a page of the course."""
 QUOTATION = re.compile(r"^>.*(?:\n>.*)*", re.M)
 ITEM = re.compile(r"^(?:- |\d+\. )", re.M)
@@ -130,7 +130,7 @@ class Cell:
     @property
     def runs_in_browser(self) -> bool:
         """Whether the site's Python, which has no plotting packages, sockets or trio, runs it."""
-        imports_trio = self.imports("trio") or self.imports("learnetcd.recipes")
+        imports_trio = any(map(self.imports, ("trio", "learnetcd.client", "learnetcd.recipes")))
         return not (self.is_plot or self.needs_unix or imports_trio or self.runs_my_etcd)
 
 

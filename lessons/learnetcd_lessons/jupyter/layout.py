@@ -18,6 +18,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.content.lesson import PAGE_LINK
 from learnetcd_lessons.content.unnumbered import PAGES, TUTORIALS, UnnumberedPage
 from learnetcd_lessons.grading import folder
 
@@ -58,4 +59,14 @@ def resolve_links(text: str, lessons_dir: Path, start: Path) -> str:
             return link[0]
         return quote(Path(os.path.relpath(paths[link["name"]], start)).as_posix())
 
-    return LINK_TARGET.sub(resolve, text)
+    return LINK_TARGET.sub(resolve, PAGE_LINK.sub(_link_to_section, text))
+
+
+def _link_to_section(link: re.Match[str]) -> str:
+    """Make a link whose text is a heading of its chapter lead to that heading."""
+    label, target = link.groups()
+    heading = label.capitalize()
+    for chapter in chapters():
+        if file_name(chapter) == target and f"\n## {heading}\n" in chapter.text("lesson.md"):
+            return f"[{label}]({target}#{heading.replace(' ', '-')})"
+    return link[0]
