@@ -433,6 +433,18 @@ def test_the_boards_of_a_scene_share_one_large_scale(name, page, tmp_path, monke
     assert len(places) == len(presentation.rehearsed.scenes)
 
 
+def test_the_presenter_page_jumps_to_a_card(
+    page: Page, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    with running_lecture("log-repair") as app:
+        page.goto(app.window.address.replace("/stage#", "/notes/"))
+        expect(page.locator("#now .slide h3")).to_have_text("Log repair")
+        page.get_by_role("button", name="Go to…").click()
+        page.get_by_role("button", name="The follower's rules").click()
+        expect(page.locator("#now .slide strong")).to_have_text("conflict")
+
+
 LONG_LINES = "- words that take up two lines of the panel beside the picture\n" * 8
 LONG_LECTURE = f"""title: Long
 card: {"A long title " * 6}

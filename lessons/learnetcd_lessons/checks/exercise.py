@@ -375,6 +375,8 @@ class Wrong:
     """What the run shows."""
     why: str = field(default="", kw_only=True)
     """Replaces the correct option's `why` for a learner who selects this one."""
+    correction: str = field(default="", kw_only=True)
+    """A true sentence that refutes this answer without the run, for a slide in class."""
 
 
 @dataclass(frozen=True, slots=True)

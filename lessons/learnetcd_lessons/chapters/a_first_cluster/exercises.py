@@ -403,6 +403,7 @@ TWO_NUMBERS = Quiz(
             refuted_by="fresh-member",
             because="In a similar case, a new member is the whole cluster, and the two numbers "
             "still differ.",
+            correction="A single member has nobody to lag behind.",
         ),
         Wrong(
             "Three writes have failed.",
@@ -410,6 +411,7 @@ TWO_NUMBERS = Quiz(
             refuted_by="fresh-member",
             because="In a similar case, a new member's only write succeeds, and the two numbers "
             "still differ.",
+            correction="Some entries, such as a leader's no-op, are not writes at all.",
         ),
     ),
 )
@@ -430,12 +432,14 @@ AFTER_A_CRASH = Quiz(
             belief="M18",
             refuted_by="crash-alone",
             because="The member recovers the key from the log on its own disk.",
+            correction="The member's own disk keeps the write through a power failure.",
         ),
         Wrong(
             "It depends on whether the operating system had flushed its cache.",
             belief="M25",
             refuted_by="crash-alone",
             because="The member forces the entry to disk before it responds.",
+            correction="The member flushes that cache itself, before it responds.",
         ),
     ),
 )

@@ -125,6 +125,7 @@ WHAT_IT_PROVES = Quiz(
             belief="M34",
             refuted_by="fig8",
             because="Load creates no entries of an earlier term. Here, it takes several elections.",
+            correction="Under a single leader, no entry is from an earlier term.",
         ),
         Wrong(
             "Kill the leader once, just after a majority has an entry.",
@@ -132,6 +133,7 @@ WHAT_IT_PROVES = Quiz(
             refuted_by="fig8",
             because="After one crash, only a member with the entry can win. Here, a rival entry "
             "with a later term exists first.",
+            correction="The next leader has that entry, and no other log conflicts with it.",
         ),
     ),
 )

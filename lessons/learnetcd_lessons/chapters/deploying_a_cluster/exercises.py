@@ -256,6 +256,7 @@ THE_FIRST_HOST = Quiz(
             refuted_by="first-start",
             because="Even the first election needs only a majority. In a similar case with three "
             "members, S3 never starts, and a write is committed anyway.",
+            correction="Even the first election needs only a majority.",
         ),
         Wrong(
             "Restart both until an election succeeds.",
@@ -263,6 +264,7 @@ THE_FIRST_HOST = Quiz(
             refuted_by="first-start",
             because="Two of five votes never win. In a similar case with three members, S1 retries "
             "by itself, but can't win until a second member starts.",
+            correction="Two of five are not a majority, however often they try.",
         ),
     ),
 )
@@ -282,12 +284,14 @@ WORKS_TODAY = Quiz(
             refuted_by="one-way-home",
             because="Writes reach all three members, because S1 uses the connections that the "
             "others opened.",
+            correction="Each of S2 and S3 forms a majority with S1.",
         ),
         Wrong(
             "Only for an election, because two members are always up.",
             belief="M35",
             refuted_by="one-way-home",
             because="While S1 is down, S2 and S3 are running, but they can't exchange votes.",
+            correction="Two running members are a quorum only if they can reach each other.",
         ),
     ),
 )
@@ -309,12 +313,14 @@ WHAT_IS_HEALTHY = Quiz(
             belief="M33",
             refuted_by="one-answers-for-all",
             because="S3 is down here, and S1 serves all three reads.",
+            correction="All three checks went to the same member.",
         ),
         Wrong(
             "One.",
             belief="",
             refuted_by="one-answers-for-all",
             because="Each read needs a response from S2. Once S2 is down too, the check fails.",
+            correction="One member alone can't serve a linearizable read.",
         ),
     ),
 )

@@ -316,12 +316,14 @@ WHAT_CREATED_MEANS = Quiz(
             belief="M60",
             refuted_by="deployment-to-pods",
             because="When kubectl has its response, the store holds one key and no Pods.",
+            correction="Controllers create the ReplicaSet and the Pods in later writes.",
         ),
         Wrong(
             "The Deployment controller has accepted the Deployment.",
             belief="M60",
             refuted_by="deployment-to-pods",
             because="kubectl has its response before any controller has run.",
+            correction="The apiserver does not wait for any controller.",
         ),
     ),
 )
@@ -343,6 +345,7 @@ AFTER_A_RESTORE = Quiz(
             refuted_by="stale-after-restore",
             because="Only revisions that are too old are rejected, so the watch at 9,001 opens "
             "normally. In a similar case with a few Pods, the apiserver gets no error.",
+            correction="Revision 9,001 has not been compacted, so etcd reports no error.",
         ),
         Wrong(
             "All of them, through the watch.",
@@ -350,6 +353,7 @@ AFTER_A_RESTORE = Quiz(
             refuted_by="stale-after-restore",
             because="The watch skips revisions 7,001 to 9,000. In a similar case with a few Pods, "
             "Pod d gets a revision that the cache has already passed.",
+            correction="The watch asks for nothing before revision 9,001.",
         ),
     ),
 )
@@ -371,6 +375,7 @@ SECOND_NODE = Quiz(
             refuted_by="second-node",
             because="One of two voters is not a majority. In a similar case, the second node, S2, "
             "has yet to start, and S1 alone can serve no request.",
+            correction="One of two voters can't win an election.",
         ),
         Wrong(
             "Removing the failed member with `etcdctl member remove`.",
@@ -378,6 +383,7 @@ SECOND_NODE = Quiz(
             refuted_by="second-node",
             because="The removal is a log entry, which needs both voters. In a similar case, the "
             "second node, S2, has yet to start, and can't be removed either.",
+            correction="The removal is a log entry, which needs both voters.",
         ),
     ),
 )

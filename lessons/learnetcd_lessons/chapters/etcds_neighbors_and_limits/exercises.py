@@ -123,6 +123,7 @@ DATABASE_FULL = Quiz(
             refuted_by="five-copies",
             because="Each of the seven would hold all 7 GiB. In a similar case with five members, "
             "every member stores every write.",
+            correction="Every member stores all of the keys.",
         ),
         Wrong(
             "Give each application its own member to write to.",
@@ -130,6 +131,7 @@ DATABASE_FULL = Quiz(
             refuted_by="five-copies",
             because="In a similar case with five members, S4 and S5 each take a write, and both "
             "writes end up on all five.",
+            correction="A write reaches every member, wherever it was sent.",
         ),
     ),
 )
@@ -151,6 +153,7 @@ GUARANTEED_FAILOVER = Quiz(
             because="A vote takes six seconds to come back, and no timeout is that long. In a "
             "similar case, all members keep timing out together, and three elections in a row "
             "fail.",
+            correction="A vote's round trip takes six seconds, longer than any timeout.",
         ),
         Wrong(
             "They both win the same term, because the votes arrive late.",
@@ -158,6 +161,7 @@ GUARANTEED_FAILOVER = Quiz(
             refuted_by="unlucky-forever",
             because="Each member still votes only once in a term. In a similar case, all members "
             "keep timing out together, which only leaves them without a leader.",
+            correction="A member votes once per term, however late the votes arrive.",
         ),
     ),
 )

@@ -432,6 +432,7 @@ WHO_COMPARES = Quiz(
             refuted_by="one-transaction-wins",
             because="The follower only forwards the transaction. In a similar case, two followers "
             "forward conflicting transactions, and their order in the log decides.",
+            correction="The follower forwards the transaction without evaluating it.",
         ),
         Wrong(
             "No, because the leader still had version 1.",
@@ -440,6 +441,7 @@ WHO_COMPARES = Quiz(
             because="The leader appends the transaction after the put, without evaluating it. In a "
             "similar case, it appends two conflicting transactions, and the second fails only when "
             "it is applied.",
+            correction="The leader appends it after the put, without evaluating it yet.",
         ),
     ),
 )
@@ -456,6 +458,7 @@ ATOMIC_REVISION = Quiz(
             refuted_by="v3-one-revision",
             because="All three keys are created in revision 8. In a similar case, a transaction "
             "moves money between two accounts, and both balances change in revision 4.",
+            correction="The revision rises once per transaction, not once per key.",
         ),
         Wrong(
             "Those that fit into log entry 8.",
@@ -464,6 +467,7 @@ ATOMIC_REVISION = Quiz(
             because="Revision 8 is the whole transaction, whichever log entry holds it. In a "
             "similar case, a transaction moves money between two accounts, and one revision has "
             "both balances.",
+            correction="A transaction is one entry, and a revision is not a log index.",
         ),
     ),
 )
@@ -483,6 +487,7 @@ THE_NEXT_NAME = Quiz(
             belief="M31",
             refuted_by="in-order",
             because="In a similar case, the keys are 1 and 4, although no job was ever removed.",
+            correction="The keys of a queue increase, but need not be consecutive.",
         ),
         Wrong(
             "Each directory has its own counter, and seven commands were rejected.",
@@ -490,6 +495,7 @@ THE_NEXT_NAME = Quiz(
             refuted_by="in-order",
             because="In a similar case, nothing is rejected, but two writes to another key leave a "
             "gap between the keys 1 and 4.",
+            correction="All directories share one counter, the etcd index.",
         ),
     ),
 )
@@ -510,6 +516,7 @@ WHOSE_CLOCK = Quiz(
             refuted_by="ttl",
             because="In a similar case, x has a TTL of one second. By S2's clock, the deadline has "
             "long passed, but x is still there.",
+            correction="A follower never expires a key by its own clock.",
         ),
         Wrong(
             "After exactly 60 seconds of real time.",
@@ -517,6 +524,7 @@ WHOSE_CLOCK = Quiz(
             refuted_by="ttl-leader-dies",
             because="In a similar case, the leader crashes. Until there is a new one, nobody logs "
             "the time, so a key outlives its TTL.",
+            correction="The entry that expires the key must first reach S2.",
         ),
     ),
 )

@@ -322,6 +322,7 @@ WHO_IS_NEEDED = Quiz(
             belief="M19",
             refuted_by="first-leader",
             because="S2 becomes the leader before its request has even reached S3.",
+            correction="A candidate does not wait for the remaining votes.",
         ),
         Wrong(
             "At once, because it was first.",
@@ -329,6 +330,7 @@ WHO_IS_NEEDED = Quiz(
             refuted_by="empty-log-refused",
             because="Being first wins no votes. In a similar case, S3 times out first, but loses "
             "because it lacks a committed entry.",
+            correction="Being first wins nothing until another member's vote arrives.",
         ),
     ),
 )
@@ -349,12 +351,14 @@ AFTER_A_RESTART = Quiz(
             belief="M4",
             refuted_by="lost-vote",
             because="In a similar case, S2 does forget its vote, and one term gets two leaders.",
+            correction="S2's vote in term 5 is on its disk, and it has no second one.",
         ),
         Wrong(
             "It stays silent until it hears from a leader.",
             belief="",
             refuted_by="vote-memory",
             because="S2 responds at once, using the term and vote from its disk.",
+            correction="A restarted member responds at once, from its saved state.",
         ),
     ),
 )
@@ -373,12 +377,14 @@ SPLIT = Quiz(
             belief="M10",
             refuted_by="split",
             because="No member has a majority, so none can act until the next election.",
+            correction="Without a majority, no member can lead or commit anything.",
         ),
         Wrong(
             "The cluster is stuck until an operator restarts a member.",
             belief="M23",
             refuted_by="split",
             because="Candidates have election timers too, and the next election has a winner.",
+            correction="Each candidate's timer starts the next election by itself.",
         ),
     ),
 )
@@ -398,12 +404,14 @@ WHO_WAITS_AFRESH = Quiz(
             belief="M11",
             refuted_by="refused-timer",
             because="S2's timer expires on its original schedule, despite S3's request.",
+            correction="Granting a vote resets the timer, but this rejection does not.",
         ),
         Wrong(
             "After S3 has given up.",
             belief="",
             refuted_by="refused-timer",
             because="S2's timer keeps running, and S2 starts its own election.",
+            correction="Each member's timer runs independently of the others.",
         ),
     ),
 )
@@ -423,6 +431,7 @@ LONGER_TIMEOUTS = Quiz(
             refuted_by="higher-term-deposes",
             because="In a similar case, one follower times out too early. That replaces the "
             "leader, and does no other harm.",
+            correction="Every new leader has all committed entries, whenever it is elected.",
         ),
         Wrong(
             "The guarantee of one leader per term.",
@@ -430,6 +439,7 @@ LONGER_TIMEOUTS = Quiz(
             refuted_by="vote-once",
             because="In a similar case, two members time out at the same instant, but each voter "
             "still has one vote.",
+            correction="A member votes once per term, however short the term is.",
         ),
     ),
 )

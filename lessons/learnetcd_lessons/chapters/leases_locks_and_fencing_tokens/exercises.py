@@ -399,12 +399,14 @@ NEVER_AGAIN = Quiz(
             refuted_by="frozen-holder",
             because="The pause only has to outlast the TTL. A longer TTL makes that rarer, and "
             "makes failover slower.",
+            correction="A pause can outlast any TTL.",
         ),
         Wrong(
             "The read before each write.",
             belief="M37",
             refuted_by="looked-before",
             because="Oak checks, finds that it holds the lock, and then pauses.",
+            correction="The lease can expire between the read and the write.",
         ),
     ),
 )
@@ -424,12 +426,14 @@ DEAD_IN_THE_LIST = Quiz(
             belief="M1",
             refuted_by="dead-service",
             because="S1 and S2 have deleted the key, but S3 still returns it.",
+            correction="A partitioned member keeps the keys that it had.",
         ),
         Wrong(
             "Nothing, because S3's own clock shows that the lease has expired.",
             belief="M32",
             refuted_by="dead-service",
             because="Followers don't time leases. If they did, their stores would diverge.",
+            correction="Only the leader decides that a lease has expired.",
         ),
     ),
 )
@@ -454,6 +458,7 @@ HOW_OFTEN = Quiz(
             refuted_by="done-by-two",
             because="A claim can expire while its worker is busy. In the run, that happens to the "
             "worker Oak, so Elm does the same job.",
+            correction="A claim can expire, and another worker then claims the job.",
         ),
         Wrong(
             "Exactly one, because only one worker can mark the job as done.",
@@ -461,6 +466,7 @@ HOW_OFTEN = Quiz(
             refuted_by="done-by-two",
             because="A worker whose claim has expired can't mark the job as done, but by then it "
             "has already sent the email.",
+            correction="By then, several workers may have sent the email.",
         ),
     ),
 )

@@ -449,12 +449,14 @@ ANY_MEMBER = Quiz(
             belief="M1",
             refuted_by="lagging-follower",
             because="The write is acknowledged once a majority has it. S3 receives it later.",
+            correction="The OK does not wait for every member to apply the write.",
         ),
         Wrong(
             "A partition that keeps S3 from checking with the leader.",
             belief="M27",
             refuted_by="lagging-follower",
             because="S3 responds immediately, without sending any message.",
+            correction="A serializable read never checks with the leader.",
         ),
     ),
 )
@@ -476,12 +478,14 @@ AT_THE_LEADER = Quiz(
             belief="M3",
             refuted_by="deposed-leader",
             because="The others elect S2 and commit a write, while S1 still serves reads.",
+            correction="The majority can elect another leader, and write through that one.",
         ),
         Wrong(
             "Only an error, because the member can't reach a majority.",
             belief="",
             refuted_by="deposed-leader",
             because="A serializable read needs no other member, so S1 responds from its own store.",
+            correction="A serializable read needs no other member.",
         ),
     ),
 )
@@ -500,6 +504,7 @@ NOT_THERE = Quiz(
             belief="M8",
             refuted_by="late-write",
             because="Here the write is delayed in the network, and commits after the read.",
+            correction="A timeout does not cancel a request.",
         ),
         Wrong(
             "It was committed, but the member that you read from is lagging.",
@@ -507,6 +512,7 @@ NOT_THERE = Quiz(
             refuted_by="late-write",
             because="A linearizable read reflects every completed write. Here x=2 is not in any "
             "log yet.",
+            correction="A linearizable read waits until its member has caught up.",
         ),
     ),
 )
@@ -532,6 +538,7 @@ AFTER_THE_QUESTION = Quiz(
             refuted_by="lease-pause",
             because="A paused leader counts no ticks, but its followers do. In a similar case, S1 "
             "trusts its clock, and does not notice that it was paused.",
+            correction="A paused leader counts no ticks, but its followers do.",
         ),
         Wrong(
             "The read can return a value too early, before every member has it.",
@@ -539,6 +546,7 @@ AFTER_THE_QUESTION = Quiz(
             refuted_by="linearizable-read",
             because="A value is committed once a majority has it. In a similar case, S3 is down, "
             "and one follower's response is enough for a linearizable read.",
+            correction="A committed value may be read before every member has it.",
         ),
     ),
 )

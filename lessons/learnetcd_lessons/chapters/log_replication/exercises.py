@@ -425,12 +425,14 @@ AT_A_FOLLOWER = Quiz(
             refuted_by="forwarding",
             because="In a similar case, a client sends x=1 to S3, whose log stays empty until the "
             "entry arrives from the leader.",
+            correction="No member applies a write before it is committed.",
         ),
         Wrong(
             "The old value, because only the leader accepts writes.",
             belief="M20",
             refuted_by="forwarding",
             because="The Raft paper does it that way, but in etcd the write to S3 succeeds.",
+            correction="A follower accepts a write too, and forwards it to the leader.",
         ),
     ),
 )
@@ -450,6 +452,7 @@ TIMED_OUT = Quiz(
             refuted_by="retry-duplicates",
             because="If the first request commits too, the balance is 120. In a similar case, a "
             "client retries x=1, and the write takes effect twice.",
+            correction="A request can succeed although its client has stopped waiting.",
         ),
         Wrong(
             "120, because Raft never loses a write.",
@@ -457,6 +460,7 @@ TIMED_OUT = Quiz(
             refuted_by="unknown-lost",
             because="If the first request never commits, the balance is 110. In a similar case, a "
             "write of x=1 gets no response, and its entry is overwritten.",
+            correction="Raft may lose a write that it has not committed.",
         ),
     ),
 )
@@ -476,6 +480,7 @@ SECOND_ROUND = Quiz(
             refuted_by="write-and-commit",
             because="In a similar case without the crash, the leader responds to its client before "
             "any follower knows of the commit.",
+            correction="The OK waits for a majority's disks, not for their stores.",
         ),
         Wrong(
             "Within milliseconds, because the two of them are a majority.",
@@ -483,6 +488,7 @@ SECOND_ROUND = Quiz(
             refuted_by="write-and-commit",
             because="Followers exchange no messages with each other, so they can't count. In a "
             "similar case without the crash, they wait for the leader's commit index.",
+            correction="Followers don't tell each other which entries they have.",
         ),
     ),
 )

@@ -280,6 +280,7 @@ TWO_NEW_ONES = Quiz(
             refuted_by="two-membership-changes",
             because="What matters is whether two quorums must share a member. In a similar case, "
             "two members are added at once, and an old and a new majority both commit.",
+            correction="An old quorum and a new one need not share a member.",
         ),
         Wrong(
             "Yes, because S1 and S2 are a majority, both before and after.",
@@ -287,6 +288,7 @@ TWO_NEW_ONES = Quiz(
             refuted_by="two-membership-changes",
             because="Nothing keeps S1 and S2 together. In a similar case, two members are added at "
             "once, and a partition puts S1 and S2 into different majorities.",
+            correction="Every two majorities must overlap, not only some of them.",
         ),
     ),
 )
@@ -311,6 +313,7 @@ THE_SECOND_MEMBER = Quiz(
             refuted_by="dead-member-counts",
             because="Both running members store the write, but it can't commit until the fourth "
             "has started.",
+            correction="A voter counts toward the cluster's size before it has ever run.",
         ),
         Wrong(
             "They succeed only at the leader.",
@@ -318,6 +321,7 @@ THE_SECOND_MEMBER = Quiz(
             refuted_by="dead-member-counts",
             because="The leader has the write in its log, but can't commit it with two copies out "
             "of four.",
+            correction="The leader can't commit with two copies out of four.",
         ),
     ),
 )
@@ -337,12 +341,14 @@ A_LEARNER_HELPS = Quiz(
             belief="M2",
             refuted_by="learner",
             because="The leader knows that the learner has the entry, but may not count that copy.",
+            correction="Only the voters' copies count toward a commit.",
         ),
         Wrong(
             "The learner has to be promoted in its place.",
             belief="",
             refuted_by="learner",
             because="The failed voter still counts, so nothing commits, not even a promotion.",
+            correction="A promotion is a log entry, which needs both voters.",
         ),
     ),
 )

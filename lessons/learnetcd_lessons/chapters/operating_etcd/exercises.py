@@ -184,6 +184,7 @@ ONE_SLOW_FOLLOWER = Quiz(
             refuted_by="hidden-slow-disk",
             because="Until the reboot, no write waits for the slow followers. In a similar case "
             "with three members, a write is acknowledged long before the slow S3 has synced it.",
+            correction="A commit waits only for the fastest majority.",
         ),
         Wrong(
             "Fast writes now, and during the reboot too.",
@@ -191,6 +192,7 @@ ONE_SLOW_FOLLOWER = Quiz(
             refuted_by="hidden-slow-disk",
             because="During the reboot, every quorum includes a slow follower. In a similar case "
             "with three members, once S2 is down, a write has to wait for the slow S3.",
+            correction="During the reboot, every majority includes a slow member.",
         ),
     ),
 )
@@ -214,12 +216,14 @@ DELETE_EVERYTHING = Quiz(
             belief="M62",
             refuted_by="out-of-space",
             because="In a similar case, the only key is deleted, and the file grows.",
+            correction="A delete adds a record, and removes none.",
         ),
         Wrong(
             "It shrinks at the next compaction.",
             belief="M62",
             refuted_by="out-of-space",
             because="After the compaction, the file is as large as before and writes still fail.",
+            correction="A compaction frees pages, but only a defragmentation shrinks the file.",
         ),
     ),
 )

@@ -307,6 +307,7 @@ DEAD_OR_DEAF = Quiz(
             refuted_by="deaf-leader",
             because="In the second cluster, no write is ever committed, and no member starts an "
             "election.",
+            correction="A leader that receives no acknowledgments commits nothing.",
         ),
         Wrong(
             "Neither. In both, the two followers are a majority and continue without the leader.",
@@ -314,6 +315,7 @@ DEAD_OR_DEAF = Quiz(
             refuted_by="deaf-leader",
             because="In the second cluster, the followers keep receiving heartbeats, so they never "
             "try.",
+            correction="In the second, the heartbeats keep the followers from trying.",
         ),
     ),
 )
@@ -333,6 +335,7 @@ WAIT_LONGER = Quiz(
             refuted_by="one-way-cut",
             because="The heartbeats to that follower are lost, not late, so its timer eventually "
             "fires.",
+            correction="The heartbeats to that follower are lost, not late.",
         ),
         Wrong(
             "Safety is at risk, because members with wrong timeouts can commit different entries.",
@@ -340,6 +343,7 @@ WAIT_LONGER = Quiz(
             refuted_by="fast-clock",
             because="In a similar case, one member's clock runs twenty times too fast, and every "
             "invariant still holds.",
+            correction="Raft's safety does not depend on timing.",
         ),
     ),
 )
@@ -358,12 +362,14 @@ BEHIND_THE_CUT = Quiz(
             belief="",
             refuted_by="ask-another",
             because="Members never relay messages for each other, so the write at S3 times out.",
+            correction="S3 sends a write only to a leader that it knows, never to a follower.",
         ),
         Wrong(
             "It commits, because S3 and S2 are a majority.",
             belief="M35",
             refuted_by="ask-another",
             because="Only the leader can commit. The write sent to S2 succeeds, but S3's does not.",
+            correction="Only a leader commits, and S2 won't vote for S3 while it hears S1.",
         ),
     ),
 )
@@ -381,6 +387,7 @@ ONE_REVISION = Quiz(
             refuted_by="v3-one-revision",
             because="All three keys change in revision 8. In a similar case, a transaction moves "
             "money between two accounts, and both balances change in revision 4.",
+            correction="The revision rises once per transaction, not once per key.",
         ),
         Wrong(
             "It depends on the length of the Raft log.",
@@ -388,6 +395,7 @@ ONE_REVISION = Quiz(
             refuted_by="v3-one-revision",
             because="The revision counts changes to the store, not log entries. In a similar case, "
             "a transaction changes two balances, and the revision grows by one.",
+            correction="The revision counts changes to keys, not log entries.",
         ),
     ),
 )

@@ -280,6 +280,7 @@ SURVIVOR = Quiz(
             refuted_by="spare",
             because="The leader needs three of the four members. In a similar case, one of two "
             "members is down, and a write waits until it returns.",
+            correction="The leader needs three of the four members to commit a write.",
         ),
         Wrong(
             "Until an operator enables them again.",
@@ -287,6 +288,7 @@ SURVIVOR = Quiz(
             refuted_by="spare",
             because="Writes resume when the follower is back. In a similar case with two members, "
             "S1 commits again as soon as S2 responds.",
+            correction="Writes resume by themselves when a majority is back.",
         ),
     ),
 )
@@ -307,6 +309,7 @@ FOURTH_MEMBER = Quiz(
             refuted_by="four-members",
             because="Three of six members are not a majority. In a similar case, two of four fail, "
             "and the other two can't commit.",
+            correction="Europe's three members are no longer a majority.",
         ),
         Wrong(
             "Writes from Australia get faster, because three members there can commit them.",
@@ -314,6 +317,7 @@ FOURTH_MEMBER = Quiz(
             refuted_by="nearest-two",
             because="Every write goes through the leader in Europe. In a similar case with five "
             "members, the leader waits for two followers; with six, it would wait for three.",
+            correction="Three of six can't commit, and every write goes through the leader.",
         ),
     ),
 )
@@ -333,12 +337,14 @@ TWO_ROOMS = Quiz(
             belief="M26",
             refuted_by="two-rooms",
             because="That survives the loss of the smaller site, but here the larger one fails.",
+            correction="If the larger site fails, two of five members are left.",
         ),
         Wrong(
             "Put the same number in each, so that either can take over.",
             belief="M9",
             refuted_by="no-majority",
             because="Half is not a majority, so neither side can elect a leader alone.",
+            correction="Half of the members are not a majority, so neither site can take over.",
         ),
     ),
 )

@@ -341,6 +341,7 @@ ON_A_MAJORITY = Quiz(
             because="The member with the log `1 3` could still win three votes, and overwrite it. "
             "In a similar case with three members, a majority has the entry b, and it is "
             "overwritten anyway.",
+            correction="A leader counts replicas only for entries from its own term.",
         ),
         Wrong(
             "Once it knows that all four members have synced it.",
@@ -349,6 +350,7 @@ ON_A_MAJORITY = Quiz(
             because="Syncing it doesn't keep the member with the log `1 3` from winning. In a "
             "similar case with three members, the entry b is durable on a majority, and is "
             "overwritten anyway.",
+            correction="No count of an earlier term's entry commits it, even on disk.",
         ),
     ),
 )
@@ -367,12 +369,14 @@ WRONG_GUESS = Quiz(
             belief="M6",
             refuted_by="log-backtracking",
             because="The follower rejects every request whose previous entry it doesn't have.",
+            correction="A follower accepts entries only if it has the one before them.",
         ),
         Wrong(
             "The leader counts replicas that don't exist.",
             belief="M6",
             refuted_by="log-backtracking",
             because="The leader counts by the match index, which only a response can advance.",
+            correction="The leader counts match indexes, which followers have confirmed.",
         ),
     ),
 )
@@ -396,6 +400,7 @@ TWO_AT_ONCE = Quiz(
             refuted_by="cut-leader",
             because="Election Safety allows one leader in each term. In a similar case, S1 and S2 "
             "lead at once, and every invariant holds.",
+            correction="Election Safety allows one leader in each term.",
         ),
         Wrong(
             "Leader Completeness, because S3 lacks S1's newest entries.",
@@ -403,6 +408,7 @@ TWO_AT_ONCE = Quiz(
             refuted_by="cut-leader",
             because="S1's newest entries are not committed, so S3 doesn't need them. In a similar "
             "case, S2 becomes the leader without S1's x=A.",
+            correction="Leader Completeness covers only committed entries.",
         ),
     ),
 )

@@ -399,6 +399,7 @@ MAY_IT_FORGET = Quiz(
             refuted_by="shrinking-log",
             because="In a similar case with a short log, S3 has no entries, yet the others discard "
             "four of them.",
+            correction="Each member compacts its log without waiting for the others.",
         ),
         Wrong(
             "None, but S3 can then never catch up, and must be replaced.",
@@ -406,6 +407,7 @@ MAY_IT_FORGET = Quiz(
             refuted_by="shrinking-log",
             because="In a similar case with a short log, S3 never receives the entry y=1, but gets "
             "the key from the snapshot.",
+            correction="A snapshot has the effect of all the entries that it replaces.",
         ),
     ),
 )
@@ -425,6 +427,7 @@ DELETED_BY_MISTAKE = Quiz(
             refuted_by="deleted-everywhere",
             because="In a similar case, a script deletes one key, x. S3 does load its snapshot, "
             "but then applies the later entry that deletes x.",
+            correction="A restarted member also applies the entries after its snapshot.",
         ),
         Wrong(
             "Start a member that was down at the time, so that the others can copy its keys.",
@@ -432,6 +435,7 @@ DELETED_BY_MISTAKE = Quiz(
             refuted_by="deleted-everywhere",
             because="In a similar case, S3 is down while a script deletes one key. It catches up "
             "with the leader, not the other way around.",
+            correction="That member receives the deletion from the leader, and applies it.",
         ),
     ),
 )
@@ -452,6 +456,7 @@ UNDER_THE_OLD_ID = Quiz(
             refuted_by="lost-disk",
             because="The leader can resend entries, but not votes. In a similar case, S2 starts "
             "with an empty disk, and votes twice in term 1.",
+            correction="The copy lacks the votes and acknowledgments given since.",
         ),
         Wrong(
             "Start it on the copy, but only if no key has changed since.",
@@ -459,6 +464,7 @@ UNDER_THE_OLD_ID = Quiz(
             refuted_by="lost-disk",
             because="The member may have voted since yesterday. In a similar case, no key is "
             "written, but S2 loses its vote with its disk, and one term gets two leaders.",
+            correction="The member may have voted since, even if no key has changed.",
         ),
     ),
 )

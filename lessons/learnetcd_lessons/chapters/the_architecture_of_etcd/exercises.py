@@ -299,12 +299,14 @@ RED_OR_BLUE = Quiz(
             belief="M24",
             refuted_by="store-last",
             because="S1 has blue in its log but still returns red, and blue is later overwritten.",
+            correction="A read looks at the store, never at the log.",
         ),
         Wrong(
             "a timeout, because S1 can't reach the others",
             belief="M27",
             refuted_by="store-last",
             because="S1 serves the local read from its own store, without contacting anyone.",
+            correction="A local read needs no other member.",
         ),
     ),
 )
@@ -325,12 +327,14 @@ SLOW_DISK = Quiz(
             belief="M27",
             refuted_by="slow-disks",
             because="The local read returns at once, and only the write waits.",
+            correction="A local read does not touch the WAL.",
         ),
         Wrong(
             "No change, and writes are as fast as before too.",
             belief="M25",
             refuted_by="slow-disks",
             because="The write isn't acknowledged until two members have synced it.",
+            correction="A write gets its OK only after a majority has synced it.",
         ),
     ),
 )
@@ -351,12 +355,14 @@ WHICH_NUMBERS = Quiz(
             belief="M17",
             refuted_by="three-counters",
             because="The log grows as well, by the new leader's no-op entry.",
+            correction="A new leader appends a no-op, which takes an index.",
         ),
         Wrong(
             "The term, the Raft index and the revision.",
             belief="M17",
             refuted_by="three-counters",
             because="The no-op entry leaves the store, and therefore the revision, unchanged.",
+            correction="Only a change to a key creates a revision.",
         ),
     ),
 )

@@ -205,12 +205,14 @@ REPLAYED_PUTS = Quiz(
             belief="M64",
             refuted_by="applied-twice",
             because="Each put takes a revision. S2 ends at revision 5, and the leader at 3.",
+            correction="Even a put of the same value creates a revision.",
         ),
         Wrong(
             "It differs only until the leader's next heartbeat.",
             belief="M65",
             refuted_by="applied-twice",
             because="A heartbeat says nothing about the store, so S2 stays two revisions ahead.",
+            correction="Raft compares logs, never stores.",
         ),
     ),
 )
@@ -229,12 +231,14 @@ WHO_REPAIRS = Quiz(
             belief="M65",
             refuted_by="bug-13766",
             because="S2 does read entry 2, but skips it, because the index says that it is done.",
+            correction="S2 skips every entry up to its consistent index.",
         ),
         Wrong(
             "The leader notices, and sends entry 2 again.",
             belief="M65",
             refuted_by="bug-13766",
             because="S2's log matches the leader's, so the leader has nothing to send.",
+            correction="S2's log matches the leader's, so there is nothing to send.",
         ),
     ),
 )

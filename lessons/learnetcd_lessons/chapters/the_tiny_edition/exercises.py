@@ -237,6 +237,7 @@ TIMEOUT = Quiz(
             refuted_by="unknown-committed",
             because="The entry stays in the leader's log. In a similar case, the leader crashes "
             "and the client gets no response, yet its write is committed.",
+            correction="Every committed entry is applied, whether or not a client waits.",
         ),
         Wrong(
             "Nothing more, because the leader has already applied it.",
@@ -244,6 +245,7 @@ TIMEOUT = Quiz(
             refuted_by="unknown-lost",
             because="A leader applies only committed entries. In a similar case, a leader that is "
             "cut off has the entry in its log, but never applies it.",
+            correction="Without a majority, the leader could not commit or apply it.",
         ),
     ),
 )

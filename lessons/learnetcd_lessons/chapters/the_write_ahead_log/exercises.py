@@ -312,6 +312,7 @@ AFTER_THE_NIGHT = Quiz(
             refuted_by="all-crash",
             because="Entries 1 to 7 are on the member's own disk. In a similar case, all three "
             "members crash at once, and a write still survives.",
+            correction="The seven synced entries survive the power failure.",
         ),
         Wrong(
             "At 9 every time.",
@@ -319,6 +320,7 @@ AFTER_THE_NIGHT = Quiz(
             refuted_by="crash-durability",
             because="Entries 8 and 9 may have been only in memory. In a similar case, S2 has "
             "received z=3 but not yet synced it, and a crash loses that entry.",
+            correction="Entries 8 and 9 may have been only in the cache.",
         ),
     ),
 )
@@ -337,12 +339,14 @@ ONE_ENTRY_LESS = Quiz(
             belief="M5",
             refuted_by="lying-disk",
             because="Here the leader crashes first, and its successor has never seen the entry.",
+            correction="S1 can resend nothing once the others have replaced it.",
         ),
         Wrong(
             "A second disk must lose it too.",
             belief="M5",
             refuted_by="lying-disk",
             because="Two disks do work here, but only one of them ever had the entry.",
+            correction="S1's copy can be overwritten by a leader that lacks the entry.",
         ),
     ),
 )
@@ -362,6 +366,7 @@ NEW_DISK = Quiz(
             belief="M4",
             refuted_by="lost-disk",
             because="The leader can't restore a vote, so here S2 votes twice in one term.",
+            correction="S2 has forgotten its votes and the entries that it acknowledged.",
         ),
         Wrong(
             "Start it from a copy of S1's data directory.",
@@ -369,6 +374,7 @@ NEW_DISK = Quiz(
             refuted_by="lost-disk",
             because="The copy has S1's identity and votes, so S2's are lost. In a similar case, S2 "
             "starts with an empty disk, and votes twice in one term.",
+            correction="That directory has S1's identity and S1's vote.",
         ),
     ),
 )

@@ -463,12 +463,14 @@ TWO_CHANGES = Quiz(
             belief="M15",
             refuted_by="watch",
             because="x is set twice here, but the watcher receives only x=1.",
+            correction="The request ends with its first event.",
         ),
         Wrong(
             "One event, with the latest value.",
             belief="M15",
             refuted_by="watch",
             because="Events are never merged. The watcher receives the first one.",
+            correction="etcd does not merge events.",
         ),
     ),
 )
@@ -487,6 +489,7 @@ WHAT_IS_LOST = Quiz(
             belief="M15",
             refuted_by="falls-off",
             because="After the error, the client reads x and finds the value that was written.",
+            correction="Those writes were applied, and only their events are gone.",
         ),
         Wrong(
             "Nothing, because another member still has those events.",
@@ -494,6 +497,7 @@ WHAT_IS_LOST = Quiz(
             refuted_by="falls-off",
             because="S3 rejects the same watch. Members apply the same log, so their buffers hold "
             "the same events.",
+            correction="Every member keeps only its latest 1,000 events.",
         ),
     ),
 )
@@ -517,6 +521,7 @@ NO_NEWS = Quiz(
             refuted_by="silence",
             because="In a similar case, a client watches x at S3, which is partitioned. A write of "
             "x is acknowledged, but the watcher receives nothing.",
+            correction="A member reports only the changes that have reached it.",
         ),
         Wrong(
             "That the member is in touch with the leader, or the notifications would have stopped.",
@@ -524,6 +529,7 @@ NO_NEWS = Quiz(
             refuted_by="silence",
             because="A member sends those notifications without asking the leader. In a similar "
             "case, S3 is partitioned from the other members, and its client's watch stays open.",
+            correction="A member sends these notifications by itself, even without a leader.",
         ),
     ),
 )
