@@ -86,13 +86,13 @@ def draw_pages(data: bytes, caption: str = "", *, before: bytes | None = None) -
         return _draw(data, caption, used, new={}, replaced={})
     was_used = used_pages(before)
     replaced = {number: page for number, page in was_used.items() if number not in used}
-    return _draw(data, caption, used, _new_pages(used, was_used), replaced)
+    return _draw(data, caption, used, _new_pages(data, before), replaced)
 
 
 def draw_first_sync(before: bytes, after: bytes, caption: str = "") -> Figure:
     """Draw a file halfway through the commit between two states: new pages, but no meta page."""
     was_used = used_pages(before)
-    new = _new_pages(used_pages(after), was_used)
+    new = _new_pages(after, before)
     written = {number: page for number, page in new.items() if page.kind != "meta"}
     caption = caption or "After the first sync, the copies are on disk, but nothing leads to them."
     return _draw(after, caption, was_used, written, replaced={})
@@ -165,15 +165,18 @@ def _revisions_of(leaf: Page) -> tuple[int, ...]:
     return tuple(sorted({read_revision(pair.key)[0].main for pair in leaf.elements()}))
 
 
-def _new_pages(
-    used: Mapping[int, UsedPage], was_used: Mapping[int, UsedPage]
-) -> dict[int, UsedPage]:
-    # Comparing bytes would miss a copy that equals the stale page that it overwrote.
-    def is_unchanged(page: UsedPage) -> bool:
-        old = was_used.get(page.number)
-        return old is not None and old._replace(parent=page.parent) == page
-
-    return {number: page for number, page in used.items() if not is_unchanged(page)}
+def _new_pages(data: bytes, before: bytes) -> dict[int, UsedPage]:
+    """The pages in use that were written since `before`, which may be several commits ago."""
+    used = used_pages(data)
+    was_used = used_pages(before)
+    size = newest_meta(MemoryDatabase(data)).page_bytes
+    written: set[int | None] = set()
+    for number, page in reversed(used.items()):  # children first
+        span = slice(number * size, (number + page.length) * size)
+        # Bytes alone would miss a copy that equals the stale page that it overwrote.
+        if number in written or number not in was_used or data[span] != before[span]:
+            written |= {number, page.parent}  # a commit copies the whole path to a page
+    return {number: page for number, page in used.items() if number in written}
 
 
 def _name_revisions(revisions: tuple[int, ...]) -> str:

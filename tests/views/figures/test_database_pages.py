@@ -46,6 +46,16 @@ def test_a_put_writes_one_path_and_the_meta_page_comes_last():
     assert ">r7-r11<" in figure.svg
 
 
+@pytest.mark.parametrize("commits", [1, 2, 3, 4])
+def test_the_path_to_a_new_record_is_written_however_many_commits_lie_between(commits):
+    db = database()
+    old = db.read()
+    for _ in range(commits):
+        db.put("x")
+    assert just_written(draw_pages(db.read(), before=old))[:3] == ["meta", "root", "branch"]
+    assert just_written(draw_pages(old, before=old)) == []
+
+
 def test_a_gap_in_the_revisions_is_not_drawn_as_a_range():
     db = database()
     db.compact()
