@@ -86,8 +86,10 @@ def test_an_incident_is_explained_right_below_its_alert_and_its_evidence():
                 evidence = ""
                 if explanation.fold == "The evidence":
                     evidence, explanation = markup.blocks(explanation.text), following[explanation]
-                cause = markup.blocks(f"**Diagnosis.** {chapter.scene(part.scene).claim}")
-                text = f"'\")])\n\n{evidence}{cause}{markup.block_list(explanation.text)[0]}"
+                label = "**Diagnosis.** " if evidence else ""
+                assert not (label and explanation.text.startswith(">")), "name the cause first"
+                cause, *_ = markup.block_list(label + explanation.text)
+                text = f"'\")])\n\n{evidence}{cause}"
                 assert text in files()[f"{chapter.slug}.typ"]
                 count += 1
     assert count >= 10

@@ -13,9 +13,11 @@ from learnetcd.views.figures.figure import Figure
 from learnetcd_book.printed import document, figures, markup
 from learnetcd_book.printed.alternative_text import describe_figure
 from learnetcd_book.printed.placement import FLOATING_FILE, place_figures
+from learnetcd_book.printed.raft_page import raft_on_one_page
 from learnetcd_book.workspace import Workspace
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.lesson import ScenePart
+from learnetcd_lessons.maps.todays_etcd import draw_read, draw_write
 from learnetcd_lessons.terminal.output import stored_outputs
 
 PAGE_HEIGHT = 711
@@ -91,6 +93,12 @@ def test_a_small_figure_does_not_overtake_a_floating_one(typeset):
     assert (order(reader, "alpha", "beta"), floating) == ([[], ["alpha", "beta"]], ["alpha"])
 
 
+def test_text_fills_the_page_of_a_floating_figure_if_the_next_figure_does_not_fit(typeset):
+    figures_in_a_row = figure("alpha", 400) + figure("beta", 400)
+    reader, _ = typeset(filler("before", 550) + figures_in_a_row + filler("after", 200))
+    assert order(reader, "alpha", "beta", "after") == [[], ["alpha", "after"], ["beta"]]
+
+
 def test_a_figure_does_not_float_into_the_closing_sections(typeset):
     reader, _ = typeset(filler("before", 500) + figure("alpha", 300) + "#closing[Summary]")
     assert order(reader, "alpha", "Summary") == [[], ["alpha", "Summary"]]
@@ -154,6 +162,27 @@ def test_a_listings_picture_stays_with_it_and_has_a_number_and_one_caption(types
     text = text.replace("\N{RIGHT SINGLE QUOTATION MARK}", "'")
     assert ("draw()" in text, text.count(caption)) == (True, 1)
     assert f"Figure1.1.{caption}" in text
+
+
+def test_two_diagrams_in_a_row_share_a_page_and_have_a_number_each(typeset):
+    pair = figures.diagram_pair(draw_write(), draw_read(), '"maps"')
+    reader, _ = typeset(filler("before", 300) + pair + figure("a", 300))
+    assert order(reader, "1.1", "1.2", "1.3") == [[], ["1.1", "1.2"], ["1.3"]]
+
+
+@pytest.mark.parametrize("paper", ["a4", "us-letter"])
+def test_raft_fits_on_one_page_which_a_link_names(typeset, paper):
+    link = markup.blocks("See [it](raft_on_one_page.ipynb).")
+    reader, _ = typeset(f'#set page(paper: "{paper}")\n{link}{raft_on_one_page()}')
+    before, page = ("".join(page.extract_text().split()) for page in reader.pages)
+    assert "Seeit(page2)." in before
+    assert "one-change" in page
+
+
+@pytest.mark.parametrize(("words", "marks"), [(20, 0), (21, 1), (45, 2)])
+def test_each_continuation_of_a_line_of_code_is_marked(typeset, words, marks):
+    reader, _ = typeset(markup.listing("word " * words))
+    assert reader.pages[0].extract_text().count("↪") == marks
 
 
 def test_a_plot_has_its_title_as_its_caption_and_not_in_its_picture():

@@ -28,7 +28,7 @@ CONDITIONS = {
     "Accept entries": "self.log.term_at(index) != request.previous_term",
     "Remove an entry": "self.log.term_at(entry.index) != entry.term",
     "Count replicas": "self.log.term_at(index) == self.term",
-    "Follow the leader's": "min(request.commit_index, index)",
+    "Advance toward": "min(request.commit_index, index)",
     "Reload your vote": "record.term, record.voted_for",
     "Sync your term": "await self.save_records() self.send_messages()",
     "As the leader": "await self.save_records() self.send_messages() self.apply_committed()",

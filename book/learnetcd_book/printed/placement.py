@@ -53,10 +53,13 @@ def next_to_float(places: Iterable[Place], floating: set[str]) -> set[str]:
     first: dict[str, str] = {}
     previous_page = 0
     for place in places:
-        leaves_gap = place["page"] > place["anchor_page"] and place["gap"] > MAX_GAP
-        # If it waits for an earlier figure, it could end up two pages from its text.
-        is_queued = previous_page > place["anchor_page"]
-        if leaves_gap and place["can_float"] and not is_queued and place["key"] not in floating:
+        if previous_page > place["anchor_page"]:
+            # Unless it fits below the figure that it waits for, the rest of that page is empty.
+            # A longer queue must drain, or the figures would fall ever further behind their text.
+            leaves_gap = previous_page < place["page"] <= place["anchor_page"] + 2
+        else:
+            leaves_gap = place["page"] > place["anchor_page"] and place["gap"] > MAX_GAP
+        if leaves_gap and place["can_float"] and place["key"] not in floating:
             first.setdefault(place["chapter"], place["key"])
         previous_page = place["page"]
     return set(first.values())

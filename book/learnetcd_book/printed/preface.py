@@ -13,7 +13,7 @@ to read Python, but you need no knowledge of distributed systems. The answers to
 predictions are at the back, with hints and most solutions for the other exercises. Those need a
 computer. Where the text builds on an exercise, it prints *our solution* right after it.
 
-The book comes with learnetcd, an implementation of etcd in Python, and every figure comes from a
+The book comes with learnetcd, an implementation of etcd in Python, and most figures come from a
 run of it. Its *full edition* is compatible with etcd 3.4, and can run in a simulator or as real
 processes. The text says where etcd 3.5 to 3.7 differ. The recipes are tested on etcd 3.4 and 3.5,
 and part V follows the source of 3.7.
@@ -37,7 +37,7 @@ INSTALLING = """\
 Listings have a gray background. Those with a `$` are sessions in a terminal, and those with a file
 name above them are excerpts of learnetcd. Other Python code is a *cell*, which can use the names
 that its chapter has defined so far. Its output follows in a frame. In a cell, `lesson.my_cluster()`
-is your own etcd; here, it runs our solutions.
+is your own etcd; here, it runs our solutions. A `↪` continues a line that is too long for the page.
 
 To run the examples, you need Python 3.11 or newer, and a clone of the repository with which this
 book is distributed. There, `make lab` installs learnetcd, and opens these chapters in JupyterLab.
@@ -83,7 +83,10 @@ or stale, and a black label is an error or a failed comparison. Rows that a step
 be left out. A line in italics gives the members' roles when they change.
 
 A picture that a listing draws shows a single moment. Where it has circles, those are the members,
-and the leader wears a crown.
+and the leader wears a crown. An arc is what is left of an election timer, and a label on a link is
+a message. Each row of boxes is a log. An entry is hollow until it is on disk, and blue until that
+member knows that it is committed. Then it is green, and the member applies it to its store. What
+the moment is not about is pale.
 """
 
 

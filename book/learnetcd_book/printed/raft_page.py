@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd_book.printed.markup import call, inline, raw, string
+from learnetcd_book.printed.markup import call, capitalized, inline, raw, string
 from learnetcd_lessons.content.raft_page import Guard, Job, Message, raft_page
 from learnetcd_lessons.content.unnumbered import RAFT
 
@@ -37,5 +37,6 @@ def _job(job: Job) -> str:
 
 def _guard(guard: Guard) -> str:
     names = (guard.switch, guard.method.removeprefix("Raft."), str(guard.chapter))
+    accident = inline(capitalized(guard.accident))
     arguments = ", ".join(map(string, names))
-    return call(f"raft-rule.with({arguments})", inline(guard.rule), inline(guard.accident))
+    return call(f"raft-rule.with({arguments})", inline(guard.rule), accident)

@@ -5,7 +5,8 @@
 
 // Besides those that introduce it, an entry lists this many pages: those that mention it most often.
 #let max-pages = 5
-// A subject that is on more pages than this is not listed for a single mention.
+// A subject that is on more pages than this is not listed for a single mention, provided that
+// several pages say more.
 #let few-pages = 4
 
 #let section = state("section", none)
@@ -87,7 +88,7 @@
   let in-italics = query(<in-italics>).filter(each => each.value == key).map(each => each.location())
   let candidates = (introduced + in-italics + (discussed + pages).map(array.first)).filter(is-at-home) + introduced
   let main = candidates.at(0, default: none)
-  let best = busiest(if pages.len() > few-pages and discussed != () { discussed } else { pages })
+  let best = busiest(if pages.len() > few-pages and discussed.len() > 1 { discussed } else { pages })
   let places = (main,) + introduced + best.map(array.first)
   if places != (none,) { par[#key, #page-list(places.filter(at => at != none), main: main)] }
 }

@@ -27,13 +27,23 @@
 // At this size, a line of 100 columns fits.
 #let code-size = 7pt
 
+// An arrow marks each continuation of a line, which would otherwise read as a line of its own.
+#let wrapped(line) = layout(room => {
+  let body = par(hanging-indent: 1.2em, line)
+  let leading = par.leading.to-absolute()
+  let pitch = measure[x].height + leading
+  let rows = calc.round((measure(body, width: room.width).height + leading) / pitch)
+  for row in range(1, int(rows)) { place(top + left, dy: row * pitch, text(fill: dim, "↪")) }
+  body
+})
+
 // A page does not end just after a comment or a line that opens a block, nor near a listing's ends.
 #let code-lines(it) = for line in it.lines {
   let is-near-an-end = line.number < 3 or line.count - line.number < 3
   let leads-on = line.text.contains(regex("^\\s*[#@$]|[:\\\\]$"))
   block(
     spacing: 0.62em, breakable: false, sticky: line.number < line.count and (is-near-an-end or leads-on),
-    if line.text.trim() == "" { hide[x] } else { line },
+    if line.text.trim() == "" { hide[x] } else if line.text.len() > 90 { wrapped(line) } else { line },
   )
 }
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.labels import fit_label
+from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
 from learnetcd.stepping.stage.palette import term_color
@@ -102,8 +102,14 @@ def _glosses(step: Step) -> Iterator[Gloss]:
         yield Gloss.OWN_VOTE
 
 
+def _short_command(command: str) -> str:
+    if Label(command).verb == "joint change" and len(command) > MAX_ENTRY_LENGTH:
+        return "enter joint"  # a piece of each of its changes would be unreadable
+    return fit_label(command, MAX_ENTRY_LENGTH)
+
+
 def _entry(cell: LogCell) -> str:
-    command = fit_label(cell.text, MAX_ENTRY_LENGTH)
+    command = _short_command(cell.text)
     return f"{command}, term {cell.term}" if command else f"term {cell.term}"
 
 
@@ -230,7 +236,7 @@ def add_logs(
                 box = PixelBox(
                     lanes.x[member.id], sheet.y + 6, min(lanes.width - 4, 58), CELL_HEIGHT
                 )
-                words = fit_label(tile.text, MAX_ENTRY_LENGTH)
+                words = _short_command(tile.text)
                 sheet.shapes.append(_cell(box, WHITE, is_marked=tile.state == "committed"))
                 sheet.shapes.append(text((box.x, box.y), words, size=SMALL_SIZE))
                 sheet.glosses.update(entry_glosses(tile.text))

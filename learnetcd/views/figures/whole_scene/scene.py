@@ -22,9 +22,16 @@ MAX_STEPS = 14
 """Of a longer scene, only the beginning is drawn."""
 
 
-def whole_scene(stage: Stage, max_height: float = MAX_HEIGHT) -> list[Figure]:
-    """Draw the run that lies ahead, as one figure for each page that it needs."""
+def whole_scene(
+    stage: Stage, max_height: float = MAX_HEIGHT, only: Sequence[int] = ()
+) -> list[Figure]:
+    """Draw the run that lies ahead, as one figure for each page that it needs.
+
+    `only` selects steps by number. That suits panels, each of which shows a whole state.
+    """
     opening, steps = steps_ahead(stage)
+    if only:
+        steps = [step for step in steps if step.number in only]
     if is_about_messages(stage.view().picture, [step.beat for step in steps]):
         sheets = [sequence_diagram(opening, steps).sheet]
     elif opening.board:
