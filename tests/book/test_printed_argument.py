@@ -228,3 +228,11 @@ def test_a_prediction_states_common_options_once_and_explains_logs_only_if_it_ha
 def test_a_paragraph_with_long_code_is_not_justified():
     assert "#ragged" in markup.blocks("Replace `self.save(HardState(self.term))` with this.")
     assert "#ragged" not in markup.blocks("Run `etcdctl endpoint status --cluster` again.")
+
+
+def test_the_printed_text_never_asks_for_a_click():
+    for chapter in chapters():
+        texts = [part.text for part in chapter.body() if isinstance(part, lesson.Prose)]
+        printed = markup.without_screen_only("\n\n".join(texts)).lower()
+        for words in ("click", "press play", "slider"):
+            assert words not in printed, chapter.title

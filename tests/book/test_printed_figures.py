@@ -241,3 +241,18 @@ def test_a_picture_that_has_only_a_title_is_described_by_its_labels(typeset):
     reader, _ = typeset(figures.image(svg))
     texts = alternative_texts(reader.trailer["/Root"]["/StructTreeRoot"])
     assert texts == ["S1 wins. Its labels read: S1, leader."]
+
+
+@pytest.mark.parametrize(
+    ("number", "scene", "shown", "absent"),
+    [
+        (2, "write-and-read", "Step 3.", "Step 4."),
+        (12, "snapshot-and-replay", "are its own log", "a ring"),
+        (14, "joint-commit", ">enter joint<", "…<"),
+        (20, "registry-full", "the quota in use", "the time left"),
+    ],
+)
+def test_a_figures_labels_and_key_suit_its_scene(number, scene, shown, absent):
+    printed = figures.scene_figure(chapter_by_number(number), ScenePart(scene), '"key"')
+    assert shown in printed
+    assert absent not in printed

@@ -87,7 +87,7 @@ def format_overview(progress: Progress | None) -> str:
             else:
                 lines += format_entry(page.name, page)
         lines.append("")
-    for page in (unnumbered.ERRORS, unnumbered.V2):
+    for page in unnumbered.REFERENCES:
         lines += format_entry(page.name, page)
     return "\n".join(lines)
 

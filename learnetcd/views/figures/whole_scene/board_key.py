@@ -55,6 +55,8 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
         yield "known to be committed", rectangle(sample, COMMITTED)
         yield "not known yet, or not since a crash", rectangle(sample, ENTRY)
         yield "hollow: not on disk, or the store in memory", rectangle(sample, WHITE, INK)
+        if {tile.row for tile in board.tiles} & {row.id for row in board.rows if row.card}:
+            yield "entries beside the leader's card are its own log", Markup()
     elif board.request:
         yield "done", rectangle(sample, ENTRY)
         yield "under way", rectangle(sample, WHITE, ENTRY)
@@ -91,7 +93,9 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
             yield "time left", element("circle", cx=2, r=3, fill="none", stroke=ENTRY)
         if ring.measures == "stopped-time":
             yield "?: no leader is counting down", Markup()
-        if ring.was is not None:
+        if ring.measures == "amount":
+            yield "a ring shows a share, such as that of the quota in use", Markup()
+        elif ring.was is not None:
             yield "a tick on a ring: the time left just before it was reset", Markup()
     if board.axis in VERSION_AXES and (used := {tile.first for tile in board.tiles}):
         present = max(filter(board.is_present, range(len(board.columns))), default=0)
