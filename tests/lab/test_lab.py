@@ -171,7 +171,7 @@ def test_a_put_is_followed_to_the_store_on_a_laptops_screen(lab: str, page: Page
         position = stage.locator(".position").inner_text()
         next_button.click()
         expect(stage.locator(".position")).not_to_have_text(position)
-    see("commits x=1")
+    expect(panel.get_by_role("button", name=": commits x=1")).to_be_attached()
     stage.get_by_role("tab", name="Store").click()
     see("x = 1")
 

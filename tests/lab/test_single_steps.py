@@ -57,10 +57,11 @@ def test_back_undoes_one_message(page):
         assert view.session.view().step == start
 
 
-def test_a_late_arrow_has_a_hollow_dot_and_its_whole_reason(page):
+def test_a_late_arrow_begins_above_the_crash_of_its_sender(page):
     view = StagePage(page, played(ELECTION, "put S2 x=1", "crash S2", "→").session)
     view.stage.focus()
     view.type("?")
     view.open_tab("Diagram")
-    expect(view.panel.locator(".is-entry .hollow")).to_have_count(2)
-    expect(view.panel.get_by_text("(sent before S2 crashed)")).to_be_visible()
+    crash = view.panel.get_by_role("button", name="S2: crashed").bounding_box()
+    arrow = view.panel.get_by_role("button", name="S2 to S1: x=1").bounding_box()
+    assert arrow["y"] < crash["y"] < arrow["y"] + arrow["height"]
