@@ -1,4 +1,4 @@
-"""Space-time diagrams: members as vertical lines, and messages as arrows between them.
+"""Space-time diagrams with every message, for text exports and `--axis real`. See also `any_run`.
 
       S1        S2        S3
       |       (C t1)      |         S2 starts an election and requests votes;

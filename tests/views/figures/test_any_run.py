@@ -104,6 +104,16 @@ def test_a_no_op_is_drawn_only_if_it_commits_a_write():
     assert "commits its no-op, and so x=2: 2 of 3" in cluster.draw("space-time").text
 
 
+def test_a_follower_is_not_said_to_forward_a_read():
+    cluster = Cluster(3, seed=1)
+    cluster.put("x", "1")
+    cluster.run(ms=100)
+    cluster.followers[0].get("x")
+    text = cluster.draw("space-time").text
+    assert "read index" in text
+    assert "forward" not in text
+
+
 def test_an_idle_minute_is_one_row():
     cluster = Cluster(seed=1)
     cluster.put("x", "1")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from itertools import groupby, pairwise
+from itertools import pairwise
 from operator import attrgetter
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
@@ -116,11 +116,10 @@ def _move_leftovers(band: Band, previous: Band) -> None:
 
 def _split(row: DiagramRow) -> list[DiagramRow]:
     """A lost arrow on top of a delivered one would look like a lost message that arrives."""
-    if not row.marks or not isinstance(row.marks[0], Arrow):
-        return [row]
-    ending = attrgetter("ending")
-    groups = groupby(sorted(row.marks, key=ending, reverse=True), ending)
-    return [row._replace(marks=tuple(alike)) for _, alike in groups]
+    arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
+    endings = ("lost", "arrives", *UNDER_WAY)
+    groups = (tuple(one for one in arrows if one.ending == ending) for ending in endings)
+    return [row._replace(marks=alike) for alike in groups if alike] or [row]
 
 
 def _footnote(band: Band) -> str:

@@ -28,6 +28,11 @@ class RunWording(Wording):
         self._acknowledged = dict(_acknowledged_entries(beats))
         self._name = beats[-1].after.name
 
+    def of_arrow(self, arrow: Arrow) -> str:
+        """A message's label. No caption explains why a held one stays where it is."""
+        words = super().of_arrow(arrow)
+        return f"{words} (held)" if arrow.ending == "held" else words
+
     def _of_content(self, arrow: Arrow) -> str:
         if len(arrow.content.entries) > 1:
             return self._list(arrow.content.entries)
