@@ -26,4 +26,8 @@ def test_every_shell_block_is_in_a_tested_section():
 
 
 def test_every_procedure_of_the_drill_ends_with_the_check():
-    assert {blocks(19, heading)[-1].splitlines()[-1] for heading in DRILL} == {CHECK}
+    endings = {heading: blocks(19, heading)[-1].splitlines() for heading in DRILL}
+    *_, check, comparison = endings.pop(RESTORING)
+    assert check == f"{CHECK} &&"
+    assert "endpoint hashkv" in comparison
+    assert {lines[-1] for lines in endings.values()} == {CHECK}

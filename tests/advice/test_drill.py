@@ -98,7 +98,7 @@ def test_the_whole_drill_succeeds_and_can_be_repeated(cluster, programs, has_use
         assert cluster.operator.succeeds(stranger) != has_users
 
 
-def test_only_the_hashes_reveal_an_older_backup_and_a_second_restore_repairs_it(cluster):
+def test_the_hashes_reveal_an_older_backup_and_a_second_restore_repairs_it(cluster):
     restore, check = map(cluster.for_version, blocks(19, RESTORING))
     compare = span(19, "Revisions after a restore", "etcdctl endpoint hashkv")
 
@@ -117,6 +117,18 @@ def test_only_the_hashes_reveal_an_older_backup_and_a_second_restore_repairs_it(
     assert values == ["newer", "newer", "hello"]
     assert first == second != third
     assert restore_all(restore.replace("second", "third")) == ([first] * 3, ["newer"] * 3)
+
+
+def test_the_checksums_reveal_a_backup_that_lacks_only_a_user(cluster):
+    restore, check = map(cluster.for_version, blocks(19, RESTORING))
+    restore = restore.replace("backup.db", "$NAME.db")
+    cluster.back_up_unequally("user add ann --no-password")
+    cluster.stop(1, 2, 3)
+    first, second, third = (member.run(restore).split()[0] for member in cluster.members.values())
+    assert first == second != third
+    cluster.start(1, 2, 3)
+    cluster.wait_until_ready(1, 2, 3)
+    assert shows_equal_hashes(cluster.finish(check))
 
 
 def test_a_compaction_outlasts_the_default_timeout(cluster):

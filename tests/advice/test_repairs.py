@@ -76,7 +76,7 @@ def test_a_stopped_members_database_can_be_restored_and_undoes_a_later_deletion(
     cluster.operator.run(f"cp s1.etcd/{span('errors', RECOVERING, 'member/snap/db')} backup.db")
     skip = span("errors", RECOVERING, "--skip-hash-check")
     for member in cluster.members.values():
-        member.run(restore.replace("backup.db", f"backup.db {skip}"))
+        member.run(restore.replace("restore backup.db", f"restore backup.db {skip}"))
     cluster.start(1, 2, 3)
     cluster.wait_until_healthy()
     assert cluster.finish(check).startswith("greeting\nhello\n")

@@ -72,10 +72,10 @@ class TlsCluster:
         (commands,) = blocks(19, BACKING_UP)
         self.finish(self.for_version(commands))
 
-    def back_up_unequally(self) -> None:
+    def back_up_unequally(self, change: str = "put greeting newer") -> None:
         """Give each member a file, `$NAME.db`. That of s3 is older than the others'."""
         self.back_up()
-        self.operator.run("cp backup.db s3.db; etcdctl --endpoints $S1 put greeting newer")
+        self.operator.run(f"cp backup.db s3.db; etcdctl --endpoints $S1 {change}")
         self.back_up()
         self.operator.run("cp backup.db s1.db; cp backup.db s2.db")
 

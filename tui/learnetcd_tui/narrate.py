@@ -32,6 +32,7 @@ from learnetcd.views.controller.view_state import PredictionCard
 from learnetcd.views.figures.symbols import proxy_text, with_citation
 
 HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."
+ATTACHED_HINT = "Type a key and press Enter: v shows what has happened so far, F1 lists all keys."
 QUIT_COMMANDS = ("q", "quit")
 PAGE_WIDTH = 120
 PADDING = re.compile(" {3,}")
@@ -48,7 +49,7 @@ def narrate(controller: Controller, lines: Iterable[str], emit: Callable[[str], 
     if controller.notice:
         emit(controller.notice)
     print_state(controller, emit)
-    emit(HINT)
+    emit(ATTACHED_HINT if isinstance(controller.session, ReadOnlySession) else HINT)
     for line in lines:
         text = line.strip()
         if text in QUIT_COMMANDS:
