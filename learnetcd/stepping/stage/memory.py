@@ -77,6 +77,8 @@ class Memory:
     """The votes of the candidates that have just given up."""
     committed: frozenset[_EntryCopy] = frozenset()
     """The entries that each member that is down knew to be committed before it crashed."""
+    forgotten: frozenset[_EntryCopy] = frozenset()
+    """The same for all crashes so far, also of the members that have restarted."""
     discarded: frozenset[_Discard] = frozenset()
     """The entries that members have overwritten, or lost with their disks."""
     lost: tuple[Message, ...] = ()
@@ -97,10 +99,12 @@ class Memory:
 
     def after(self, span: Span) -> Memory:
         """The memory at the end of a span."""
+        committed = self.committed | _forgotten_commits(span.before, span.after)
         return Memory(
             victories=self._victories_after(span),
             defeats=tuple(_defeats(span)),
-            committed=self._committed_after(span),
+            committed=frozenset(one for one in committed if not span.after.alive(one.member)),
+            forgotten=self.forgotten | committed,
             discarded=self.discarded.union(_discards(span)),
             lost=self._lost_after(span),
             lost_writes=tuple(self._lost_writes_after(span)),
@@ -151,7 +155,8 @@ class Memory:
         winners = ((victory.leader, victory.term) for victory in self.victories)
         if member.role != "leader" and (member.id, member.term) in winners:
             member = replace(member, has_led=True)
-        return _with_own_losses(_mark_committed_entries(member, self.committed), self.discarded)
+        member = _with_commits(member, self.committed, self.forgotten)
+        return _with_own_losses(member, self.discarded)
 
     def _victories_after(self, span: Span) -> tuple[ElectionWin, ...]:
         victories = {victory.leader: victory for victory in self.victories}
@@ -179,10 +184,6 @@ class Memory:
                 if message.label and span.after.alive(message.receiver):
                     by_link[frozenset(step.packet.link)] = replace(message, position=LOST_POSITION)
         return tuple(by_link.values())
-
-    def _committed_after(self, span: Span) -> frozenset[_EntryCopy]:
-        copies = self.committed | _forgotten_commits(span.before, span.after)
-        return frozenset(copy for copy in copies if not span.after.alive(copy.member))
 
     def _lost_writes_after(self, span: Span) -> Iterator[Need]:
         yield from (loss for loss in self.lost_writes if loss.client in span.after.clients.pending)
@@ -312,28 +313,40 @@ def _with_own_losses(member: Member, discarded: Collection[_Discard]) -> Member:
 
 
 def with_earlier_commits(frame: Frame, earlier: Frame) -> Frame:
-    """Keep the check marks of the members that are down, in a run that has no `Memory`."""
-    committed = {
-        _EntryCopy(member.id, tile.index, tile.term)
+    """Remember the commits of the previous frame, in a run that has no `Memory`."""
+    tiles = {
+        _EntryCopy(member.id, tile.index, tile.term): tile
         for member in earlier.members
         for tile in member.log
-        if tile.state == "committed"
+        if tile.is_committed
     }
-    members = (_mark_committed_entries(member, committed) for member in frame.members)
-    return replace(frame, members=tuple(members))
+    marked = {copy for copy, tile in tiles.items() if not tile.is_forgotten}
+    return replace(frame, members=tuple(_with_commits(one, marked, tiles) for one in frame.members))
 
 
-def _mark_committed_entries(member: Member, committed: Collection[_EntryCopy]) -> Member:
-    """Mark the remembered commits and all earlier entries, of which the disk may have more."""
-    known = [
-        tile for tile in member.log if _EntryCopy(member.id, tile.index, tile.term) in committed
-    ]
-    if member.up or not known:  # on a running member, a mark means that it knows of the commit
+def _with_commits(
+    member: Member, marked: Collection[_EntryCopy], known: Collection[_EntryCopy]
+) -> Member:
+    """Keep the check marks of a member that is down, and note what else it has once `known`.
+
+    On a running member, a check mark means that it knows of the commit now.
+    """
+    if not (marked or known):
         return member
+    last_marked = 0 if member.up else _last_index_among(member, marked)
+    last_known = _last_index_among(member, known)
     log = []
     for tile in member.log:
-        if tile.state == "disk" and tile.index <= known[-1].index:
+        if tile.state == "disk" and tile.index <= last_marked:
             log.append(replace(tile, state="committed"))
+        elif tile.state == "disk" and tile.index <= last_known:
+            log.append(replace(tile, is_forgotten=True))
         else:
             log.append(tile)
     return replace(member, log=tuple(log))
+
+
+def _last_index_among(member: Member, copies: Collection[_EntryCopy]) -> int:
+    """All entries before a committed one are committed too, and a disk may have more of them."""
+    own = (tile for tile in member.log if _EntryCopy(member.id, tile.index, tile.term) in copies)
+    return max((tile.index for tile in own), default=0)

@@ -189,12 +189,12 @@ def _is_ruled_out(tile: Tile, leader: Member, frame: Frame) -> bool:
     if tile.conflicts or not leader.outdated:
         return tile.conflicts
     earlier = (other for one in frame.members for other in one.log if other.index <= tile.index)
-    return any(other.state == "committed" and other.term > tile.term for other in earlier)
+    return any(other.is_committed and other.term > tile.term for other in earlier)
 
 
 def _is_committed_anywhere(tile: Tile, frame: Frame) -> bool:
     copies = (member.tile_at(tile.index) for member in frame.members)
-    return any(copy and copy.term == tile.term and copy.state == "committed" for copy in copies)
+    return any(copy and copy.term == tile.term and copy.is_committed for copy in copies)
 
 
 def read_meter(leader: int, name: str, facts: ReadFacts) -> Meter:

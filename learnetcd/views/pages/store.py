@@ -90,7 +90,7 @@ def _describe_unapplied(subject: Subject) -> str:
     if first <= member.commit_index:
         return waiting
     tiles = (one.tile_at(first) for one in subject.beat.after.members if one.id == member.id)
-    if any(tile and tile.state == "committed" for tile in tiles):
+    if any(tile and tile.is_forgotten for tile in tiles):
         return f"{waiting} The restart has set its commit index back, until a leader advances it."
     return f"{waiting} It applies only what it knows to be committed."
 

@@ -62,7 +62,9 @@ def test_with_the_rule_off_an_acknowledgment_is_drawn_before_its_save():
 def test_a_restart_loads_entries_without_applying_them():
     stage = played(ELECTION, "crash S2", "restart S2")
     audited(stage)
-    assert "loads entry 1" in stage.view().beat.caption
+    beat = stage.view().beat
+    assert "Entry 1 is still committed" in beat.caption
+    assert [(tile.state, tile.applied) for tile in beat.after.members[1].log] == [("disk", False)]
 
 
 def test_a_leader_commits_an_earlier_entry_by_counting_its_own():

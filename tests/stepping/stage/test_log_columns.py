@@ -15,7 +15,7 @@ from learnetcd.stepping.stage.frames.log_columns import (
 )
 from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage.logs import draw_logs
+from learnetcd_tui.stage.logs import draw_entries, draw_logs
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.timing import duration_s
 from tests.sample_logs import (
@@ -38,7 +38,9 @@ def rows_of(state, width):
 
 
 def words_after(*commands, width=80):
-    rows = rows_of(Player(stage_after(*commands)).state(), width)
+    """The logs in a width that they have to themselves."""
+    beat = stage_after(*commands).view().beat
+    rows = [line.text for line in draw_entries(beat.after, beat.subjects, width)]
     return [" ".join(row.split()) for row in rows]
 
 
@@ -100,6 +102,18 @@ def test_a_repair_shows_the_entries_that_changed_before_what_they_replaced(state
     assert "entry 6 was /config/db/host=db4" in rows_of(state, 160)[1]
 
 
+@pytest.mark.parametrize("width", [60, 70, 80, 120])
+def test_the_stores_hide_no_entry_that_a_caption_names(state, width):
+    def indexes(beat):
+        header, *_ = rows_of(replace(state, view=replace(state.view, beat=beat)), width)
+        return set(header.split())
+
+    for beat in repair_beats():
+        named = set(map(str, named_indexes(beat.after, beat.subjects, beat.subject_index)[:2]))
+        plain = replace(beat, after=replace(beat.after, stores=None))
+        assert named & indexes(plain) <= indexes(beat), beat.caption
+
+
 def test_a_tally_names_a_long_entry_by_its_index():
     headings = {meter.heading for beat in repair_beats() for meter in beat.after.meters}
     assert "S2 counts entry 6" in headings
@@ -135,4 +149,4 @@ def test_a_snapshot_is_one_tile_and_stands_out_when_it_is_installed():
     lines = draw_logs(Player(stage).state(), 80)[1:]
     assert [line.text.count("[") for line in lines] == [1, 1, 1]
     assert "snapshot-3" in stage.view().beat.subjects
-    assert any("subject" in span.style for span in lines[2].spans if "snapshot" in span.text)
+    assert any("subject" in span.style for span in lines[2].spans if "[snap" in span.text)

@@ -19,7 +19,7 @@ def next_tour_hint(frame: Frame) -> str:
     leaders = [member for member in frame.members if member.role == "leader"]
     down = [member for member in frame.members if member.status == "crashed"]
     tiles = (tile for member in frame.members for tile in member.log)
-    has_written = any(tile.state == "committed" and not tile.is_no_op for tile in tiles)
+    has_written = any(tile.is_committed and not tile.is_no_op for tile in tiles)
     has_written |= any(member.snapshot_index for member in frame.members)  # it replaces the tiles
     is_waiting = any(client.state == "waiting" for client in frame.clients)
     is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)

@@ -37,8 +37,8 @@ LONG_LOG = 5
 MIN_CLUSTER_WIDTH = 396
 """Logs with more entries than `LONG_LOG` leave three members only this much."""
 STORE_WIDTH = 102
-MIN_LOG_WIDTH = 150
-"""The stores are left out if the logs would keep less than this."""
+SHORT_LOG = 3
+"""A narrow image has stores only beside this many short entries."""
 MIN_WIDE_WIDTH = 600
 NARROW_CLUSTER_HEIGHT = 270
 NOTE_COLUMNS = (30, 18, 12)
@@ -179,7 +179,7 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     ids = sorted({member.id for member in members})
     texts = [tile.text for member in members for tile in member.log]
     length = max(frame.last_index for frame in frames)
-    has_stores = any(frame.stores for frame in frames)
+    has_stores = length > 0 and any(frame.stores for frame in frames)
     is_narrow = width < MIN_WIDE_WIDTH
     if is_narrow:
         radius = 36 if len(ids) <= 3 else 25
@@ -190,13 +190,19 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
         radius = 44 if len(ids) <= 5 else 36
         has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)
         share = 0.43 if has_long_entries else 0.4
-        if (length > LONG_LOG or has_stores) and len(ids) <= 3:
+        if length > LONG_LOG and len(ids) <= 3:
             share = max(share, 1 - MIN_CLUSTER_WIDTH / width)
         cluster, panel = _wide_areas(width, len(ids), share)
     positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
     if any(frame.client for frame in frames):
         positions[CLIENT] = _client_position(cluster, list(positions.values()))
-    has_stores &= panel.width - NAME_WIDTH - STORE_WIDTH >= MIN_LOG_WIDTH
+    if has_stores and is_narrow:
+        has_stores = length <= SHORT_LOG and all(
+            width_in_cells(one) <= len("no-op") for one in texts
+        )
+    elif has_stores:  # the image grows, so that the logs lose nothing
+        width += STORE_WIDTH
+        panel = panel._replace(width=panel.width + STORE_WIDTH)
     first_log = None
     if length:
         first_log = _first_log(panel, STORE_WIDTH if has_stores else 0)

@@ -75,7 +75,7 @@ def still_image(frame: Frame, sentence: str) -> Markup:
             times = ", ".join(f"{member.name} {member.timer_ms:,} ms" for member in waiting)
             sentence = f"Election timers: {times}. {sentence}"
     below, height = caption(sentence, layout, 16, frame.marks)
-    return image(WIDE, height, sentence, picture(frame, layout, subjects=()), below)
+    return image(layout.width, height, sentence, picture(frame, layout, subjects=()), below)
 
 
 def film_strip(stage: Stage) -> Markup:
@@ -182,7 +182,7 @@ def picture(
 
 
 def draw_beat(beat: Beat, width: float) -> tuple[Markup, RingLayout | SvgBoardLayout | LogLayout]:
-    """The end of a beat in its own picture. A board or a log grid can be wider than `width`."""
+    """The end of a beat in its own picture. It can be wider than `width`."""
     if grid := beat.after.log_grid:
         log_layout = lay_out_logs([grid], max(width, BOARD_WIDTH))
         return assemble(log_sprites(grid, log_layout, beat.subjects)), log_layout
