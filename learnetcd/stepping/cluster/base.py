@@ -78,8 +78,7 @@ class BaseCluster(ClientMethods):
                 "Expected a member, found None. Call wait_for_leader() to get a leader."
             )
         if not isinstance(name, Member | str):
-            example = f"S{name}" if f"S{name}" in members else "S1"
-            raise UserError(f"Expected a member or a name such as {example!r}, found {name!r}.")
+            raise UserError(f"Expected a member or a name such as 'S1', found {name!r}.")
         if str(name).upper() not in members:
             raise unknown_name_error("member", str(name), members)
         return members[str(name).upper()]
@@ -169,6 +168,7 @@ class BaseCluster(ClientMethods):
             self._runner.run_until(lambda: len(events) > 0, limit_ms, failure)
             return events[0]
 
+    @corrects_guesses
     def wait_for_leader(self, *, limit_ms: int = LIMIT_MS) -> Member:
         """Run until there is a leader, and return it.
 

@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 from learnetcd.errors import RequestError, TimeLimitError, UserError
 from learnetcd.stepping.cluster import leaders, notebook
 from learnetcd.stepping.cluster.guesses.call import is_cluster, is_member
-from learnetcd.stepping.cluster.guesses.python_errors import hint_for
+from learnetcd.stepping.cluster.guesses.python_errors import hint_for, with_member_names
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.views.widgets.display import display_cluster
 
@@ -100,7 +100,8 @@ def _mistake(
     if isinstance(error, UserError):
         owners = [frame.f_locals.get("self", frame.f_locals.get("owner")) for frame, _ in frames]
         is_from_cluster = any(is_cluster(owner) or is_member(owner) for owner in owners)
-        return Failure(str(error)) if is_from_cluster else None
+        _, _, line = _last_line_in_cells(frames).partition(": ")
+        return Failure(with_member_names(str(error), line)) if is_from_cluster else None
     frame, number = frames[-1]
     hint = hint_for(error, _source_line(frame, number), {**variables, **frame.f_locals})
     return Failure(hint) if hint else None

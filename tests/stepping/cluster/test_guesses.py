@@ -15,7 +15,7 @@ BOTH_EDITIONS = {
     "c.run(secs=1)": "c.run(seconds=1)",
     "c.time_out('S2')": 'c["S2"].campaign()',
     "c['S3'].timeout()": "c['S3'].campaign()",
-    "c.crash('S2', 3)": 'c["S2"].crash(); c["S3"].crash()',
+    "c.crash(2, 3)": 'c["S2"].crash(); c["S3"].crash()',
     "c.kill(c.leader)": "c.leader.crash()",
     "c.crash(n)": 'c[f"S{n}"].crash()',
     "c.partition('1|23')": 'c.partition(["S1"], ["S2", "S3"])',
@@ -33,6 +33,7 @@ BOTH_EDITIONS = {
     "c.set('x=a b')": 'c.put("x", "a b")',
     "c.cas('x', None, 2)": 'c.compare_and_swap("x", None, "2")',
     "c.watch('x', rev=n)": 'c.watch("x", revision=n)',
+    "c.act('isolate S2')": 'c.isolate("S2")',
     "c.S2": 'c["S2"]',
     "c.member(3)": 'c["S3"]',
     "c.log('S2')": 'c["S2"].log',
@@ -47,6 +48,8 @@ FULL_EDITION = {
     "c.delay(1, 3, ms=n)": 'c.act(f"delay S1>S3 {n}")',
     "c.delay('S3', 50)": 'c["S3"].configure(latency_ms=50)',
     "c.configure('S2', fsync=9)": 'c["S2"].configure(fsync_ms=9)',
+    "c.move_leader(2)": 'c.leader.transfer_leadership("S2")',
+    "c.put('x', '{}', timeout=n)": """c.act(f"etcdctl put x '{{}}' --command-timeout={n}s")""",
     "c.settle()": 'c.act("settle")',
     "c.elect(2)": 'c.act("elect S2")',
     "c.start('S2', 'empty')": 'c.act("lose disk S2"); c.act("start S2 empty")',
@@ -142,6 +145,11 @@ def test_act_mixes_scene_commands_and_the_shell():
     assert output.split() == ["OK", "x", "1"]
     with pytest.raises(RequestError):
         cluster.act("etcdctl --endpoints=S1 get x")
+
+
+def test_the_shell_corrects_timeout():
+    with pytest.raises(RequestError, match="time out S1"):
+        Cluster(3).etcdctl("timeout S1")
 
 
 def test_act_passes_input_to_a_transaction():

@@ -61,10 +61,15 @@ class Call:
 
     def as_command(self, line: str) -> Call:
         """The call of `act` that types a line, which is made of this call's words."""
-        command = literal(line)
-        if any(not argument.is_literal for argument in self.given):
-            command = Argument(f"f{command.text}")
-        return self.on_cluster("act", command)
+        fields = {argument.word for argument in self.given if not argument.is_literal}
+        text = literal(line).text
+        if not fields:
+            return self.on_cluster("act", Argument(text))
+        # Other braces are text, which an f-string doubles.
+        text = text.replace("{", "{{").replace("}", "}}")
+        for word in fields:
+            text = text.replace("{" + word + "}", word)
+        return self.on_cluster("act", Argument(f"f{text}"))
 
     def __str__(self) -> str:
         texts = [argument.text for argument in self.arguments]

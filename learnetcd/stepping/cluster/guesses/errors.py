@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -14,12 +13,12 @@ from typing import Any, ParamSpec, TypeVar
 import learnetcd
 from learnetcd.errors import UserError
 from learnetcd.stepping.cluster import notebook
+from learnetcd.stepping.cluster.guesses.attributes import find_attribute
 from learnetcd.stepping.cluster.guesses.call import (
     Call,
     is_cluster,
     is_member,
     literal,
-    member_name,
 )
 from learnetcd.stepping.cluster.guesses.faults import MAX_LIKELY_SECONDS
 from learnetcd.stepping.cluster.guesses.rewriting import rewrite, rewrite_typed_line
@@ -28,27 +27,6 @@ from learnetcd.util.text import join_with_and
 
 Arguments = ParamSpec("Arguments")
 Result = TypeVar("Result")
-
-CLUSTER_ATTRIBUTES = {
-    ("nodes", "servers", "peers"): "{cluster}.members",
-    ("leaders",): '[member for member in {cluster} if member.role == "leader"]',
-    ("get_leader",): "{cluster}.leader",
-    ("time", "now", "clock"): "{cluster}.now_ms",
-    ("events", "history"): "{cluster}.trace()",
-    ("logs",): "[member.log for member in {cluster}]",
-    ("size",): "len({cluster})",
-    ("state",): "print({cluster})",
-    ("snapshot", "take_snapshot"): "Cluster(3, snapshot_entries=10)",
-}
-MEMBER_ATTRIBUTES = {
-    ("state",): "{member}.role",
-    ("alive", "is_alive", "up"): '{member}.role != "down"',
-    ("data", "keys", "kv"): "{member}.store",
-    ("entries", "wal"): "{member}.log",
-    ("current_term",): "{member}.term",
-    ("commit", "committed"): "{member}.commit_index",
-    ("snapshot",): "{member}.snapshot_index",
-}
 
 
 class WrongArgumentsError(UserError, TypeError):
@@ -87,7 +65,8 @@ def with_advice(error: AttributeError, owner: object, name: str) -> AttributeErr
         return error
     site = CallSite(sys._getframe(2), owner)
     guess = site.written_call(name) or site.bare_call(name)
-    if expression := _attribute(owner, guess):
+    _, member_class = _classes(owner)
+    if expression := find_attribute(guess, member_class):
         advice = f" Write:\n    {expression}"
     else:
         advice = _advice(owner, site, guess)
@@ -140,30 +119,6 @@ def _with_values(
         arguments=tuple(replace(argument, value=value) for argument, value in pairs),
         options={name: replace(call.options[name], value=options[name]) for name in options},
     )
-
-
-def _attribute(owner: object, guess: Call) -> str:
-    """The expression for state that a guess has looked for under another name, or elsewhere."""
-    table = MEMBER_ATTRIBUTES if guess.member else CLUSTER_ATTRIBUTES
-    for names, expression in table.items():
-        if guess.name in names:
-            return expression.format(cluster=guess.cluster, member=guess.member)
-    if guess.member:
-        return ""
-    if re.fullmatch(r"[Ss][1-7]", guess.name):
-        return guess.on_member(literal(guess.name)).member
-    first, *others = guess.arguments or [literal("S1")]
-    if first.is_literal and not re.fullmatch(r"S\d", member_name(first).word):
-        others.insert(0, first)
-        first = literal("S1")
-    moved = replace(guess, arguments=tuple(others)).on_member(first)
-    if guess.name in ("member", "node", "get_member"):
-        return moved.member
-    _, member_class = _classes(owner)
-    attribute = vars(member_class).get(guess.name)
-    if isinstance(attribute, property):
-        return f"{moved.member}.{guess.name}"
-    return str(moved) if attribute and not rewrite(guess) else ""
 
 
 def _advice(owner: object, site: CallSite, guess: Call) -> str:

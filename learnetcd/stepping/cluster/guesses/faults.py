@@ -11,7 +11,7 @@ from learnetcd.stepping.cluster.guesses.call import Argument, Call, literal, mem
 from learnetcd.stepping.simulator.language import scene_commands
 
 MAX_LIKELY_SECONDS = 60
-"""A larger number without a unit probably counts milliseconds."""
+"""A larger number without a unit probably counts milliseconds, except after `sleep`."""
 SOME_MEMBER = literal("S1")
 """For a guess that names no member."""
 LINK = r"[Ss]?([1-7]) *(>|->|-|<>|<->) *[Ss]?([1-7])"
@@ -25,7 +25,8 @@ def duration(call: Call) -> list[Call]:
     if isinstance(length.value, str):
         written = re.fullmatch(r"(\d*\.?\d+) *(ms|s|)", length.value)
         if written is None:
-            return [call.on_cluster("act", length)]  # as in run("crash S1")
+            # Several words are a typed command, as in run("crash S1").
+            return [call.on_cluster("act", length)] if " " in length.value else []
         length = Argument(written[1])
         unit = written[2]
     elif unit == "until":
@@ -33,7 +34,7 @@ def duration(call: Call) -> list[Call]:
     elif call.name == "run" and not unit and not isinstance(length.value, float):
         return [replace(call, member="")]
     is_large = isinstance(length.value, int | float) and length.value > MAX_LIKELY_SECONDS
-    if unit in ("ms", "millis", "milliseconds") or (is_large and not unit):
+    if unit in ("ms", "millis", "milliseconds") or (is_large and not unit and call.name != "sleep"):
         return [call.on_cluster("run", ms=length)]
     if unit in ("", "s", "sec", "secs", "second", "seconds", "time", "duration"):
         return [call.on_cluster("run", seconds=length)]
@@ -48,9 +49,17 @@ def member_fault(call: Call) -> list[Call]:
     if call.member:
         return [] if call.arguments or call.options else [call]
     fault = call.on_cluster(call.name)
-    if call.arguments and call.options:
-        return []  # as in pause("S1", seconds=2), whose option must not be taken for a member
+    kinds = {type(argument.value) for argument in call.given}
+    if len(kinds) > 1 and kinds & {int, float}:
+        return []  # in pause("S1", 2), the number is no member
     return [fault.on_member(member) for member in _members(call.given) or [SOME_MEMBER]]
+
+
+def transfer(call: Call) -> list[Call]:
+    """`move_leader("S2")`."""
+    leader = call.member or f"{call.cluster}.leader"
+    successors = tuple(_members(call.arguments))
+    return [replace(call, member=leader, name="transfer_leadership", arguments=successors)]
 
 
 def wipe(call: Call) -> list[Call]:
@@ -93,7 +102,7 @@ def cut(call: Call) -> list[Call]:
     if cuts:
         return cuts
     members = _members(ends)
-    if len(members) == 1:
+    if len(members) == 1 and ">" not in text:
         return [call.on_cluster("isolate", *members)]
     options = {name.replace("oneway", "one_way"): value for name, value in call.options.items()}
     return [call.on_cluster("cut", *members, **options)]

@@ -25,9 +25,22 @@ def hint_for(error: Exception, line: str, variables: Mapping[str, object]) -> st
             return f"This is a typed command, not Python. Write:\n    cluster.act({command})"
         case NameError(name=str(name)):
             return _undefined_name(name, line, uses_cluster)
+        case TypeError() if str(error).startswith(("'Request' object", "'TinyWatch' object")):
+            return (
+                f"{error}. A watch's events are in its list .changes, and a response is .result()."
+            )
         case TypeError() | AttributeError() if uses_cluster:
             return _wrong_use(error, line)
     return ""
+
+
+def with_member_names(problem: str, line: str) -> str:
+    """Add the line to write to the error of `cluster[2]`, which is not a call."""
+    number = re.search(r"(?:member '|'S1', found )([1-7])\b", problem)
+    if number is None or "Write:" in problem:
+        return problem
+    corrected = re.sub(rf"""(?<=\w)\[["']?{number[1]}["']?\]""", f'["S{number[1]}"]', line)
+    return problem if corrected == line else f"{problem} Write:\n    {corrected}"
 
 
 def _undefined_name(name: str, line: str, uses_cluster: bool) -> str:

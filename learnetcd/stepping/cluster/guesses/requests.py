@@ -68,10 +68,12 @@ def subcommand(call: Call) -> list[Call]:
 
 
 def typed_line(call: Call) -> list[Call]:
-    """`etcdctl("put", "x", "1")` and `member.etcdctl("get x")`."""
+    """`etcdctl("put", "x", "1")`, `member.etcdctl("get x")` and `act("isolate S1")`."""
+    words = [argument.word for argument in call.arguments]
+    if isolation := re.fullmatch(r"isolate (S\d)", " ".join(words)):
+        return [call.on_cluster("isolate", literal(isolation[1]))]
     if call.options or (len(call.arguments) == 1 and not call.member):
         return [call]
-    words = [argument.word for argument in call.arguments]
     if not words or (call.member and call.name == "act"):
         return []
     if call.member:

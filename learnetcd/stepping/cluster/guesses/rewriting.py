@@ -10,7 +10,6 @@ from learnetcd.stepping.cluster.guesses import faults, requests
 from learnetcd.stepping.cluster.guesses.call import Call, literal
 
 SYNONYMS = {
-    "sleep": ("wait", "advance", "run_for"),
     "crash": ("kill", "stop", "shutdown", "fail"),
     "restart": ("start", "recover", "revive"),
     "pause": ("freeze", "suspend"),
@@ -33,8 +32,9 @@ SYNONYMS = {
     "act": ("command", "execute", "type", "do"),
 }
 RULES: dict[tuple[str, ...], Callable[[Call], list[Call]]] = {
-    ("sleep", "run"): faults.duration,
+    ("sleep", "run", "wait", "advance", "run_for"): faults.duration,
     ("crash", "restart", "pause", "resume", "campaign"): faults.member_fault,
+    ("transfer_leadership", "move_leader"): faults.transfer,
     ("wipe",): faults.wipe,
     ("partition",): faults.partition,
     ("isolate",): faults.isolate,
