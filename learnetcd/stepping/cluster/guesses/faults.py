@@ -57,7 +57,7 @@ def member_fault(call: Call) -> list[Call]:
 
 def transfer(call: Call) -> list[Call]:
     """`move_leader("S2")`."""
-    leader = call.member or f"{call.cluster}.leader"
+    leader = call.member or f"{call.cluster}.wait_for_leader()"
     successors = tuple(_members(call.arguments))
     return [replace(call, member=leader, name="transfer_leadership", arguments=successors)]
 
