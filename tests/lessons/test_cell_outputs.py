@@ -85,7 +85,7 @@ def test_the_terminal_shows_the_numbers_without_the_plotting_code():
 
 
 def test_a_browser_gets_the_stored_plot_instead_of_a_cell_that_would_fail():
-    _, computing, plotting, *_ = [
+    *_, computing, plotting, _, _ = [
         browser_cell(join_lines(cell) | {"id": "cell"})
         for part in output.code_cells(REPLICATION)
         for cell in notebook.part_cells(REPLICATION, part)

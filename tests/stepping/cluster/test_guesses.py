@@ -48,7 +48,7 @@ FULL_EDITION = {
     "c.delay(1, 3, ms=n)": 'c.act(f"delay S1>S3 {n}")',
     "c.delay('S3', 50)": 'c["S3"].configure(latency_ms=50)',
     "c.configure('S2', fsync=9)": 'c["S2"].configure(fsync_ms=9)',
-    "c.move_leader(2)": 'c.wait_for_leader().transfer_leadership("S2")',
+    "c.move_leader(3)": 'c.wait_for_leader().transfer_leadership("S3")',
     "c.put('x', '{}', timeout=n)": """c.act(f"etcdctl put x '{{}}' --command-timeout={n}s")""",
     "c.settle()": 'c.act("settle")',
     "c.elect(2)": 'c.act("elect S2")',
