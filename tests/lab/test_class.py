@@ -439,7 +439,7 @@ def test_the_presenter_page_jumps_to_a_card(
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     with running_lecture("log-repair") as app:
         page.goto(app.window.address.replace("/stage#", "/notes/"))
-        expect(page.locator("#now .slide h3")).to_have_text("Log repair")
+        expect(page.locator("#now .slide h3")).to_have_text("Answer with your phone")
         page.get_by_role("button", name="Go to…").click()
         page.get_by_role("button", name="The follower's rules").click()
         expect(page.locator("#now .slide strong")).to_have_text("conflict")
