@@ -105,11 +105,22 @@ def assert_divergence_is_visible(frame: Frame) -> None:
 
 
 def assert_no_commit_is_undone(beat: Beat) -> None:
+    """A crash keeps the check marks. After the restart, a member has to learn of them again."""
     before, after = (
-        {(member.id, t.index, t.term): t.state for member in frame.members for t in member.log}
+        {(member.id, t.index, t.term): t for member in frame.members for t in member.log}
         for frame in (beat.before, beat.after)
     )
-    assert not [key for key in before if (before[key], after.get(key)) == ("committed", "disk")]
+    frames = (beat.before, *(hop.after for hop in beat.hops))
+    restarted = {
+        new.id
+        for earlier, later in pairwise(frames)
+        for new in later.members
+        if new.up and any(old.id == new.id and not old.up for old in earlier.members)
+    }
+    for key in before.keys() & after.keys():
+        if (before[key].state, after[key].state) == ("committed", "disk"):
+            assert after[key].is_forgotten
+            assert key[0] in restarted or beat.board  # beside a board, a beat has no hops
 
 
 def assert_no_text_is_clipped_in_a_terminal(beat: Beat) -> None:

@@ -11,7 +11,7 @@ COMMIT = ("right",) * 4
 
 def test_a_follower_is_behind_until_it_learns_of_the_commit():
     screen = screen_after(new_app(), *ELECTION, *PUT, *COMMIT, *PUT, *COMMIT[:3], size=SMALL)
-    assert re.search(r"S1 .* x=2 +│ x=1 behind", screen)
+    assert re.search(r"S1 .* x=2 +│ x=1 \(behind\)", screen)
     assert re.search(r"S2 .* x=2 ✓ +│ x=2 *\n", screen)
 
 
@@ -19,6 +19,14 @@ def test_the_card_and_why_say_that_a_write_is_lost_long_after_it_was():
     screen = screen_after(new_app(), *ELECTION, "K", *PUT, *COMMIT[:2], "?", size=SMALL)
     assert "(request lost)" in screen
     assert "S1 forwarded it to S2, which was down" in screen
+
+
+def test_the_row_above_the_logs_says_why_a_store_lags_behind_its_log():
+    assert "S2 has yet to apply x=1" in screen_after(
+        new_app(), *ELECTION, *PUT, *COMMIT[:2], size=SMALL
+    )
+    screen = screen_after(new_app(), *ELECTION, *PUT, *COMMIT, "KU", "right", size=SMALL)
+    assert "S2 restarted, and must relearn what is committed" in screen
 
 
 def test_a_retry_is_not_taken_for_the_lost_write():

@@ -13,8 +13,10 @@ from learnetcd.stepping.stage.sentence import Sentence
 def describe_forgotten_commits(indexes: range) -> str:
     """The caption of a restart, after the member's name."""
     entries = describe_entries(indexes[0], indexes[-1]).capitalize()
+    if len(indexes) == 2:
+        entries = f"Entries {indexes[0]} and {indexes[1]}"
     verb = "is" if len(indexes) == 1 else "are"
-    return f" restarts. {entries} {verb} still committed, but it must learn that again."
+    return f" restarts. {entries} {verb} still committed, but it must relearn that."
 
 
 def with_losses(beat: Beat, *, is_told: bool = False) -> Beat:

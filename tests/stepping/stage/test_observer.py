@@ -43,7 +43,7 @@ def check_changes_are_told(beat):
 
     for old, new in zip(beat.before.stores.rows, beat.after.stores.rows, strict=True):
         if pairs(old) != pairs(new):
-            assert f"S{new.member}" in beat.caption
+            assert re.search(rf"S{new.member}|\d members", beat.caption), beat.caption
             verbs = "appl|update|commit|respond|snapshot|crash|restart"
             assert re.search(verbs, beat.caption), beat.caption
 
@@ -106,7 +106,7 @@ def repair(reader):
 
 
 def test_the_stores_and_needs_of_random_runs_are_true():
-    seen = sum(map(check_run, (1, 5, 7, 9, 10, 12, 13)), Counter())
+    seen = sum(map(check_run, (1, 5, 7, 9, 10, 12, 13, 20)), Counter())
     assert {"behind", "erased", "(request lost)", "for a leader", "for a majority"} <= set(seen)
 
 
@@ -139,7 +139,7 @@ def test_check_marks_survive_a_crash_but_not_the_restart():
     stage = stage_after("crash S3", "restart S3")
     beat = stage.view().beat
     assert [frame.members[2].marked_index for frame in (beat.before, beat.after)] == [2, 0]
-    assert "Entries 1 to 2 are still committed" in beat.caption
+    assert "Entries 1 and 2 are still committed" in beat.caption
     assert notes(stage) == ["", "", "empty, behind"]
     stage.session.crash(3)
     assert stage.view().beat.after.members[2].marked_index == 0

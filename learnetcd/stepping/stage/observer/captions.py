@@ -20,7 +20,7 @@ from learnetcd.stepping.stage.reasons.replication import APPLY
 from learnetcd.stepping.stage.sentence import Noun, Sentence
 from learnetcd.stepping.stage.spans import Span
 
-APPLYING_KINDS = ("commit", "commit-learned", "snapshot", "expire")
+APPLYING_KINDS = ("commit", "snapshot", "expire")
 """Such a caption accounts for a change to the stores of its own members."""
 
 
@@ -65,6 +65,9 @@ def with_applies(text: BeatText, span: Span) -> BeatText:
 
 
 def _told_members(text: BeatText, span: Span) -> Collection[int]:
+    if text.kind == "commit-learned":  # it leaves out those that learn of another entry
+        named = Sentence(text.caption).elements
+        return [member for member in text.focus if f"member-{member}" in named]
     if text.kind in APPLYING_KINDS or text.topic == APPLY.topic:
         return text.focus
     if text.kind in ("response", "notify"):

@@ -77,6 +77,8 @@ def _store(step: Step) -> Iterator[str]:
     committed = step.committed
     applied = step.applied
     subject = writes_text(applied) if applied else ""
+    if len(applied) == 1 and not applied[0].command and applied[0].term < step.new.term:
+        subject = f"entry {applied[0].index}"  # "the no-op" would be taken for the new leader's
     if committed and step.new.role == "leader":
         if len(committed) > 1:
             yield f"commits up to entry {committed[-1].index}"
