@@ -20,6 +20,7 @@ from learnetcd_lessons.content.course import ROUTES
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.unnumbered import TUTORIALS, folders_with_cells
 from learnetcd_lessons.jupyter import lab
+from learnetcd_lessons.terminal.output import outputs
 from tests.paths import ROOT
 
 PRINTED = (3, 11)
@@ -56,7 +57,9 @@ def test_every_scene_is_a_figure_and_every_exercise_is_printed(pages: list[str],
     chapter, text = chapter_by_number(number), " ".join(pages)
     scenes = [part for part in chapter.body() if isinstance(part, lesson.ScenePart)]
     figures = re.findall(rf"(?<!See )Figure {number}\.(\d+)\.", text)
-    diagrams = {3: 3, 11: 0}[number]  # the roles, a cell's cluster, and a plot
+    diagrams = sum(
+        bool(output.value) for cell, output in outputs(chapter).items() if cell in chapter.body()
+    )
     assert figures == [str(count) for count in range(1, len(scenes) + diagrams + 1)]
     for part in chapter.body():
         if isinstance(part, lesson.ExercisePart):
@@ -67,8 +70,8 @@ def test_every_scene_is_a_figure_and_every_exercise_is_printed(pages: list[str],
 def test_a_quiz_refers_to_the_page_that_has_its_answer(pages: list[str]):
     asked = next(number for number, page in enumerate(pages) if "Answer on page" in page)
     answered = int(re.search(r"Answer on page (\d+)", pages[asked])[1])
-    assert re.search(rf"Quiz 1 ?\(page {asked}\) ?B \(After a few", pages[answered])
-    assert not any("B (After a few" in page for page in pages[:answered])
+    assert re.search(rf"Quiz 1 ?\(page {asked}\) ?B \(After 20 ms", pages[answered])
+    assert not any("B (After 20 ms" in page for page in pages[:answered])
 
 
 def test_the_prose_of_every_chapter_and_the_claims_can_be_typeset():

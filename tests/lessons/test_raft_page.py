@@ -25,13 +25,13 @@ CONDITIONS = {
     "A quorum is": "len(self.votes) >= self.quorum",
     "Vote for at most one": 'self.voted_for in ("", candidate)',
     "Vote only for": "(request.last_term, request.last_index) >= (last.term, last.index)",
-    "Accept entries": "self.log.term_at(index) != request.previous_term",
+    "Accept a request": "self.log.term_at(index) != request.previous_term",
     "Remove an entry": "self.log.term_at(entry.index) != entry.term",
-    "Count replicas": "self.log.term_at(index) == self.term",
-    "Advance toward": "min(request.commit_index, index)",
-    "Reload your vote": "record.term, record.voted_for",
+    "As the leader, count": "self.log.term_at(index) == self.term",
+    "As a follower": "min(request.commit_index, index)",
+    "At a restart": "record.term, record.voted_for",
     "Sync your term": "await self.save_records() self.send_messages()",
-    "As the leader": "await self.save_records() self.send_messages() self.apply_committed()",
+    "As the leader, rely": "await self.save_records() self.send_messages() self.apply_committed()",
 }
 """The tiny edition's code for each rule, by the rule's first words."""
 

@@ -25,7 +25,7 @@ def draw_five_parts() -> Figure:
 
 
 def _shapes() -> Iterator[Markup]:
-    yield from member.outline("the leader", "peers")
+    yield from member.outline("a write at the leader", "peers")
     for part in FIVE_PARTS:
         yield from member.draw_part(part)
     yield from _key("color=red", APPLY_Y - 76, DIM)

@@ -72,7 +72,7 @@ class Step(NamedTuple):
 
 
 WRITE = (
-    Step("receive", "The server receives a put, and hands it to Raft.", [(DOWN_X, SERVER_Y)]),
+    Step("receive", "The leader's server hands a put to Raft.", [(DOWN_X, SERVER_Y)]),
     Step("append", "Raft appends an entry, and sends it to the peers.", [(DOWN_X, RAFT_Y)]),
     Step(
         "fsync",
@@ -85,15 +85,15 @@ WRITE = (
 )
 
 
-def outline(member: str, peers: str, chapters: str = "") -> Iterator[Markup]:
+def outline(label: str, peers: str, chapters: str = "") -> Iterator[Markup]:
     """A member's memory and disk, its client and its peers."""
     disk = MEMBER._replace(top=DISK_Y)
     yield panel(disk, FOLLOWER, radius=16)
     yield panel(disk._replace(bottom=disk.y), FOLLOWER, radius=0)  # squares the upper corners
     yield line((MEMBER.left, DISK_Y), (MEMBER.right, DISK_Y), WIRE, 1)
     yield panel(MEMBER, "none", WIRE, radius=16)
-    yield note(MEMBER.right - 14, MEMBER.top - 16, f"inside {member}", INK, "end", bold=True)
-    yield note(NAMES_X, DISK_Y - 16, "memory: lost in a crash", INK)
+    yield note(MEMBER.right - 14, MEMBER.top - 16, label, INK, "end", bold=True)
+    yield note(NAMES_X, DISK_Y - 16, "memory: rebuilt after a crash", INK)
     yield note(NAMES_X, DISK_Y + 18, "disk: survives a crash", INK)
     yield panel(CLIENT, WHITE, WIRE, radius=16)
     yield heading(NAMES_X, CLIENT.y, "client")
@@ -104,7 +104,7 @@ def outline(member: str, peers: str, chapters: str = "") -> Iterator[Markup]:
 def draw_part(part: Part, *, is_idle: bool = False) -> Iterator[Markup]:
     """A part's box. It is pale if the request does not need it."""
     box = part.box
-    is_on_white = box in PLACES.values() and box.top < DISK_Y
+    is_on_white = box.left < NAMES_X and box.top < DISK_Y  # neither in the store nor on the disk
     x = max(NAMES_X, box.left + 12)
     yield panel(box, BAND if is_on_white else WHITE, RULE if is_idle else WIRE)
     yield heading(x, box.top + 20, part.name, part.chapters, DIM if is_idle else INK)
@@ -142,7 +142,9 @@ def write_path(result_y: float) -> Iterator[Markup]:
     yield from peer_reply("ack", UP_X - 26)
     yield line((DOWN_X, REPLY_Y - 5), (DOWN_X, REPLY_Y + 5), BAND, 14)  # a gap where arrows cross
     yield arrow(ENTRY, (DOWN_X, RAFT_Y), (DOWN_X, WAL_Y - STEP_DY))
-    yield arrow(ENTRY, (UP_X, PLACES[WAL].top), (UP_X, RAFT_Y + STEP_DY))
+    below_text = PLACES[WAL].bottom + 8
+    corners = [(DOWN_X, below_text), (UP_X, below_text)]
+    yield arrow(ENTRY, (DOWN_X, WAL_Y), *corners, (UP_X, RAFT_Y + STEP_DY))
     yield note(UP_X + 10, DISK_Y - 16, "synced", ENTRY)
     yield arrow(COMMITTED, (UP_X, RAFT_Y), (UP_X, APPLY_Y + STEP_DY))
     yield arrow(ENTRY, (UP_X, result_y), (UP_X, SERVER_Y + STEP_DY))

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Sequence
 from math import dist
 from typing import NamedTuple
 
+from learnetcd.stepping.stage.palette import Color
 from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.stage.colors import DIM, INK, WHITE, WIRE, dark_theme
+from learnetcd.views.figures.stage.colors import BAND, DIM, INK, WHITE, WIRE, dark_theme
 from learnetcd.views.figures.stage.stage_sprites import SANS
 from learnetcd.views.figures.svg import Markup, Point, element, points_text
 from learnetcd.views.figures.whole_scene.shapes import text
@@ -24,6 +25,8 @@ LEADING = 21
 CORNER_RADIUS = 12
 THIN = 2
 """The width of an arrow that branches off a request's path."""
+PART_FILL = Color(BAND, "#283140")
+"""The palette's dark form of this color is too close to the background."""
 
 
 class Box(NamedTuple):
@@ -113,7 +116,7 @@ def figure(title: str, sentences: Sequence[str], shapes: Iterable[Markup]) -> Fi
         "svg",
         element("title", title),
         element("desc", " ".join(sentences)),
-        dark_theme(drawing, "member-map"),
+        dark_theme(drawing, "member-map", PART_FILL),
         drawing,
         xmlns="http://www.w3.org/2000/svg",
         viewBox=f"0 0 {WIDTH} {HEIGHT}",

@@ -14,6 +14,7 @@
   set text(size: 8.5pt)
   set par(justify: false, leading: 0.42em)
   show raw.where(block: false): set text(size: 7pt)
+  show raw.where(block: false): box
   for section in sections.pos() { block(spacing: 9pt, section) }
 })
 

@@ -55,8 +55,9 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
         yield "known to be committed", rectangle(sample, COMMITTED)
         yield "not known yet, or not since a crash", rectangle(sample, ENTRY)
         yield "hollow: not on disk, or the store in memory", rectangle(sample, WHITE, INK)
-        if {tile.row for tile in board.tiles} & {row.id for row in board.rows if row.card}:
-            yield "entries beside the leader's card are its own log", Markup()
+        rows_with_entries = {tile.row for tile in board.tiles if tile.first == tile.last}
+        if rows_with_entries & {row.id for row in board.rows if row.card}:
+            yield "beside a member: its log", Markup()
     elif board.request:
         yield "done", rectangle(sample, ENTRY)
         yield "under way", rectangle(sample, WHITE, ENTRY)
