@@ -25,7 +25,16 @@ from typing import TypeVar
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Beat, Client, Frame, Member, Stage, StageView
-from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, Line, Tile, Tone
+from learnetcd.stepping.stage.board import (
+    Board,
+    BoardArrow,
+    BoardRow,
+    FaultText,
+    Line,
+    Text,
+    Tile,
+    Tone,
+)
 from learnetcd.stepping.stage.meters import with_commit_meters
 from learnetcd.stepping.stage.model import Meter, map_frames
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
@@ -112,7 +121,7 @@ NO_SPOILERS = Spoilers()
 
 
 def without_warnings(board: Board, *, is_voting: bool) -> Board:
-    """The same board without its red text and markers, and with nothing else colored red."""
+    """The same board without its warnings and red markers, and with nothing else colored red."""
     neutral = replace(
         board,
         rows=tuple(_row_without_warnings(row, is_voting) for row in board.rows),
@@ -159,7 +168,7 @@ def _client_without_warning(client: Client) -> Client:
 def _row_without_warnings(row: BoardRow, is_voting: bool) -> BoardRow:
     if card := row.card:
         tone = "plain" if card.tone == "bad" else card.tone
-        lines = tuple(line for line in card.lines if line.tone != "bad")
+        lines = tuple(line for line in card.lines if not _is_warning(line))
         if row.id == ETCD_ROW:  # the cluster's health is a fact
             lines = tuple(replace(line, tone="plain") for line in card.lines)
         row = replace(row, card=replace(card, lines=lines, tone=tone))
@@ -167,9 +176,13 @@ def _row_without_warnings(row: BoardRow, is_voting: bool) -> BoardRow:
     # is hidden only during a vote. The row's other notes are then hidden too, because a
     # transaction's branches reveal that its comparison failed.
     is_spoiler = any(
-        note.tone == "bad" or "✕" in note.text or isinstance(note, AuthorNote) for note in row.notes
+        _is_warning(note) or "✕" in note.text or isinstance(note, AuthorNote) for note in row.notes
     )
     return replace(row, notes=()) if is_spoiler and is_voting else row
+
+
+def _is_warning(line: Text) -> bool:
+    return line.tone == "bad" and not isinstance(line, FaultText)
 
 
 class LectureStage(Stage):

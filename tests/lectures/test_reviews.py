@@ -4,7 +4,9 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd_lectures.catalogue import lecture_text
+from learnetcd_lectures.chapter_lecture import scene_lecture_text
 from learnetcd_lectures.command import create_lecture_file
 from learnetcd_lectures.lecture import InvalidLectureError, parse
 from learnetcd_lectures.parts import ActionPart, AnswerPart, Card, Part, QuestionPart, ScenePart
@@ -42,6 +44,12 @@ def test_a_quiz_follows_its_background_and_states_no_misconception():
     assert "next index" in parts[parts.index(quiz) - 1].points[0]
     reasons = " ".join(option.explanation for quiz in quizzes for option in quiz.options)
     assert not any(belief in reasons for belief in BELIEFS.values())
+
+
+def test_commands_without_a_written_caption_are_steps_of_their_own():
+    scene = load_scene("one-write")
+    _, put, *_ = parse("mine", scene_lecture_text("one-write", scene)).parts
+    assert [action.line for action in put.actions] == ["put S1 x=1"]
 
 
 def test_a_quiz_after_a_scene_hides_none_of_its_warnings():

@@ -1,5 +1,6 @@
 """A lecture as slides: what they show, and which files they may replace."""
 
+import re
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -44,6 +45,13 @@ def lines_of(svg):
 
 def words_of(svg):
     return " ".join(" ".join("".join(line.itertext()) for line in lines_of(svg)).split())
+
+
+def test_a_members_picture_is_large_and_keeps_its_size_when_a_client_appears():
+    assert write("title: A\napi: v3\nscene: ack-after-sync\nAnn: put S1 x=1\nsettle") == 0
+    slides = [svg for name, svg in files().items() if name.endswith(".svg")]
+    (scale,) = {re.search(r"scale\((.+?)\)", svg)[1] for svg in slides}
+    assert 13 * float(scale) >= 19
 
 
 def test_each_part_is_a_slide_without_notes_or_spoilers():

@@ -29,6 +29,13 @@ class ChapterFigure(NamedTuple):
     caption: str
     image: Image
 
+    @property
+    def shows_caption(self) -> bool:
+        """Whether the caption is drawn in the picture."""
+        lines = ElementTree.fromstring(self.image.data).iterfind(".//{*}text")
+        drawn = "".join(text for line in lines for text in line.itertext())
+        return "".join(self.caption.split()) in "".join(drawn.split())
+
 
 @cache
 def chapter_figures(chapter: Chapter) -> dict[Cell, ChapterFigure]:

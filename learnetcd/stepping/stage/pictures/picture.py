@@ -56,6 +56,8 @@ class BeatContext:
     """The same at the start of the beat."""
     box: str = ""
     """The one part of a recovery to show, such as `load`; empty for the whole beat."""
+    is_lecture: bool = False
+    """Whether a class must predict from this picture alone, without a look at any other."""
 
     def request_caption(self, sentence: str, record: ClientRecord) -> Caption:
         """Give a sentence about a request the reason for that request's state."""

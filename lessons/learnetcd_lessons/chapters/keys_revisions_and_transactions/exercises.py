@@ -420,7 +420,10 @@ WHO_COMPARES = Quiz(
     question="A key has version 1 on all three members. The leader has appended a put of that key, "
     "but has not committed it yet. Now a transaction that requires version 2 arrives at a "
     "follower, and reaches the leader before the commit. Nothing fails. Does its comparison hold?",
-    background=("A key's version counts its puts since it was created.",),
+    background=(
+        "A key's version counts its puts since it was created.",
+        "A transaction can write a key on the condition that it has a given version.",
+    ),
     options=(
         Right(
             "Yes, although no member had version 2 when it arrived.",
