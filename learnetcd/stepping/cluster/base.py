@@ -503,10 +503,11 @@ class BaseCluster(ClientMethods):
 
     def __str__(self) -> str:
         lines = [f"{type(self).__name__} at {self.now_ms:,} ms"]
+        term_width = max(len(str(member.term)) for member in self.members)
         for member in self.members:
             line = (
-                f"{member}  {member.role:<9}  term {member.term}  last index {member.last_index}  "
-                f"commit index {member.commit_index}"
+                f"{member}  {member.role:<9}  term {member.term:<{term_width}}  "
+                f"last index {member.last_index}  commit index {member.commit_index}"
             )
             if member.paused:
                 line += "  paused"

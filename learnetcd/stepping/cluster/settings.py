@@ -38,6 +38,8 @@ SYNONYMS = {
     "snapshot_count": "snapshot_entries",
     "delay": "latency_ms",
     "delay_ms": "latency_ms",
+    "no_op": "empty_entry",
+    "noop": "empty_entry",
     "drop_rate": "loss",
 }
 
@@ -118,4 +120,10 @@ def _rule_names(rules: object) -> tuple[str, ...]:
         return ()
     if isinstance(rules, str) or not isinstance(rules, Iterable):
         rules = [rules]
-    return tuple(sorted({arguments.text("A rule's name", rule) for rule in rules}))
+    names = sorted({arguments.text("A rule's name", rule) for rule in rules})
+    for name in names:
+        setting = name.replace("-", "_")
+        setting = SYNONYMS.get(setting, setting)
+        if setting in ("empty_entry", "pre_vote", "check_quorum"):
+            raise UserError(f"{name!r} is a setting, not a safety rule. Write {setting}=False.")
+    return tuple(names)

@@ -66,7 +66,7 @@ def _show_error(
 
 def _wrap(line: str) -> str:
     """Wrap a sentence, but not an indented line of code."""
-    return line if line.startswith(" ") else fill(line, WIDTH)
+    return line if line.startswith(" ") else fill(line, WIDTH, break_on_hyphens=False)
 
 
 def _failed_call(error: Exception, frames: list[tuple[FrameType, int]]) -> Failure | None:

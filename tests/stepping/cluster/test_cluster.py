@@ -251,6 +251,8 @@ def test_a_figure_shows_the_write(cluster, picture):
         ("Cluster(pre_vote='yes')", "bool"),
         ("Cluster(profile='papr')", "'paper'"),
         ("Cluster(rules_off='up_to_date')", "'up-to-date'"),
+        ("Cluster(rules_off='no-op')", "empty_entry=False"),
+        ("Cluster(no_op=False)", "'empty_entry'"),
         ("Cluster(loss=10)", "0 to 1"),
         ("Cluster(latency_ms=(8, 5))", "lower number"),
         ("Cluster(tick_ms=0)", "at least 1"),

@@ -73,7 +73,7 @@ def follow_advice(cluster, guess, *, has_source=True):
         cluster.run(ms=100)
         cluster["S1"].campaign()
     cluster.run(ms=100)
-    variables = {"c": cluster, "cluster": cluster, "n": 2}
+    variables = {"c": cluster, "cluster": cluster, "n": 2, "Cluster": Cluster}
     filename = f"guess {guess} {has_source}"
     if has_source:
         linecache.cache[filename] = (len(guess), None, [guess], filename)
@@ -104,6 +104,11 @@ def test_the_tiny_edition_translates_a_typed_line():
 def test_without_source_the_line_has_the_values_or_is_an_example():
     assert follow_advice(Cluster(3), "c.put('x', n)", has_source=False) == 'c.put("x", "2")'
     assert follow_advice(Cluster(3), "c.sleep(5)", has_source=False) == "c.run(seconds=1)"
+
+
+def test_a_setting_of_the_whole_cluster_says_where_it_belongs():
+    lines = follow_advice(Cluster(3), "c['S2'].configure(election_timeout_ms=(300, 400))")
+    assert lines == "c = Cluster(election_timeout_ms=(300, 400)); c['S2'].configure(clock_rate=2)"
 
 
 def test_a_transaction_in_words_gets_the_import():

@@ -79,7 +79,7 @@ class Call:
 
 def literal(value: object) -> Argument:
     """Write a value as the course does, with double quotes. A member becomes its name."""
-    if isinstance(value, list | tuple | set):
+    if isinstance(value, list | set):
         text = f"[{', '.join(literal(item).text for item in value)}]"
     elif isinstance(value, str) or is_member(value):
         text = json.dumps(str(value), ensure_ascii=False)

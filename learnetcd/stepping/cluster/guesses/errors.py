@@ -23,6 +23,7 @@ from learnetcd.stepping.cluster.guesses.call import (
 from learnetcd.stepping.cluster.guesses.faults import MAX_LIKELY_SECONDS
 from learnetcd.stepping.cluster.guesses.rewriting import rewrite, rewrite_typed_line
 from learnetcd.stepping.cluster.guesses.source import CallSite
+from learnetcd.stepping.cluster.settings import CONFIG_SETTINGS, MAIN_SETTINGS
 from learnetcd.util.text import join_with_and
 
 Arguments = ParamSpec("Arguments")
@@ -54,7 +55,7 @@ def corrects_guesses(method: Callable[Arguments, Result]) -> Callable[Arguments,
             problem = _signature_problem(method, guess)
             if not problem:
                 raise  # from a hook
-            raise WrongArgumentsError(problem + advice) from None
+            raise WrongArgumentsError(problem + (advice or _setting_advice(guess))) from None
 
     return call
 
@@ -143,6 +144,20 @@ def _corrected(owner: object, guess: Call) -> list[Call]:
         calls = rewrite(guess)
     is_unchanged = list(map(str, calls)) == [str(guess)]
     return calls if _fits(calls, *classes) and not is_unchanged else []
+
+
+def _setting_advice(guess: Call) -> str:
+    """Explain a `configure` of something that only a new cluster takes."""
+    if guess.name != "configure" or not guess.options:
+        return ""
+    if not guess.options.keys() <= {*MAIN_SETTINGS, *CONFIG_SETTINGS}:
+        return ""
+    settings = ", ".join(f"{name}={option.text}" for name, option in guess.options.items())
+    advice = f"\nTo set this for all members, write:\n    {guess.cluster} = Cluster({settings})"
+    if guess.member and "election_timeout_ms" in guess.options:
+        advice += "\nTo make one member's timers run twice as fast, write:"
+        advice += f"\n    {guess.member}.configure(clock_rate=2)"
+    return advice
 
 
 def _full_edition_advice(owner: object, guess: Call) -> str:
