@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 
 from learnetcd.stepping.labels import Label
 
-UNSEEN = "We can see that, but the client cannot: it only has no response."
+UNSEEN = "We can see that, but the client sees only that no response has come."
 
 
 @dataclass(frozen=True, slots=True)

@@ -98,8 +98,8 @@ def test_a_long_conflict_has_text_at_its_start_and_then_terms():
 
 
 def test_a_repair_shows_the_entries_that_changed_before_what_they_replaced(state):
-    assert all(text in rows_of(state, 80)[1] for text in ("no-op", "host=db7", "host=db8"))
-    assert "entry 6 was /config/db/host=db4" in rows_of(state, 160)[1]
+    assert all(text in rows_of(state, 80)[2] for text in ("no-op", "host=db7", "host=db8"))
+    assert "entry 6 was /config/db/host=db4" in rows_of(state, 160)[2]
 
 
 @pytest.mark.parametrize("width", [60, 70, 80, 120])

@@ -11,7 +11,9 @@ from learnetcd.stepping.stage.occurrences import Change, Transit
 def assert_truthful(run):
     for earlier, moment in pairwise(run.moments):
         beat = moment.beat
-        assert len(beat.caption.split()) <= MAX_CAPTION_WORDS, beat.caption
+        sentence, _, loss = beat.caption.partition(" Nobody tells the client that ")
+        assert len(sentence.split()) <= MAX_CAPTION_WORDS, beat.caption
+        assert bool(loss) == any(one.is_lost for one in {*beat.after.needs} - {*beat.before.needs})
         for name, state in moment.states.items():
             assert_writes_are_told(earlier.states[name], state, beat.caption)
         assert_acknowledgments_follow_saves(moment)

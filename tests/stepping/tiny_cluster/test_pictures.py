@@ -99,7 +99,7 @@ def test_a_deposed_leader_discards_the_write_that_was_crossed_out(story):
 
 
 def test_the_store_of_a_restarted_member_says_that_its_entries_wait(story):
-    story.seek(beat_with(story, "loads 3 entries").last)
+    story.seek(beat_with(story, "S1 restarts").last)
     assert "entries 1 to 3 in its log, waiting to be applied" in story.details("store", 1)[0]
 
 

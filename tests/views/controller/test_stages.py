@@ -126,7 +126,7 @@ def test_a_crash_names_the_lost_entry_and_a_restart_what_it_loads():
     controller.session.crash(2)
     assert controller.stage.view().beat.caption == "S2 crashes before its fsync, and loses y=2."
     controller.session.restart(2)
-    assert controller.stage.view().beat.caption.endswith("loads entry 1 from its WAL.")
+    assert "restarts. Entry 1 is still committed" in controller.stage.view().beat.caption
     assert code_of(controller).function == "recover"
 
 

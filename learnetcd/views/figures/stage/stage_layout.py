@@ -36,7 +36,7 @@ LONG_ENTRY_CELLS = 24
 LONG_LOG = 5
 MIN_CLUSTER_WIDTH = 396
 """Logs with more entries than `LONG_LOG` leave three members only this much."""
-STORE_WIDTH = 102
+STORE_WIDTH = 106
 SHORT_LOG = 3
 """A narrow image has stores only beside this many short entries."""
 MIN_WIDE_WIDTH = 600

@@ -49,7 +49,8 @@ def thumbnail(stage: Stage) -> Markup:
     """The decisive frame of a scene, or else one that is typical of the run."""
     (beat,) = select_key_beats(stage, 1)
     if beat.board is None and beat.after.log_grid is None:
-        markup, layout = draw_beat(beat, 620)
+        plain = replace(beat, after=replace(beat.after, stores=None))  # they would widen it
+        markup, layout = draw_beat(plain, 620)
         return image(layout.width, layout.height, beat.caption, markup)
     markup, layout = draw_beat(beat, BOARD_WIDTH)
     # Boards differ in shape, and the pictures in a list should not.
