@@ -132,7 +132,7 @@ def _content_of_empty_append(step: Step, append: raft.AppendEntries) -> Content:
     if step.has(elections.BecameLeader) or not append.previous_index:
         return NO_CONTENT
     if step.has(replication.MatchAdvanced) or step.has(replication.CommitLearned):
-        return Content("commit")
+        return Content("commit", append.commit_index)
     return Content("probe", append.previous_index)
 
 

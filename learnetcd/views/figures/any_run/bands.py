@@ -13,13 +13,16 @@ from learnetcd.stepping.stage.diagram.packing import pack
 from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS, BeatSection, rows_by_beat
 from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.occurrences import Occurrence, Party, Transit
-from learnetcd.util.text import count
+from learnetcd.util.text import count, join_with_and
 from learnetcd.views.figures.any_run.editing import has_request
 from learnetcd.views.figures.any_run.folding import CAMPAIGNS, story_of
 from learnetcd.views.figures.whole_scene.bands import Band, is_about_a_count
 from learnetcd.views.figures.whole_scene.mentions import Topic, mentions
 from learnetcd.views.figures.whole_scene.sheet import Step
 from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
+
+MIN_DRAWN_WAIT_MS = 150
+"""Longer than the wait for a heartbeat, but short enough to show a slow disk."""
 
 
 def build_bands(steps: Sequence[Step], order: Sequence[int], everyone: Frame) -> list[Band]:
@@ -58,7 +61,11 @@ def late_arrows(bands: Sequence[Band]) -> dict[str, int]:
     items = (item for beat in beats for item in beat.occurrences)
     visible = (item for item in items if item.id in drawn or not isinstance(item, Transit))
     late = reasons_for_delay(visible, Backdrop.of(beats[0].before))
-    return {sent.id: sent.step for sent in sent_in(*beats) if sent.id in late}
+    # A level arrow would cross the slanted ones of its own broadcast.
+    broadcast = attrgetter("sender", "step", "kind")
+    sent = [message for message in sent_in(*beats) if message.id in drawn]
+    late_broadcasts = {broadcast(message) for message in sent if message.id in late}
+    return {message.id: message.step for message in sent if broadcast(message) in late_broadcasts}
 
 
 def _section(step: Step, story: Collection[str], everyone: Frame) -> BeatSection:
@@ -105,27 +112,35 @@ def _missed_heartbeats(marks: Sequence[Mark], before: Frame) -> set[str]:
 
 
 def _move_leftovers(band: Band, previous: Band) -> None:
-    """A beat with a wait can begin with the last messages of the step before it."""
+    """A beat with a wait can begin with the last messages and fsyncs of the step before it."""
     if band.step.is_current or band.step.is_written or previous.step.is_current:
         return
     if band.step.beat.waited_ms >= MIN_WAIT_MS:
         sent = {message.id for message in sent_in(previous.step.beat) if not message.is_routine}
-        while band.rows and any(mark.id in sent for mark in band.rows[0].marks):
+        saved = {change.id for change in changes_in(band.step.beat) if change.kind == "saved"}
+        leftovers = sent | saved
+        while band.rows and any(mark.id in leftovers for mark in band.rows[0].marks):
             previous.rows.append(band.rows.pop(0))
 
 
 def _split(row: DiagramRow) -> list[DiagramRow]:
     """A lost arrow on top of a delivered one would look like a lost message that arrives."""
     arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
-    endings = ("lost", "arrives", *UNDER_WAY)
+    endings = ("arrives", "lost", *UNDER_WAY)
     groups = (tuple(one for one in arrows if one.ending == ending) for ending in endings)
     return [row._replace(marks=alike) for alike in groups if alike] or [row]
 
 
 def _footnote(band: Band) -> str:
-    held = sum(change.kind in CAMPAIGNS for change in changes_in(band.step.beat))
-    omitted = held - sum(note.kind in CAMPAIGNS for note in band.notes)
-    return f"({count(omitted, 'failed election')} left out)" if omitted else ""
+    drawn = {note.id for note in band.notes}
+    beat = band.step.beat
+    omitted = [
+        one.party for one in changes_in(beat) if one.kind in CAMPAIGNS and one.id not in drawn
+    ]
+    if not omitted:
+        return ""
+    candidates = join_with_and(member.name for member in beat.after.members if member.id in omitted)
+    return f"(left out: {count(len(omitted), 'failed election')} of {candidates})"
 
 
 class _Clock:
@@ -146,6 +161,6 @@ class _Clock:
             yield row
 
     def wait_until(self, at_ms: int, step: int) -> Iterator[DiagramRow]:
-        if at_ms - self._now_ms >= MIN_WAIT_MS:
+        if at_ms - self._now_ms >= MIN_DRAWN_WAIT_MS:
             yield DiagramRow(self._backdrop, step, waited_ms=at_ms - self._now_ms)
         self._now_ms = max(self._now_ms, at_ms)

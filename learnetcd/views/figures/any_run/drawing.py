@@ -12,7 +12,7 @@ from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.diagram.order import is_grouped, lane_order
-from learnetcd.stepping.stage.model import Sides, partitions_in
+from learnetcd.stepping.stage.model import Member, Sides, partitions_in
 from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.stepping.stage.run import Beats
 from learnetcd.views.figures.any_run.bands import build_bands, late_arrows
@@ -89,7 +89,7 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
     needed_width = round(sizes.margin + sizes.min_lane_width * sum(shares.values()))
     sheet = Sheet(sizes.margin, max(sizes.min_width, needed_width))
     lanes = Lanes(sheet, shares, everyone)
-    wording = RunWording(beats, votes_are_saved=excerpt.votes_are_saved)
+    wording = RunWording(beats, lanes, votes_are_saved=excerpt.votes_are_saved)
     diagram = Diagram(sheet, lanes, wording, late_arrows(bands), everyone)
     diagram.distance_to_go = lanes.width / 3
     diagram.add_head(opening.after)
@@ -100,7 +100,7 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
         sheet.add_remark(omission, lanes.middle, DIM)
     named_at = 0.0
     for previous, band in zip(beats, bands, strict=False):
-        if sheet.y - named_at > sizes.names_every:
+        if sheet.y - named_at > sizes.names_every and not diagram.has_open_arrows:
             named_at = sheet.y
             lanes.repeat_names()
         diagram.add_band(band, previous)
@@ -108,10 +108,16 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
         lanes.add_names()
     lanes.add_roles(end)
     add_logs(sheet, "at the end", end, lanes, MAX_FINAL_ENTRIES)
+    if lanes.has_clients and all(map(_has_no_write, end.members)):
+        sheet.add_remark("No log has a write.", lanes.middle, DIM)
     if len(bands) > 1 or not bands[0].step.is_current:
         sheet.key |= dict.fromkeys(OMISSIONS, Markup())
     diagram.finish()
     return diagram
+
+
+def _has_no_write(member: Member) -> bool:
+    return member.reports_log and sum(tile.is_no_op for tile in member.log) == member.last_index
 
 
 def _best_order(members: Iterable[int], partitions: Sequence[Sides]) -> tuple[int, ...]:

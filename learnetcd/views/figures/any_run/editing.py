@@ -51,6 +51,7 @@ class _Group:
         beats = [step.beat for step in self.steps]
         beat = replace(
             self.headline.beat,
+            caption=_caption_of(self.headline),
             first=beats[0].first,
             last=beats[-1].last,
             before=beats[0].before,
@@ -117,6 +118,16 @@ def _without_old_commits(steps: Sequence[Step]) -> Iterator[Step]:
             yield step._replace(beat=replace(step.beat, occurrences=occurrences))
         else:
             yield step
+
+
+def _caption_of(step: Step) -> str:
+    """A restart's own caption counts entries, whose numbers include the hidden no-ops."""
+    match changes_in(step.beat):
+        case [Change(kind="started", party=int(member)), *_] if step.beat.kind == "restart":
+            has_log = any(one.id == member and one.last_index for one in step.beat.after.members)
+            if has_log and not _stands_alone(step):
+                return f"{step.beat.after.name(member)} restarts with its saved log."
+    return step.beat.caption
 
 
 def _stands_alone(step: Step) -> bool:

@@ -1,8 +1,8 @@
 """Folding: which occurrences tell the story of a run.
 
 The *news* is what clients see, faults, elections, and all that happens to a request's entry. It is
-drawn with its causes, and nothing else is. So a no-op appears only if something depends on it, as
-when it commits an earlier term's write.
+drawn with its causes, and nothing else is. So a no-op appears only if it decides the fate of an
+earlier term's write, or if something else depends on it.
 """
 
 from __future__ import annotations
@@ -32,11 +32,17 @@ def story_of(steps: Sequence[Step]) -> set[str]:
     """The IDs of the occurrences to draw."""
     items = [item for step in steps for item in step.beat.occurrences]
     news = {id_ for step in steps for id_ in _news_in(step)}
-    news.update(_first_losses(items), _awaited_acknowledgments(items))
+    news.update(_first_losses(items), _awaited_acknowledgments(items), _decisive_no_ops(items))
     news.difference_update(id_ for step in steps for id_ in _earlier_elections(step))
-    links = [_without_prompt(item) for item in items]
-    story = with_causes(links, news).difference(_implied_changes(items))
-    return story.difference(_uncounted_no_ops([item for item in items if item.id in story]))
+    story = _with_causes(items, news, up_to=UNPROMPTED)
+    # An acknowledgment may also answer a heartbeat, which adds nothing to the fsync before it.
+    direct = _with_causes(items, news, up_to=(*UNPROMPTED, "ack"))
+    heartbeats = {
+        item.id for item in items if isinstance(item, Transit) and item.kind == "heartbeat"
+    }
+    story.difference_update(heartbeats - direct, _implied_changes(items))
+    no_ops = set(_uncounted_no_ops([item for item in items if item.id in story]))
+    return story - (no_ops - news)
 
 
 def _news_in(step: Step) -> Iterator[str]:
@@ -109,6 +115,29 @@ def _awaited_acknowledgments(items: Sequence[Occurrence]) -> Iterator[str]:
                     yield item.id
 
 
+def _decisive_no_ops(items: Sequence[Occurrence]) -> Iterator[str]:
+    """A no-op that follows an uncommitted write either commits it, or outranks it in elections."""
+    committed = 0
+    uncommitted = 0  # the index of the last write whose fate is open
+    decisive = set()
+    winner = None
+    for change in (item for item in items if isinstance(item, Change)):
+        index = max(change.indexes[-1:], default=0)
+        if change.kind == "elected":
+            winner = change.party
+        elif change.kind == "appended" and index > committed:
+            if has_request(change):
+                uncommitted = max(uncommitted, index)
+            elif uncommitted and change.party == winner:
+                decisive.add(index)
+        elif change.kind in ("saved", "committed") and index in decisive:
+            yield change.id
+        if change.kind == "committed":
+            committed = index
+            if index >= uncommitted or not decisive.isdisjoint(change.indexes):
+                uncommitted = 0
+
+
 def _earlier_elections(step: Step) -> Iterator[str]:
     """In a step that joins a series of elections, all but the last."""
     starts = [change for change in changes_in(step.beat) if change.kind in CAMPAIGNS]
@@ -121,10 +150,16 @@ def _earlier_elections(step: Step) -> Iterator[str]:
             yield item.id
 
 
-def _without_prompt(item: Occurrence) -> Occurrence:
-    if isinstance(item, Transit) and item.kind in UNPROMPTED and item.causes:
-        return item._replace(causes=())
-    return item
+def _with_causes(
+    items: Sequence[Occurrence], news: Collection[str], up_to: Collection[str]
+) -> set[str]:
+    """Follow the causes of the news, but not beyond some kinds of message."""
+
+    def link(item: Occurrence) -> Occurrence:
+        is_end = isinstance(item, Transit) and item.kind in up_to
+        return item._replace(causes=()) if is_end and item.causes else item
+
+    return with_causes(list(map(link, items)), news)
 
 
 def _implied_changes(items: Sequence[Occurrence]) -> Iterator[str]:
@@ -150,7 +185,8 @@ def _uncounted_no_ops(story: Sequence[Occurrence]) -> Iterator[str]:
     """The copies of a no-op that have only kept a disk busy before a write."""
     changes = [item for item in story if isinstance(item, Change) and item.indexes]
     counted = {change.indexes[-1] for change in changes if change.kind == "committed"}
-    counted.update(item.content.log_index for item in story if isinstance(item, Transit))
+    messages = (item for item in story if isinstance(item, Transit))
+    counted.update(message.content.log_index for message in messages if message.kind == "ack")
     for change in changes:
         if not has_request(change) and change.indexes[-1] not in counted:
             yield change.id

@@ -10,10 +10,16 @@ from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
 from learnetcd.stepping.stage.occurrences import Change, Party, Transit
 from learnetcd.views.figures.any_run.editing import has_request
-from learnetcd.views.figures.whole_scene.shapes import without_symbol
-from learnetcd.views.figures.whole_scene.wording import MAX_LABEL_LENGTH, Wording
+from learnetcd.views.figures.whole_scene.glosses import Gloss
+from learnetcd.views.figures.whole_scene.lanes import Lanes
+from learnetcd.views.figures.whole_scene.shapes import width_of, without_symbol
+from learnetcd.views.figures.whole_scene.thinning import sent_in
+from learnetcd.views.figures.whole_scene.wording import Wording
 
-MAX_ACKNOWLEDGED_LENGTH = 8
+MAX_SUBJECT_LENGTH = 8
+NOTE_ROOM = 90
+ARROW_ROOM = 72
+"""For the entries in a note and on an arrow, in points."""
 
 
 class RunWording(Wording):
@@ -21,33 +27,46 @@ class RunWording(Wording):
 
     abbreviates = False
 
-    def __init__(self, beats: Sequence[Beat], *, votes_are_saved: bool) -> None:
+    def __init__(self, beats: Sequence[Beat], lanes: Lanes, *, votes_are_saved: bool) -> None:
         super().__init__(beats)
         self.votes_are_saved = votes_are_saved
+        self._names = lanes.names
         self._labels = {label for change in self._changes.values() for label in change.entries}
-        self._acknowledged = dict(_acknowledged_entries(beats))
-        self._name = beats[-1].after.name
+        self._requests = {
+            one.id: one.label for one in sent_in(*beats) if isinstance(one.sender, str)
+        }
+        self._subjects = dict(_subjects(beats))
+        self._too_late = set(_late_acknowledgments(beats))
 
     def of_arrow(self, arrow: Arrow) -> str:
-        """A message's label. No caption explains why a held one stays where it is."""
+        """A message's label, and why it has no effect, since no author's caption says so."""
         words = super().of_arrow(arrow)
+        if arrow.ending == "arrives" and arrow.id in self._too_late:
+            return f"{words} (too late)"
         return f"{words} (held)" if arrow.ending == "held" else words
 
     def _of_content(self, arrow: Arrow) -> str:
-        if len(arrow.content.entries) > 1:
-            return self._list(arrow.content.entries)
+        if entries := arrow.content.entries:
+            # Only the label tells a promotion from an addition.
+            return self._list(entries if len(entries) > 1 else [arrow.label], ARROW_ROOM)
         words = super()._of_content(arrow)
-        match arrow:
-            case Arrow(kind="ack") if arrow.id in self._acknowledged:
-                return f"{words} {self._acknowledged[arrow.id]}"
-            case Arrow(ending="lost", receiver=int(leader)) if arrow.content.purpose == "forward":
-                return f"{words} to {self._name(leader)}"  # it may end at a wall, far from there
+        if subject := self._subjects.get(arrow.id):
+            return f"{words} {subject}"
+        if arrow.ending == "lost" and arrow.content.purpose == "forward":
+            return f"{words} to {self._names[arrow.receiver]}"  # it may end far from there
         return words
+
+    def of_note(self, note: Note, beat: Beat) -> str:
+        """A note's text. A client may have sent its request many steps before it gives up."""
+        causes = self._changes[note.id].causes
+        if note.kind == "no-response" and (ids := [one for one in causes if one in self._requests]):
+            return f"{note.short_text} to {self._fit(self._requests[ids[-1]], NOTE_ROOM)}"
+        return super().of_note(note, beat)
 
     def _of_entries(self, note: Note, change: Change) -> str:
         if not change.entries:
             return super()._of_entries(note, change)
-        entries = self._list(change.entries)
+        entries = self._list(change.entries, NOTE_ROOM)
         match note.kind:
             case "committed" if is_no_op(change.object) and has_request(change):
                 return f"commits its no-op, and so {entries}"
@@ -57,29 +76,55 @@ class RunWording(Wording):
                 return f"loses {entries}: not on disk"
         return f"{without_symbol(note.short_text)} {entries}"
 
-    def _list(self, entries: Sequence[str]) -> str:
+    def glosses(self, mark: Arrow | Note) -> Iterator[Gloss]:
+        """What the key must say about a mark's words."""
+        yield from super().glosses(mark)
+        if mark.kind == "no-response":
+            yield Gloss.NO_RESPONSE
+        elif mark.id in self._too_late:
+            yield Gloss.TOO_LATE
+
+    def _list(self, entries: Sequence[str], room: float) -> str:
         """`x=1, x=2`, or of many `x=1 … x=9`."""
-        named = [label for label in entries if not is_no_op(label)] or entries[-1:]
+        named = _named(entries)
         if len(named) == 1:
-            return fit_label(named[0], MAX_LABEL_LENGTH, self._labels)
-        if len(listed := ", ".join(named)) <= MAX_LABEL_LENGTH:
+            return self._fit(named[0], room)
+        if width_of(listed := ", ".join(named)) <= room:
             return listed
-        ends = (
-            fit_label(one, MAX_LABEL_LENGTH // 2, self._labels) for one in (named[0], named[-1])
-        )
+        ends = (self._fit(label, 0.6 * room) for label in (named[0], named[-1]))
         return ", ".join(ends) if len(named) == 2 else " … ".join(ends)
 
+    def _fit(self, label: str, room: float) -> str:
+        return fit_label(label, room, self._labels, width_of)
 
-def _acknowledged_entries(beats: Sequence[Beat]) -> Iterator[tuple[str, str]]:
-    """The ID of each acknowledgment, and the entry that tells it from those of other writes."""
-    saved: dict[tuple[Party, int], str] = {}
+
+def _named(entries: Sequence[str]) -> Sequence[str]:
+    """A no-op is named only if there is nothing else."""
+    return [label for label in entries if not is_no_op(label)] or entries[-1:]
+
+
+def _subjects(beats: Sequence[Beat]) -> Iterator[tuple[str, str]]:
+    """The IDs of the messages that report an fsync or a commit, each with that entry's label."""
+    labels: dict[tuple[str, Party, int], str] = {}
     for item in (item for beat in beats for item in beat.occurrences):
         match item:
-            case Change(kind="saved") if item.indexes:
-                # After `saves x=1`, which omits a no-op, `ack no-op` would be a surprise.
-                requests = [label for label in item.entries if not is_no_op(label)]
-                saved[item.party, item.indexes[-1]] = (requests or [item.object])[-1]
-            case Transit(kind="ack", phase="sent"):
-                label = saved.get((item.sender, item.content.log_index), "")
-                if 0 < len(label) <= MAX_ACKNOWLEDGED_LENGTH:
+            case Change(kind="saved" | "committed") if item.entries:
+                labels[item.kind, item.party, item.indexes[-1]] = _named(item.entries)[-1]
+            case Transit(phase="sent") if item.kind == "ack" or item.content.purpose == "commit":
+                reported = "saved" if item.kind == "ack" else "committed"
+                label = labels.get((reported, item.sender, item.content.log_index), "")
+                if len(label) <= MAX_SUBJECT_LENGTH:
                     yield item.id, label
+
+
+def _late_acknowledgments(beats: Sequence[Beat]) -> Iterator[str]:
+    """The IDs of those that reach a member that no longer leads."""
+    leaders: set[Party] = {one.id for one in beats[0].after.members if one.role == "leader"}
+    for item in (item for beat in beats for item in beat.occurrences):
+        match item:
+            case Change(kind="elected"):
+                leaders.add(item.party)
+            case Change(kind="stepped-down" | "crashed" | "stopped"):
+                leaders.discard(item.party)
+            case Transit(kind="ack", phase="arrived") if item.receiver not in leaders:
+                yield item.id

@@ -24,6 +24,8 @@ class Gloss(Enum):
     READ_INDEX = "read index: the entry to apply before reading"
     APPENDED = "appends: in memory, not yet on disk"
     SHARED_LANE = "unnamed clients share one line"
+    NO_RESPONSE = "no response: the client cannot know the outcome"
+    TOO_LATE = "too late: its receiver no longer leads"
     OUTDATED = "outdated: it has not heard of the later term"
     OWN_VOTE = "a candidate also votes for itself"
     NO_OP = "no-op: an empty entry"

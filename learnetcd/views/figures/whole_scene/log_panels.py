@@ -56,6 +56,7 @@ MAX_ENTRY_LENGTH = 14
 SAMPLE = PixelBox(0, 0, 10, 7)
 SPELLED_OUT = str.maketrans({"←": "receives", MATCH: "matchIndex", NEXT: "nextIndex"})
 KNOWN_COMMITTED = "the member knows that it is committed"
+ONCE_KNOWN = "the member knows, or knew until a crash, that it is committed"
 
 
 def log_panels(opening: Beat, steps: Sequence[Step]) -> Sheet:
@@ -229,7 +230,10 @@ def add_logs(
         return
     title = f"The {'logs' if len(indexes) <= limit else 'newest entries'} {when}"
     sheet.shapes.append(text((CAPTION_LEFT, sheet.y + 6), title, DIM, anchor="start"))
-    sheet.key[KNOWN_COMMITTED] = _cell(SAMPLE, WHITE, is_marked=True)
+    has_forgotten = any(member.marked_index > member.commit_index for member in frame.members)
+    sheet.key[ONCE_KNOWN if has_forgotten else KNOWN_COMMITTED] = _cell(
+        SAMPLE, WHITE, is_marked=True
+    )
     for index in indexes[-limit:]:
         for member in frame.members:
             if tile := member.tile_at(index):
