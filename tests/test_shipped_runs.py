@@ -110,6 +110,7 @@ def assert_no_commit_is_undone(beat: Beat) -> None:
         {(member.id, t.index, t.term): t for member in frame.members for t in member.log}
         for frame in (beat.before, beat.after)
     )
+    assert all(one.marked_index <= one.commit_index for one in beat.after.members if one.up)
     frames = (beat.before, *(hop.after for hop in beat.hops))
     restarted = {
         new.id
