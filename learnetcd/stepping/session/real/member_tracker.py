@@ -152,6 +152,8 @@ class MemberTracker:
             text = f"{view.name} responds now: it reports being a {role} in term {view.term}."
             if view.may_be_learner and role == "follower":
                 text = f"{view.name} responds now, in term {view.term}."
+            if report.missed:
+                text += f" The watch missed {count(report.missed, 'revision')}."
             yield MemberEvent(self.url, report.at_ms, observation("Reachable", text), view)
         elif replacement := self._replacement():
             self.view = replace(placeholder_view(replacement.id), name=replacement.name)

@@ -413,3 +413,10 @@ def test_a_replacement_that_never_responded_is_unreachable_and_not_removed():
     members = cluster.history().steps[-1].members
     assert [member.name for member in members] == ["m1", "m2", "m4"]
     assert "? unreachable" in screen_of(cluster)
+
+
+def test_a_member_that_returns_says_what_its_watch_has_missed():
+    cluster = observe_etcd(2)
+    cluster.add(etcd_report(2, 500, error="connection refused"))
+    cluster.add(etcd_report(2, 1000, missed=6))
+    assert "The watch missed 6 revisions." in sentences_in(cluster)[-1]
