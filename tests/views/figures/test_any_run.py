@@ -154,7 +154,6 @@ def test_a_series_of_failed_elections_is_counted():
 @pytest.mark.parametrize("kind", [Cluster, TinyCluster])
 def test_a_figure_that_lacks_the_start_says_so(kind, monkeypatch):
     cluster = kind(seed=1)
-    assert cluster.draw("space-time").svg
     for value in "123":
         cluster.put("x", value)
     assert "are left out" not in cluster.draw("space-time").text
@@ -169,6 +168,7 @@ def test_a_figure_that_lacks_the_start_says_so(kind, monkeypatch):
 def test_a_tiny_cluster_rejects_what_it_cannot_draw():
     cluster = TinyCluster()
     assert "<svg" in cluster.draw().svg
+    assert "<svg" in cluster.draw("space-time").svg
     with pytest.raises(UserError, match="space-time"):
         cluster.draw("disks")
     with pytest.raises(UserError, match="trace"):

@@ -228,12 +228,12 @@ def add_logs(
     indexes = sorted({index for log in _logs_without_no_ops(frame) for index in log})
     if not indexes:
         return
-    title = f"The {'logs' if len(indexes) <= limit else 'newest entries'} {when}"
+    is_whole = len(indexes) <= limit and frame.first_index <= 1
+    title = f"The {'logs' if is_whole else 'newest entries'} {when}"
     sheet.shapes.append(text((CAPTION_LEFT, sheet.y + 6), title, DIM, anchor="start"))
     has_forgotten = any(member.marked_index > member.commit_index for member in frame.members)
-    sheet.key[ONCE_KNOWN if has_forgotten else KNOWN_COMMITTED] = _cell(
-        SAMPLE, WHITE, is_marked=True
-    )
+    meaning = ONCE_KNOWN if has_forgotten else KNOWN_COMMITTED
+    sheet.key[meaning] = _cell(SAMPLE, WHITE, is_marked=True)
     for index in indexes[-limit:]:
         for member in frame.members:
             if tile := member.tile_at(index):
@@ -241,6 +241,8 @@ def add_logs(
                     lanes.x[member.id], sheet.y + 6, min(lanes.width - 4, 58), CELL_HEIGHT
                 )
                 words = _short_command(tile.text)
+                if width_of(words, SMALL_SIZE) > lanes.width:
+                    words = fit_label(tile.text, box.width, frame.labels, width_of)
                 sheet.shapes.append(_cell(box, WHITE, is_marked=tile.state == "committed"))
                 sheet.shapes.append(text((box.x, box.y), words, size=SMALL_SIZE))
                 sheet.glosses.update(entry_glosses(tile.text))
