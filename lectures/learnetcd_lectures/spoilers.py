@@ -121,7 +121,7 @@ NO_SPOILERS = Spoilers()
 
 
 def without_warnings(board: Board, *, is_voting: bool) -> Board:
-    """The same board without its warnings and red markers, and with nothing else colored red."""
+    """The same board without its red text and markers, and with nothing else colored red."""
     neutral = replace(
         board,
         rows=tuple(_row_without_warnings(row, is_voting) for row in board.rows),
@@ -168,21 +168,24 @@ def _client_without_warning(client: Client) -> Client:
 def _row_without_warnings(row: BoardRow, is_voting: bool) -> BoardRow:
     if card := row.card:
         tone = "plain" if card.tone == "bad" else card.tone
-        lines = tuple(line for line in card.lines if not _is_warning(line))
+        lines = tuple(line for line in map(_as_fact, card.lines) if line.tone != "bad")
         if row.id == ETCD_ROW:  # the cluster's health is a fact
             lines = tuple(replace(line, tone="plain") for line in card.lines)
         row = replace(row, card=replace(card, lines=lines, tone=tone))
+    if is_voting:
+        row = replace(row, notes=tuple(map(_as_fact, row.notes)))
     # A cross or a red note reports a failed request. The class must see that as it happens, so it
     # is hidden only during a vote. The row's other notes are then hidden too, because a
     # transaction's branches reveal that its comparison failed.
     is_spoiler = any(
-        _is_warning(note) or "✕" in note.text or isinstance(note, AuthorNote) for note in row.notes
+        note.tone == "bad" or "✕" in note.text or isinstance(note, AuthorNote) for note in row.notes
     )
     return replace(row, notes=()) if is_spoiler and is_voting else row
 
 
-def _is_warning(line: Text) -> bool:
-    return line.tone == "bad" and not isinstance(line, FaultText)
+def _as_fact(line: Text) -> Text:
+    """A fault is no warning, so it stays, without its color."""
+    return replace(line, tone="plain") if isinstance(line, FaultText) else line
 
 
 class LectureStage(Stage):

@@ -471,7 +471,7 @@ AT_THE_LEADER = Quiz(
     options=(
         Right(
             "A value that was overwritten during the partition.",
-            why="a deposed leader keeps its role until it sees a higher term or times out",
+            why="the member responds from its own store, even after the others have replaced it",
         ),
         Wrong(
             "Only the current value, because all writes go through the leader.",

@@ -509,6 +509,7 @@ NO_NEWS = Quiz(
     background=(
         "With progress notifications, a member reports its revision to a watcher from time to "
         "time, even if there are no events.",
+        "Another defense is to require a leader: a member without one then cancels the watch.",
     ),
     options=(
         Right(
