@@ -26,6 +26,8 @@ COVERING = (
     *("v3-counter", "v3-history", "v3-lease", "v3-watch-snapshot", "watch", "watch-stream"),
     "vote-memory",
     "log-backtracking",
+    "all-crash",
+    "lecture log-repair",
     "chapter 7: possible-logs",
     "chapter 7: two-truths",
     "chapter 13: first-start",
