@@ -512,6 +512,7 @@ class BaseCluster(ClientMethods):
             if member.paused:
                 line += "  paused"
             lines.append(line)
+        lines += map(str, self.violations)
         return "\n".join(lines)
 
     def __repr__(self) -> str:

@@ -22,7 +22,7 @@ from learnetcd.stepping.simulator.language import conditions, limits, scene_comm
 from learnetcd.stepping.simulator.step_sizes import StepSize
 
 COMMAND_SEPARATOR = re.compile(r"[;\n]|&&|\|\|")
-NOT_UNDERSTOOD = re.compile(r"\S+: command not found|sh: ")
+NOT_UNDERSTOOD = re.compile(r"\S+: (command not found|There is no member|expected a member)|sh: ")
 """How the shell's errors about a line itself begin."""
 
 

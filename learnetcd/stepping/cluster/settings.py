@@ -109,10 +109,15 @@ def _check_config_fields(config: Mapping[str, object]) -> dict[str, SettingValue
 
 
 def _unknown_setting_error(name: str) -> UserError:
+    if name in ("lease_reads", "lease_read", "reads"):
+        advice = 'For lease reads, write read_option="lease", check_quorum=True.'
+        return UserError(f"There is no setting {name!r}. {advice}")
     nearest = SYNONYMS.get(name) or closest_match(name, [*MAIN_SETTINGS, *CONFIG_SETTINGS])
     if nearest:
         return UserError(f"There is no setting {name!r}. Did you mean {nearest!r}?")
-    return UserError(f"There is no setting {name!r}. The main ones: {', '.join(MAIN_SETTINGS)}.")
+    main = ", ".join(MAIN_SETTINGS)
+    others = ", ".join(sorted(CONFIG_SETTINGS.difference(MAIN_SETTINGS)))
+    return UserError(f"There is no setting {name!r}. The main ones: {main}.\nThe others: {others}.")
 
 
 def _rule_names(rules: object) -> tuple[str, ...]:

@@ -253,6 +253,8 @@ def test_a_figure_shows_the_write(cluster, picture):
         ("Cluster(rules_off='up_to_date')", "'up-to-date'"),
         ("Cluster(rules_off='no-op')", "empty_entry=False"),
         ("Cluster(no_op=False)", "'empty_entry'"),
+        ("Cluster(lease_reads=True)", 'read_option="lease"'),
+        ("Cluster(xyz=1)", "keep_entries"),
         ("Cluster(loss=10)", "0 to 1"),
         ("Cluster(latency_ms=(8, 5))", "lower number"),
         ("Cluster(tick_ms=0)", "at least 1"),

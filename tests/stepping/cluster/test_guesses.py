@@ -152,9 +152,10 @@ def test_act_mixes_scene_commands_and_the_shell():
         cluster.act("etcdctl --endpoints=S1 get x")
 
 
-def test_the_shell_corrects_timeout():
-    with pytest.raises(RequestError, match="time out S1"):
-        Cluster(3).etcdctl("timeout S1")
+def test_a_printed_cluster_says_why_a_member_has_stopped_itself():
+    cluster = Cluster(3)
+    cluster.act("elect S1\nlose disk S3\nstart S3 empty\nsleep 1")
+    assert "out of range" in str(cluster)
 
 
 def test_act_passes_input_to_a_transaction():
@@ -169,7 +170,9 @@ def test_act_prefers_the_scene_command(line):
     assert list(cluster["S1"].store) == ["x"]
 
 
-@pytest.mark.parametrize("line", ["crsh S1", "timeout S1", "crash 1", "delay 1>3 50", "setle"])
+@pytest.mark.parametrize(
+    "line", ["crsh S1", "timeout S1", "crash 1", "restart 1", "delay 1>3 50", "setle"]
+)
 def test_act_corrects_a_mistyped_scene_command_and_changes_nothing(line):
     cluster = Cluster(3)
     with pytest.raises(UserError, match="Did you mean"):

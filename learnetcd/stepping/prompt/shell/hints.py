@@ -59,7 +59,6 @@ ADVICE = {
     "python3?|kubeadm|openssl|apt(-get)?|brew": "It needs a real machine.",
     "undo|reset|back|rewind": GOING_BACK,
     "run|settle|next|step": "To let time pass, type `sleep 3`.",
-    "time[-_]?out|campaign": "To start an election, type `time out S1`.",
     "delete|remove": "To delete a key, type `del KEY`.",
     "exit|quit|logout": "Press Esc to leave the prompt.",
 }
