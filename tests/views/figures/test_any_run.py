@@ -32,7 +32,7 @@ def drawn_text(figure):
 
 
 @pytest.mark.parametrize(
-    ("seed", "is_tiny"), [*((n, False) for n in range(7)), (43, False), (4, True)]
+    ("seed", "is_tiny"), [*((n, False) for n in range(6)), (43, False), (202, False), (4, True)]
 )
 def test_folding_never_changes_the_story(seed, is_tiny):
     run = run_of(faulty_run(seed, is_tiny=is_tiny))
@@ -40,6 +40,10 @@ def test_folding_never_changes_the_story(seed, is_tiny):
     excerpt = excerpt_of(run, view, 1, view.number, is_played=False)
     diagram = drawing.lay_out(excerpt, drawing.IMAGE)
     assert_keeps_the_order(diagram, excerpt.steps)
+    crosses = [one.points[-1][1] for one in diagram.strokes if one.arrow.ending == "lost"]
+    for step, top, bottom in diagram.sheet.extents:
+        if step.beat.kind == "lost":
+            assert any(top < y < bottom for y in crosses), step.caption
     assert_each_outcome_is_drawn(diagram, run.beats(1))
     assert_each_outcome_has_its_cause_above_it(diagram, len(view.beat.after.members))
 

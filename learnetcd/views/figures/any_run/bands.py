@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from operator import attrgetter
 
+from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.delays import reasons_for_delay
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Mark, Note
@@ -14,7 +15,7 @@ from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS, BeatSection, rows
 from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.occurrences import Occurrence, Party, Transit
 from learnetcd.util.text import count, join_with_and
-from learnetcd.views.figures.any_run.editing import has_request
+from learnetcd.views.figures.any_run.editing import CAUSES, has_request
 from learnetcd.views.figures.any_run.folding import CAMPAIGNS, story_of
 from learnetcd.views.figures.whole_scene.bands import Band, is_about_a_count
 from learnetcd.views.figures.whole_scene.mentions import Topic, mentions
@@ -42,9 +43,9 @@ def build_bands(steps: Sequence[Step], order: Sequence[int], everyone: Frame) ->
     clock = _Clock(steps, sections[0].backdrop)
     bands = []
     for step, rows in zip(steps, rows_by_beat(sections, order, now, current), strict=True):
-        timed = list(clock.with_waits(_select(rows, step, story)))
+        timed = list(clock.with_waits(_select(rows, step, story), step.beat))
         if step.is_current or step is steps[-1]:
-            timed += clock.wait_until(step.beat.after.now_ms, step.beat.last)
+            timed += clock.wait_until(step.beat.after.now_ms, step.beat)
         band = Band(step, [part for row in pack(timed, order, fans=True) for part in _split(row)])
         shows_tallies = step.is_written and is_about_a_count(band)
         bands.append(band._replace(footnote=_footnote(band), shows_tallies=shows_tallies))
@@ -102,7 +103,7 @@ def _missed_heartbeats(marks: Sequence[Mark], before: Frame) -> set[str]:
     missed: set[str] = set()
     for mark in marks:
         match mark:
-            case Arrow(kind="heartbeat", ending="lost"):
+            case Arrow(kind="heartbeat", ending="lost") if mark.repeats > 1:
                 link = (mark.sender, mark.receiver)
                 longest[link] = max(longest.get(link, mark), mark, key=attrgetter("repeats"))
             case Note(party=int(member)) if mark.kind in CAMPAIGNS and member in followers:
@@ -112,13 +113,14 @@ def _missed_heartbeats(marks: Sequence[Mark], before: Frame) -> set[str]:
 
 
 def _move_leftovers(band: Band, previous: Band) -> None:
-    """A beat with a wait can begin with the last messages and fsyncs of the step before it."""
+    """A cause's beat can begin with the last messages and fsyncs of the step before it."""
     if band.step.is_current or band.step.is_written or previous.step.is_current:
         return
-    if band.step.beat.waited_ms >= MIN_WAIT_MS:
+    if band.step.beat.kind in CAUSES - {"drop"}:
         sent = {message.id for message in sent_in(previous.step.beat) if not message.is_routine}
         saved = {change.id for change in changes_in(band.step.beat) if change.kind == "saved"}
-        leftovers = sent | saved
+        acks = {message.id for message in sent_in(band.step.beat) if message.kind == "ack"}
+        leftovers = sent | saved | acks
         while band.rows and any(mark.id in leftovers for mark in band.rows[0].marks):
             previous.rows.append(band.rows.pop(0))
 
@@ -148,19 +150,28 @@ class _Clock:
 
     def __init__(self, steps: Sequence[Step], backdrop: Backdrop) -> None:
         self._now_ms = steps[0].beat.before.now_ms
-        self._ends_ms = {item.id: item.at_ms for step in steps for item in step.beat.occurrences}
+        self._items = [item for step in steps for item in step.beat.occurrences]
+        self._ends_ms = {item.id: item.at_ms for item in self._items}
         self._backdrop = backdrop
 
-    def with_waits(self, rows: Sequence[DiagramRow]) -> Iterator[DiagramRow]:
+    def with_waits(self, rows: Sequence[DiagramRow], beat: Beat) -> Iterator[DiagramRow]:
         for row in rows:
             (mark,) = row.marks
             has_no_time = isinstance(mark, Arrow) and (mark.repeats > 1 or mark.ending in UNDER_WAY)
             if not has_no_time:
-                yield from self.wait_until(self._ends_ms[mark.id], row.step)
+                yield from self.wait_until(self._ends_ms[mark.id], beat)
             self._backdrop = row.backdrop
             yield row
 
-    def wait_until(self, at_ms: int, step: int) -> Iterator[DiagramRow]:
-        if at_ms - self._now_ms >= MIN_DRAWN_WAIT_MS:
-            yield DiagramRow(self._backdrop, step, waited_ms=at_ms - self._now_ms)
+    def wait_until(self, at_ms: int, beat: Beat) -> Iterator[DiagramRow]:
+        waited_ms = at_ms - self._now_ms
+        if waited_ms >= MIN_DRAWN_WAIT_MS:
+            # A message that leaves late in the wait begins below it.
+            late = (item.step for item in self._items if item.at_ms > at_ms - waited_ms / 2)
+            if (
+                beat.waited_ms >= MIN_WAIT_MS
+                and abs(beat.waited_ms - waited_ms) < MIN_DRAWN_WAIT_MS
+            ):
+                waited_ms = beat.waited_ms  # its caption may state this
+            yield DiagramRow(self._backdrop, next(late, beat.last), waited_ms=waited_ms)
         self._now_ms = max(self._now_ms, at_ms)

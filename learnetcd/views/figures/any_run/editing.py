@@ -15,6 +15,7 @@ from itertools import zip_longest
 
 from learnetcd.stepping.labels.entries import is_no_op
 from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage.diagram.causes import is_routine
 from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS
 from learnetcd.stepping.stage.occurrences import Change, Occurrence, Transit
 from learnetcd.views.figures.whole_scene.sheet import Step
@@ -132,7 +133,8 @@ def _caption_of(step: Step) -> str:
 
 def _stands_alone(step: Step) -> bool:
     """An author has already joined a written step's beats, and a board has joined its own."""
-    return step.is_current or step.is_written or step.beat.board is not None
+    changes_board = step.beat.board is not None and not all(map(is_routine, step.beat.occurrences))
+    return step.is_current or step.is_written or changes_board
 
 
 def _is_cause(beat: Beat) -> bool:

@@ -11,6 +11,7 @@ from collections.abc import Collection, Hashable, Iterator, Sequence
 
 from learnetcd.stepping.stage.diagram.causes import with_causes
 from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
+from learnetcd.stepping.stage.model import Flight
 from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurrence, Party, Transit
 from learnetcd.views.figures.any_run.editing import has_request
 from learnetcd.views.figures.whole_scene.sheet import Step
@@ -33,6 +34,7 @@ def story_of(steps: Sequence[Step]) -> set[str]:
     items = [item for step in steps for item in step.beat.occurrences]
     news = {id_ for step in steps for id_ in _news_in(step)}
     news.update(_first_losses(items), _awaited_acknowledgments(items), _decisive_no_ops(items))
+    news.update(_uncommitted_no_ops(items))
     news.difference_update(id_ for step in steps for id_ in _earlier_elections(step))
     story = _with_causes(items, news, up_to=UNPROMPTED)
     # An acknowledgment may also answer a heartbeat, which adds nothing to the fsync before it.
@@ -50,6 +52,8 @@ def _news_in(step: Step) -> Iterator[str]:
     for item in step.beat.occurrences:
         if _is_news(item) or _withholds_commit(item, waiting):
             yield item.id
+    if step.beat.kind == "lost":  # its caption names them
+        yield from (flight.message.id for flight in step.beat.flights if _is_lost_news(flight))
     if step.is_written:
         yield from (subject.removeprefix("message-") for subject in step.beat.subjects)
 
@@ -72,6 +76,10 @@ def _is_news(item: Occurrence) -> bool:
                 "vote-request",
                 "crossed-ballot",
             )
+
+
+def _is_lost_news(flight: Flight) -> bool:
+    return flight.fate == "lost" and flight.message.kind not in ("heartbeat", "heartbeat-reply")
 
 
 def _withholds_commit(item: Occurrence, waiting: Collection[Party]) -> bool:
@@ -136,6 +144,21 @@ def _decisive_no_ops(items: Sequence[Occurrence]) -> Iterator[str]:
             committed = index
             if index >= uncommitted or not decisive.isdisjoint(change.indexes):
                 uncommitted = 0
+
+
+def _uncommitted_no_ops(items: Sequence[Occurrence]) -> Iterator[str]:
+    """The copies of a no-op that its leader fails to commit still make some logs newer."""
+    copies: list[Change] = []
+    committed = 0
+    for item in items:
+        match item:
+            case Change(kind="saved") if not has_request(item) and item.indexes[-1] > committed:
+                copies.append(item)
+            case Change(kind="committed"):
+                committed = item.indexes[-1]
+                copies = []
+            case Change(kind="has-newer-log" | "elected"):
+                yield from (copy.id for copy in copies)
 
 
 def _earlier_elections(step: Step) -> Iterator[str]:

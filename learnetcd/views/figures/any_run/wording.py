@@ -66,7 +66,8 @@ class RunWording(Wording):
     def _of_entries(self, note: Note, change: Change) -> str:
         if not change.entries:
             return super()._of_entries(note, change)
-        entries = self._list(change.entries, NOTE_ROOM)
+        is_copy = note.kind in ("appended", "saved")
+        entries = self._list(change.entries if is_copy else _named(change.entries), NOTE_ROOM)
         match note.kind:
             case "committed" if is_no_op(change.object) and has_request(change):
                 return f"commits its no-op, and so {entries}"
@@ -79,18 +80,21 @@ class RunWording(Wording):
     def glosses(self, mark: Arrow | Note) -> Iterator[Gloss]:
         """What the key must say about a mark's words."""
         yield from super().glosses(mark)
-        if mark.kind == "no-response":
+        if mark.kind == "saved" and any(map(is_no_op, self._changes[mark.id].entries)):
+            yield Gloss.NO_OP
+        elif mark.kind == "no-response":
             yield Gloss.NO_RESPONSE
         elif mark.id in self._too_late:
             yield Gloss.TOO_LATE
 
     def _list(self, entries: Sequence[str], room: float) -> str:
-        """`x=1, x=2`, or of many `x=1 … x=9`."""
+        """`no-op, x=1, x=2`. Without room, the no-ops go first, and then the middle."""
         named = _named(entries)
+        for listed in (", ".join(entries), ", ".join(named)):
+            if width_of(listed) <= room:
+                return listed
         if len(named) == 1:
             return self._fit(named[0], room)
-        if width_of(listed := ", ".join(named)) <= room:
-            return listed
         ends = (self._fit(label, 0.6 * room) for label in (named[0], named[-1]))
         return ", ".join(ends) if len(named) == 2 else " … ".join(ends)
 
@@ -99,7 +103,7 @@ class RunWording(Wording):
 
 
 def _named(entries: Sequence[str]) -> Sequence[str]:
-    """A no-op is named only if there is nothing else."""
+    """The entries of requests, or else one no-op."""
     return [label for label in entries if not is_no_op(label)] or entries[-1:]
 
 
@@ -108,7 +112,9 @@ def _subjects(beats: Sequence[Beat]) -> Iterator[tuple[str, str]]:
     labels: dict[tuple[str, Party, int], str] = {}
     for item in (item for beat in beats for item in beat.occurrences):
         match item:
-            case Change(kind="saved" | "committed") if item.entries:
+            case Change(kind="saved") if item.entries:
+                labels[item.kind, item.party, item.indexes[-1]] = item.object
+            case Change(kind="committed") if item.entries:
                 labels[item.kind, item.party, item.indexes[-1]] = _named(item.entries)[-1]
             case Transit(phase="sent") if item.kind == "ack" or item.content.purpose == "commit":
                 reported = "saved" if item.kind == "ack" else "committed"
