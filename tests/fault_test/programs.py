@@ -49,17 +49,21 @@ OTHER_VERDICTS = {"correct": "Passed", "no-snapshot": "Stalled", "any-term": "Pa
 """The notebook says that its nemesis does not produce Figure 8."""
 
 
-def run_without_processes():
-    """Run the notebook's cells that start no process. Return its variables, and their outputs."""
+def is_simulation(cell):
+    return "TinyCluster(" in cell.code
+
+
+def run_without_clusters():
+    """Run the notebook's cells that start no cluster. Return its variables, and their outputs."""
     names = {}
     cells = [cell for cell in code_cells(FAULT_TEST.subfolder()) if not cell.needs_unix]
-    return names, {cell: run_cell(cell, names).text for cell in cells}
+    return names, {cell: run_cell(cell, names).text for cell in cells if not is_simulation(cell)}
 
 
 def main(selected):
     if unknown := set(selected) - {"correct", *MUTANTS}:
         return f"Expected correct, {', '.join(MUTANTS)}, but got {', '.join(unknown)}."
-    names, _ = run_without_processes()
+    names, _ = run_without_clusters()
     summary = []
     status = 0
     for name in selected or ["correct"] * CORRECT_RUNS + list(MUTANTS):

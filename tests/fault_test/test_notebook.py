@@ -14,7 +14,8 @@ from learnetcd_lessons.fault_test.mutants import mutant
 from learnetcd_lessons.fault_test.runner import NO_CRASH, run_test
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.terminal.cell_runner import run
-from learnetcd_lessons.terminal.output import code_cells
+from learnetcd_lessons.terminal.output import code_cells, stored_outputs
+from tests.fault_test.programs import is_simulation
 
 
 @pytest.fixture
@@ -30,8 +31,9 @@ def program(tmp_path):
 
 def test_the_three_runs_end_as_the_text_says(program):
     names = {}
+    cells = code_cells(FAULT_TEST.subfolder())
     with chdir(program.parent):
-        outputs = [run(cell.code, names) for cell in code_cells(FAULT_TEST.subfolder())]
+        outputs = [run(cell.code, names) for cell in cells]
     print(*(output.text for output in outputs), sep="\n")
     assert outputs[0].text.count("yours") == len(my_etcd.methods())
     own, naive_voter, no_fsync = (output.value for output in outputs if output.value)
@@ -40,6 +42,10 @@ def test_the_three_runs_end_as_the_text_says(program):
     assert own.history.changes_of("snapshot")
     assert "acknowledged write" in own.draw().svg
     assert "your etcd: red\nno fsync:  None" in [output.text for output in outputs]
+    stored = stored_outputs(FAULT_TEST.subfolder())
+    for cell, output in zip(cells, outputs, strict=True):
+        if is_simulation(cell):
+            assert output.text == stored[cell].text, "run `make picture`"
 
 
 def test_an_interrupt_stops_the_members(program):

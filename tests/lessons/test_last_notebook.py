@@ -1,4 +1,4 @@
-"""The last notebook's checks, mutants and stored runs. `tests/fault_test/` runs its processes."""
+"""The last notebook's checks, mutants and stored runs. `tests/fault_test/` runs its clusters."""
 
 import json
 import re
@@ -17,13 +17,13 @@ from learnetcd_lessons.fault_test.mutants import mutant
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile
 from learnetcd_lessons.terminal.cell_runner import run_cells
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
-from tests.fault_test.programs import MUTANTS, run_without_processes
+from tests.fault_test.programs import MUTANTS, run_without_clusters
 from tests.stepping.tiny_cluster.projects import ALL_PROJECTS, copy_of
 
 
 @pytest.fixture(scope="module")
 def run():
-    return run_without_processes()
+    return run_without_clusters()
 
 
 def operation(kind, start, names, member="m1", status=200, **options):
