@@ -14,6 +14,8 @@ from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.line_numbers import with_editor_lines
 from learnetcd_lessons.jupyter.cells import Lesson
 
+pytestmark = pytest.mark.usefixtures("warm_graders")
+
 UNSOLVED = "    raise NotImplementedError"
 MISTAKES = {
     "exception": ("    return 1 / 0", [0]),

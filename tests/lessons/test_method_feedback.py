@@ -17,6 +17,8 @@ from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.jupyter.cells import Lesson
 from tests.lessons.test_my_etcd import answer, check
 
+pytestmark = pytest.mark.usefixtures("warm_graders")
+
 
 def shown_solutions():
     """Map each exercise's ID to the code that is folded below it as "Our solution"."""

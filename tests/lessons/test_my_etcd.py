@@ -28,6 +28,8 @@ from learnetcd_lessons.terminal import messages
 from learnetcd_lessons.terminal.cell_runner import run_cell
 from learnetcd_lessons.terminal.output import code_cells
 
+pytestmark = pytest.mark.usefixtures("warm_graders")
+
 PASSED = ExerciseResult(True, "")
 WITH_HELPERS = """\
 from heapq import nlargest

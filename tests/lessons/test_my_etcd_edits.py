@@ -16,6 +16,8 @@ from learnetcd_lessons.content.definitions import module_text
 from learnetcd_lessons.content.syntax import code_of
 from learnetcd_lessons.grading import folder, my_etcd, own_module
 
+pytestmark = pytest.mark.usefixtures("warm_graders")
+
 VOTE = "3.6"
 APPEND = "7.5"
 LOOP = "8.7"

@@ -29,6 +29,8 @@ from learnetcd_lessons.jupyter import cell_source, checker, lab, notebook
 from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile
 
+pytestmark = pytest.mark.usefixtures("warm_graders")
+
 CHAPTER, EXERCISE = exercise_by_id("3.3")
 SOLUTION = CHAPTER.text("grant_vote/solution.py")
 WRONG = "def grant_vote(voter, request):\n    return True\n"
