@@ -25,6 +25,8 @@ COVERING = (
     *("read-new-leader", "refresh", "restart-from-snapshot", "two-membership-changes"),
     *("v3-counter", "v3-history", "v3-lease", "v3-watch-snapshot", "watch", "watch-stream"),
     "vote-memory",
+    "all-crash",
+    "quorum-read",
     "log-backtracking",
     "all-crash",
     "lecture log-repair",

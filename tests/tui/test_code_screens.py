@@ -25,7 +25,7 @@ EXPLANATIONS = {
     r"(S\d) commits": ["match_indexes(", "quorum_index(", "from_current_term:", "commit_to("],
     r"(S\d).* from the leader that .* committed": ["commit_to("],
     r"(S\d) applies .* responds": ["execute(", "finish("],
-    r"(S\d), which forwards it": ["ForwardRead("],
+    r"(S\d), which checks with the leader": ["ForwardRead("],
     r"(S\d) still leads": ["leadership_confirmed", "send_read_index("],
     r"(S\d) responds to get": ["read(", "respond_if_waiting("],
     r"election timers? of (S\d)": ["election_started_at = "],

@@ -62,8 +62,8 @@ def positions(rows, *texts):
 
 def test_a_write_reads_from_top_to_bottom():
     rows = rows_of(played(7, "put S2 x=1", 2), (100, 30))
-    order = positions(rows, "─ put x=1 ─", "─ x=1 ─", "saves x=1", "─ ack 2 ─", "✓ commits x=1")
-    order += positions(rows, "sent, not yet delivered", "╌ ack 2 ╌", " log ", "copies of x=1")
+    order = positions(rows, "─ put x=1 ─", "─ x=1 ─", "saves x=1", "─ ack x=1 ─", "✓ commits x=1")
+    order += positions(rows, "sent, not yet delivered", "╌ ack x=1 ╌", " log ", "copies of x=1")
     assert order == sorted(set(order))
 
 
@@ -74,7 +74,7 @@ def test_the_leader_saves_its_no_op():
 
 def test_only_the_captions_evidence_is_filled():
     diagram = lines_of(played(7, "put S2 x=1", 2))[CARD_ROWS:]
-    assert filled(diagram)[:2] == ["ack 2", "✓ commits x=1"]
+    assert filled(diagram)[:2] == ["ack x=1", "✓ commits x=1"]
     assert not any("no-op" in text for text in filled(diagram))
 
 

@@ -29,6 +29,13 @@ def test_the_row_above_the_logs_says_why_a_store_lags_behind_its_log():
     assert "S2 restarted, and must relearn what is committed" in screen
 
 
+def test_the_tally_names_the_copies_whose_acknowledgments_are_lost():
+    screen = screen_after(
+        new_app(), *ELECTION, *PUT, "right", "C", "enter", "right", *PUT, size=SMALL
+    )
+    assert "S1 S3 (no ack yet)   1 of 3" in screen
+
+
 def test_a_retry_is_not_taken_for_the_lost_write():
     screen = screen_after(new_app(), *ELECTION, "K", *PUT, *COMMIT, *PUT, size=SMALL)
     card = [row[:15].strip() for row in screen.splitlines()[1:5]]

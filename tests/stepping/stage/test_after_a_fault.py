@@ -56,7 +56,7 @@ def test_with_the_rule_off_an_acknowledgment_is_drawn_before_its_save():
     stage.session.act("put S2 x=1")
     stage.session.act("run 400 ms")
     rows = told(stage)
-    assert rows.index("1>2 ack 2 arrives") < rows.index("1 saves x=1")
+    assert rows.index("1>2 ack x=1 arrives") < rows.index("1 saves x=1")
 
 
 def test_a_restart_loads_entries_without_applying_them():

@@ -201,7 +201,7 @@ def test_a_commit_lights_the_copies_that_counted():
         "2 saves x=1",
         "2>1 x=1 arrives",
         "1 saves x=1",
-        "1>2 ack 2 arrives",
+        "1>2 ack x=1 arrives",
         "2 ✓ commits x=1",
     ]
 
@@ -250,7 +250,7 @@ def test_the_tally_follows_the_caption_when_writes_overlap():
 
 def test_an_acknowledgment_is_not_late_just_because_its_sender_has_saved_the_next_entry():
     rows = told(played(ELECTION, "put S2 x=1", "put S2 x=2", "→→→"))
-    assert "1>2 ack 2 arrives" in rows
+    assert "1>2 ack x=1 arrives" in rows
 
 
 @pytest.mark.parametrize(

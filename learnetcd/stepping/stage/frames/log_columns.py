@@ -199,16 +199,16 @@ def named_indexes(frame: Frame, subjects: Collection[str], subject_index: int = 
 
 
 def fold_text(member: Member, fold: Column) -> str:
-    """What a member has in a fold: `… ✓` if it is all committed, `to 5` if its log ends inside."""
+    """What a member has in a fold: `… ✓` if it is all committed, `1–5` if its log ends inside."""
     if member.last_index < fold.first:
         return ""
     if member.last_index < fold.last:
-        return f"to {member.last_index}"
+        return fold._replace(last=member.last_index).heading
     if any(tile.conflicts for tile in member.log if tile.index <= fold.last):
         return "… ✗"
     if fold.last <= max(member.commit_index, member.marked_index):
         return "… ✓"
-    return f"to {fold.last}" if fold.first < fold.last == member.last_index else "…"
+    return fold.heading if fold.first < fold.last == member.last_index else "…"
 
 
 def compacted_columns(member: Member, frame: Frame, columns: Iterable[Column]) -> list[Column]:

@@ -252,15 +252,15 @@ class Plan {
 /** @param {{first: number, last: number}} column */
 export const headingOf = ({ first, last }) => (first === last ? String(first) : `${first}–${last}`);
 
-/** What a member has in a fold: `… ✓` if it is all committed, `to 5` if its log ends inside.
+/** What a member has in a fold: `… ✓` if it is all committed, `1–5` if its log ends inside.
  * @type {(member: Member, fold: IndexRange) => string} */
 export function foldText({ log, last_index, commit_index }, { first, last }) {
   if (last_index < first) return "";
-  if (last_index < last) return `to ${last_index}`;
+  if (last_index < last) return headingOf({ first, last: last_index });
   if (log.some((tile) => tile.conflicts && tile.index <= last)) return "… ✗";
   const isMarked = log.some((tile) => tile.state === "committed" && tile.index >= last);
   if (isMarked || last <= commit_index) return "… ✓";
-  return first < last && last_index === last ? `to ${last}` : "…";
+  return first < last && last_index === last ? headingOf({ first, last }) : "…";
 }
 
 /** The index up to which a member has only its snapshot. @type {(member: Member, frame: Frame) => number} */
