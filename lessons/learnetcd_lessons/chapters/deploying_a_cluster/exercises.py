@@ -273,6 +273,7 @@ WORKS_TODAY = Quiz(
     name="works_today",
     question="S2 and S3 accept no connections from peers, but both can connect to S1. You reboot "
     "S3, S2 and S1 in turn, and wait for each to return. When is the cluster unavailable?",
+    background=("Two members can exchange messages if either can connect to the other.",),
     options=(
         Right(
             "While S1 is down.",

@@ -333,6 +333,7 @@ AFTER_A_RESTORE = Quiz(
     question="etcd was at revision 9,000 and is restored from a backup of revision 7,000, with "
     "no special flags. An apiserver resumes its watch at 9,001, and then 2,500 Pods are created. "
     "How many of them reach its cache?",
+    background=("Creating a Pod takes one revision. Assume that nothing else writes.",),
     options=(
         Right(
             "Only the last 500, through the watch.",

@@ -466,7 +466,7 @@ HOW_OFTEN = Quiz(
             refuted_by="done-by-two",
             because="A worker whose claim has expired can't mark the job as done, but by then it "
             "has already sent the email.",
-            correction="By then, several workers may have sent the email.",
+            correction="Several workers may send the email before one marks the job as done.",
         ),
     ),
 )

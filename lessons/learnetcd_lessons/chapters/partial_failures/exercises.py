@@ -296,6 +296,7 @@ DEAD_OR_DEAF = Quiz(
     name="dead_or_deaf",
     question="Two three-member clusters run basic Raft. In the first, the leader crashes. In the "
     "second, the leader's messages arrive, but it receives nothing. Which is better off?",
+    background=("In basic Raft, a leader steps down only when it sees a higher term.",),
     options=(
         Right(
             "The first. It soon has a new leader, whereas the second never does.",
@@ -315,7 +316,7 @@ DEAD_OR_DEAF = Quiz(
             refuted_by="deaf-leader",
             because="In the second cluster, the followers keep receiving heartbeats, so they never "
             "try.",
-            correction="In the second, the heartbeats keep the followers from trying.",
+            correction="In the second, the heartbeats prevent an election.",
         ),
     ),
 )

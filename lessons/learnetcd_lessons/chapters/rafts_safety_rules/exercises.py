@@ -427,7 +427,9 @@ CHAPTER = read_chapter(
     ),
     quizzes=(ON_A_MAJORITY, WRONG_GUESS, TWO_AT_ONCE),
     statements=(
-        Statement("An entry from an earlier term can be lost even on a majority.", "fig8-on"),
+        Statement(
+            "An uncommitted entry from an earlier term can be lost even on a majority.", "fig8-on"
+        ),
         Statement(
             "Committing an entry from the current term commits all earlier entries.",
             "fig8-own-entry",

@@ -268,7 +268,7 @@ CHAPTER = read_chapter(
     quizzes=(TIMEOUT,),
     statements=(
         Statement("A write is acknowledged only after a majority has stored it.", "one-write"),
-        Statement("A member saves its records before it sends its messages.", "ack-after-sync"),
+        Statement("A member saves an entry before it acknowledges it.", "ack-after-sync"),
         Statement("Counting replicas can't commit an entry of an earlier term.", "fig8-on"),
     ),
 )

@@ -339,7 +339,7 @@ ONE_ENTRY_LESS = Quiz(
             belief="M5",
             refuted_by="lying-disk",
             because="Here the leader crashes first, and its successor has never seen the entry.",
-            correction="S1 can resend nothing once the others have replaced it.",
+            correction="The others may elect a new leader before S1 sends it again.",
         ),
         Wrong(
             "A second disk must lose it too.",
