@@ -14,8 +14,11 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.board import Board
 from learnetcd.stepping.stage.pictures import history
 from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.views.figures.stage.board_layout import lay_out_boards
+from learnetcd.views.figures.stage.board_routes import marker_x
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
+from learnetcd_tui.stage.board_layout import lay_out
 from tests.shipped import drawn_scenes
 
 
@@ -58,6 +61,19 @@ def test_a_stale_read_is_red_and_names_the_deposed_leader_that_served_it():
     assert [tile.text for tile in board.tiles if tile.tone == "bad"] == ["got x=1"]
     assert labels(board) == ["takes effect", "stale, from S1"]
     assert row_text(board, "x") == ["x=1", "x=2"]
+
+
+def test_a_value_changes_at_the_dot_of_its_write():
+    board = boards_of(9, "deposed-leader")[-1]
+    values = [tile for tile in board.tiles if tile.row.startswith("key")]
+    dot = next(marker for marker in board.markers if marker.label == "takes effect")
+    (image,) = lay_out_boards([board], 800)
+    old, new = map(image.tile, values)
+    boundary = (old.x + old.width / 2 + new.x - new.width / 2) / 2
+    assert boundary == pytest.approx(marker_x(dot, image))
+    terminal = lay_out(board, 118, 31)
+    old, new = map(terminal.tile, values)
+    assert old.x + old.width == new.x == terminal.middle(dot.column)
 
 
 def test_read_during_a_write_is_stale_only_after_another_read_saw_the_write():

@@ -1,6 +1,6 @@
 """The picture of a history: each client's requests along time, and where each takes effect.
 
-      x   [  x=1  ][       x=2       ]       the key, as a single server would hold it
+      x   [    x=1    ][     x=2     ]       the key, as a single server would hold it
     Ann            [put x=2]                 a dot: the instant at which the call takes effect
     Bob                     [got x=1]        a cross: no instant fits, so the read is stale
 
@@ -181,11 +181,15 @@ def _value_tiles(chart: HistoryChart, key: StoreKey) -> Iterator[Tile]:
     now = chart.columns.now
     starts = [chart.columns.points[point] for point in changes]
     ends = [*starts[1:], now + 1]
+    # A value starts at the dot of its write, not where that write was sent.
+    writes = [point for point in changes if point.call in chart.calls and not point.call.is_read]
+    dots = {chart.columns.points[point] for point in writes}
     for number, (point, start, end) in enumerate(zip(changes, starts, ends, strict=True)):
         copy = sum(other.call is point.call for other in changes[:number])
         text = wording.state_text(key_name, point.value)
         tone: Tone = "good" if end > now else "muted"
-        yield Tile(_value_id(point, copy), f"key {key}", start, end - 1, text, tone)
+        place = (_value_id(point, copy), f"key {key}", start, end - 1)
+        yield Tile(*place, text, tone, starts_midway=start in dots, ends_midway=end in dots)
 
 
 def _value_id(change: Point, copy: int = 0) -> str:

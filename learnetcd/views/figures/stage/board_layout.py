@@ -133,6 +133,10 @@ class SvgBoardLayout:
     def tile(self, tile_box: Tile) -> PixelBox:
         """The place of a tile."""
         left, right = self.span(tile_box.first, tile_box.last)
+        if tile_box.starts_midway:
+            left = self.middle(tile_box.first, tile_box.first)
+        if tile_box.ends_midway:
+            right = self.middle(tile_box.last + 1, tile_box.last + 1)
         return PixelBox(
             (left + right) / 2,
             self.rows[tile_box.row].y,
@@ -250,11 +254,11 @@ def _column_widths(board: Board) -> list[float]:
     """The least width of each column."""
     widths = [text_width(label, 14, is_code=False) + 12 for label in board.columns]
     for tile in sorted(board.tiles, key=lambda tile: tile.last - tile.first):
-        columns = range(max(0, tile.first), min(len(widths), tile.last + 1))
+        shares = tile.column_shares(len(widths))
         missing = max(text_width(tile.text), text_width(tile.was, 11), 16) + 14 + TILE_GAP
-        missing -= sum(widths[n] for n in columns)
-        for column in columns:
-            widths[column] += max(0, missing) / len(columns)
+        missing -= sum(widths[column] * share for column, share in shares.items())
+        for column in shares:
+            widths[column] += max(0, missing) / sum(shares.values())
     return widths
 
 
