@@ -210,6 +210,7 @@ class ClientMethods:
     def revoke_lease(self, lease: int, *, wait: Literal[True] = True) -> None: ...
     @overload
     def revoke_lease(self, lease: int, *, wait: Literal[False]) -> Request[None]: ...
+    @corrects_guesses
     def revoke_lease(self, lease: int, *, wait: bool = True) -> object:
         """End a lease now, which deletes its keys."""
         return self._call(LeaseRevokeRequest(arguments.whole_number("lease", lease)), wait)

@@ -290,6 +290,7 @@ class Cluster(BaseCluster):
         index = arguments.whole_number("index", index)
         self.act(f"lose entry {name} {index}")
 
+    @corrects_guesses
     def add_member(self, *, learner: bool = False, start: bool = True) -> Member:
         """Add a member, and return it once the leader has applied the change.
 

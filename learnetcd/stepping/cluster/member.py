@@ -196,10 +196,12 @@ class Member(ClientMethods):
         """
         self._runner.execute(decisions.Pause(self._id))
 
+    @corrects_guesses
     def resume(self) -> None:
         """Let a paused member continue, with the messages and timers that are overdue."""
         self._runner.execute(decisions.Resume(self._id))
 
+    @corrects_guesses
     def campaign(self) -> None:
         """Make it start an election now, as if its timer had fired."""
         if self.role in ("leader", "learner"):

@@ -50,6 +50,7 @@ FULL_EDITION = {
     "c.configure('S2', fsync=9)": 'c["S2"].configure(fsync_ms=9)',
     "c.move_leader(3)": 'c.wait_for_leader().transfer_leadership("S3")',
     "c.put('x', '{}', timeout=n)": """c.act(f"etcdctl put x '{{}}' --command-timeout={n}s")""",
+    "c.add_member('S4', learner=True)": "c.add_member(learner=True)",
     "c.settle()": 'c.act("settle")',
     "c.elect(2)": 'c.act("elect S2")',
     "c.start('S2', 'empty')": 'c.act("lose disk S2"); c.act("start S2 empty")',

@@ -79,6 +79,11 @@ def test_a_guess_shows_only_what_to_write(run_failing, code, line):
     assert notebook.running_shell().run_cell(line).success
 
 
+def test_a_change_lists_its_fields(run_failing):
+    printed, _ = run_failing("from learnetcd import Change\nChange('x', '1', 2).old_value")
+    assert "key, value, revision" in printed
+
+
 def test_an_ordinary_syntax_error_stays_one(run_failing):
     printed, _ = run_failing("print(1 1)")
     assert "SyntaxError" in printed

@@ -49,7 +49,7 @@ class Call:
             return Argument(self.member), *given
         return given
 
-    def on_cluster(self, name: str, *arguments: Argument, **options: Argument) -> Call:
+    def on_cluster(self, name: str, /, *arguments: Argument, **options: Argument) -> Call:
         """Another call on the same cluster."""
         return Call(self.cluster, "", name, arguments, options)
 

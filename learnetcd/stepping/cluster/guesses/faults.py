@@ -62,6 +62,11 @@ def transfer(call: Call) -> list[Call]:
     return [replace(call, member=leader, name="transfer_leadership", arguments=successors)]
 
 
+def add_member(call: Call) -> list[Call]:
+    """`add_member("S4")`. The cluster chooses the name."""
+    return [call.on_cluster("add_member", **call.options)]
+
+
 def wipe(call: Call) -> list[Call]:
     """`wipe("S2")`."""
     first, *_ = _members(call.given) or [SOME_MEMBER]

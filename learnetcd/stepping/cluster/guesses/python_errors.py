@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import fields
 
 import learnetcd
 from learnetcd import events
@@ -25,6 +26,8 @@ def hint_for(error: Exception, line: str, variables: Mapping[str, object]) -> st
             return f"This is a typed command, not Python. Write:\n    cluster.act({command})"
         case NameError(name=str(name)):
             return _undefined_name(name, line, uses_cluster)
+        case AttributeError(obj=learnetcd.Change() | learnetcd.Entry() as value):
+            return f"{error}. It has: {', '.join(field.name for field in fields(value))}."
         case TypeError() if str(error).startswith(("'Request' object", "'TinyWatch' object")):
             return (
                 f"{error}. A watch's events are in its list .changes, and a response is .result()."

@@ -35,6 +35,7 @@ RULES: dict[tuple[str, ...], Callable[[Call], list[Call]]] = {
     ("sleep", "run", "wait", "advance", "run_for"): faults.duration,
     ("crash", "restart", "pause", "resume", "campaign"): faults.member_fault,
     ("transfer_leadership", "move_leader"): faults.transfer,
+    ("add_member", "member_add", "add_node"): faults.add_member,
     ("wipe",): faults.wipe,
     ("partition",): faults.partition,
     ("isolate",): faults.isolate,
