@@ -2,6 +2,8 @@
 
 import re
 
+from learnetcd_tui.stage.meters import draw_meter
+from tests.sample_logs import stage_after
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after
 
@@ -30,10 +32,9 @@ def test_the_row_above_the_logs_says_why_a_store_lags_behind_its_log():
 
 
 def test_the_tally_names_the_copies_whose_acknowledgments_are_lost():
-    screen = screen_after(
-        new_app(), *ELECTION, *PUT, "right", "C", "enter", "right", *PUT, size=SMALL
-    )
-    assert "S1 S3 (no ack yet)   1 of 3" in screen
+    stage = stage_after("elect S2", "cut 1>2 3>2", "put S2 x=1", "run 200 ms")
+    frame = stage.view().beat.after
+    assert "S1 S3 (no ack yet)   1 of 3" in draw_meter(frame.tally[0], frame, 80).text
 
 
 def test_a_retry_is_not_taken_for_the_lost_write():
