@@ -73,7 +73,7 @@ DETAILS = (
     "In step 5, the applier takes the entry from the apply queue.",
     "It updates the backend, the key index and any lease, and notifies watchers.",
     "In the background, watchers send their events to clients.",
-    "The backend commits to the database within 100 ms.",
+    "The backend commits to the database about every 100 ms.",
     "When a lease expires, the leader proposes to revoke it.",
 )
 SERIALIZABLE = "A serializable read\nskips steps 2 to 4,\nand may be stale."
@@ -85,7 +85,7 @@ a majority confirms
 that it still leads."""
 READ = (
     Step("receive", "A follower's server receives a get.", [(DOWN_X, SERVER_Y)]),
-    Step("ask", "Raft asks the leader for its commit index.", [(DOWN_X, RAFT_Y)]),
+    Step("ask", "The read loop has Raft ask for the commit index.", [(DOWN_X, RAFT_Y)]),
     Step("confirm", CONFIRMATION.replace("\n", " "), [(PEERS.x, RAFT_Y)]),
     Step("catch up", "The read loop waits until that index is applied.", [(UP_X, RAFT_Y)]),
     Step(
@@ -97,7 +97,9 @@ READ = (
 
 def draw_write() -> Figure:
     """A put at the leader."""
-    title = "A write in etcd waits for the WALs of a majority that includes the leader."
+    title = (
+        "A write in etcd commits on any majority, but its response also waits for the leader's WAL."
+    )
     sentences = [*map(member.describe_part, ETCD_PARTS), *member.describe_steps(WRITE), *DETAILS]
     return figure(title, sentences, _write_shapes())
 
@@ -125,7 +127,7 @@ def _write_shapes() -> Iterator[Markup]:
     yield background_arrow((WATCHERS.x, WATCHERS.top), (WATCHERS.x, PLACES[HTTP].bottom))
     yield note(WATCHERS.x + 12, PLACES[HTTP].bottom + 15, "events")
     yield background_arrow((BACKEND.x, BACKEND.bottom), (BACKEND.x, DATABASE.top))
-    yield note(BACKEND.x + 12, DISK_Y - 16, "within 100 ms")
+    yield note(BACKEND.x + 12, DISK_Y - 16, "every 100 ms")
     yield background_arrow((LESSOR.left + 20, LESSOR.bottom), (LESSOR.left + 20, PLACES[RAFT].top))
     yield note(LESSOR.left + 32, GAP_Y, "revoke on expiry")
     yield from member.write_path(APPLIER.top)
@@ -139,6 +141,7 @@ def _read_shapes() -> Iterator[Markup]:
     yield from _parts(parts, idle=(LESSOR, WATCHERS, PLACES[WAL]))
     yield panel(READ_LOOP, BAND, WIRE)
     yield heading(UP_X - 30, member.REPLY_Y, "read loop")
+    yield note(DOWN_X + 10, GAP_Y, "via the read loop", ENTRY)
     yield from member.round_trip("get x", "x=1")
     yield from member.peer_reply("index", UP_X - 42)
     yield arrow(ENTRY, (UP_X, APPLIER.bottom), (UP_X, RAFT_Y - STEP_DY), width=THIN)
