@@ -106,3 +106,9 @@ def test_images_show_the_names_and_keep_commands_as_text():
     for image in (still, animate_beats(Stage(Session(from_logs(table))).beats())):
         assert ">Ann<" in image
         assert ">&lt;b&gt;<" in image
+
+
+def test_an_entry_on_a_cut_link_is_not_noted_as_arriving():
+    beats = Stage.open("fig8", api="scene").beats()
+    frame = next(beat.after for beat in beats if "reaches no other member" in beat.caption)
+    assert [row.note for row in frame.log_grid.rows] == ["cut off", "", ""]

@@ -170,3 +170,10 @@ def test_a_v2_event_can_be_listed_by_the_last_part_of_its_key():
     scene = parse("mine", f"claim: A claim.\npicture: store\nstart: elect S1; settle\n\n{script}")
     beat = Stage(played(scene)).beats()[-1]
     assert [tile.text for tile in beat.board.tiles if tile.id in beat.subjects] == ["jobs/mow=1"]
+
+
+def test_a_rejection_leaves_the_ring_once_its_sender_has_caught_up():
+    beats = Stage.open("grow-from-one", api="scene").beats()
+    beat = next(beat for beat in beats if "sends its whole log" in beat.caption)
+    assert "reject" in [flight.message.kind for flight in beat.flights]
+    assert "reject" not in [message.kind for message in beat.after.arrived]

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import replace
+from itertools import dropwhile
 
 from learnetcd.stepping.stage.model import CLIENT, Beat, Message
 from learnetcd.stepping.stage.occurrences import OLD_TERM, PLAIN_LABELS, Change, Transit
@@ -61,6 +62,8 @@ def deciding_arrivals(
     # Show all of a kind or none. If three members time out at once, the subjects name only three of
     # the six rejections.
     causes = [one for one in arrived if any(_is_same_news(one, cause) for cause in causes)]
+    # In `grow-from-one`, S2 rejects a request and then catches up within one beat.
+    causes = [one for one in causes if not _is_resolved_rejection(one, beat)]
     traveling = [one for one in beat.after.messages if _is_among(one, subjects)]
     sent = {flight.message.id for flight in beat.flights if flight.start == 0}
     # In `one-write`, S2 sends x=3 to S1 again.
@@ -131,6 +134,16 @@ def _label(message: Message, beat: Beat) -> str:
                 if knows_purpose and one.label != PLAIN_LABELS["heartbeat"]:
                     return one.label
     return message.label or NAMES.get(message.kind, "")
+
+
+def _is_resolved_rejection(message: Message, beat: Beat) -> bool:
+    """Whether a follower has acknowledged entries since it sent this rejection."""
+    link = (message.sender, message.receiver)
+    sent = (flight.message for flight in beat.flights)
+    since = dropwhile(lambda one: one.id != message.id, sent)
+    return message.kind == "reject" and any(
+        one.kind == "ack" and (one.sender, one.receiver) == link for one in since
+    )
 
 
 def _is_same_news(message: Message, cause: Message) -> bool:

@@ -124,6 +124,8 @@ def noted_message(member: Member, frame: Frame) -> Message | None:
     if _has_authors_note(member) or member.outdated or (member.id,) in frame.groups:
         return None
     for message in frame.messages:
+        if frame.is_blocked(message):  # a note would suggest that it arrives
+            continue
         if message.kind in REPLIES:
             if message.sender == member.id:
                 return message

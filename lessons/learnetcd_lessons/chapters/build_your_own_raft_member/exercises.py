@@ -117,8 +117,8 @@ WHAT_IT_PROVES = Quiz(
     options=(
         Right(
             "Change the leader several times while the logs differ.",
-            why="one leader must commit an old entry, and another must then win with a later term "
-            "in its place, as in the Raft paper's Figure 8",
+            why="one leader must commit an old entry, and a member with a newer entry at that "
+            "index must then win and overwrite it, as in the Raft paper's Figure 8",
         ),
         Wrong(
             "Send a million writes from many clients at the same time.",

@@ -251,6 +251,10 @@ CHAPTER = read_chapter(
     statements=(
         Statement("A write is durable before it reaches the database.", "consistent-index"),
         Statement("Applying an entry twice makes a store diverge.", "applied-twice"),
-        Statement("Members with identical logs can have different keys.", "bug-13766"),
+        Statement(
+            "If the consistent index is saved without its data, identical logs can give "
+            "different keys.",
+            "bug-13766",
+        ),
     ),
 )
