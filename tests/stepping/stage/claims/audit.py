@@ -95,7 +95,7 @@ class Audit:
                 self.record = self._past.get(passage.last, self.record)
                 is_known = self.record.world.step == passage.last
                 if picture == "disk" and is_known and self.record.is_sound:
-                    self.check_disk(passage.board, DiskDrawing(passage.context).shows_knowledge)
+                    self.check_disk(passage.board, DiskDrawing(passage.context).erased)
                 if picture in checks and is_known and self.record.is_sound:
                     checks[picture](passage.board)
         check_reasons(history, self._beats, self.expect)
@@ -287,7 +287,7 @@ class Audit:
                 ):
                     self.expect("store belief", (row.card.tone == "bad") == is_old, lines)
 
-    def check_disk(self, board, shows_knowledge):
+    def check_disk(self, board, erased):
         record = self.record
         log = record.log(1)
         for tile in board.tiles:
@@ -296,9 +296,9 @@ class Audit:
                 continue
             entry = log[int(index)]
             is_committed = record.is_committed(entry)
-            if shows_knowledge:  # in a recovery, each row has its own member's commit index
-                label = next(one.label for one in board.rows if one.id == row)
-                owner = record.world.member(int(label[1]) if row == "peer" else 1)
+            label = next(one.label for one in board.rows if one.id == row)
+            machine = record.world.machine(int(label[1]) if row == "peer" else 1)
+            if owner := machine.member or erased:  # each row has its own member's commit index
                 is_committed = int(index) <= owner.raft.log.commit_index
             self.expect("disk committed", (tile.tone == "good") == is_committed, tile)
             if row == "WAL":
