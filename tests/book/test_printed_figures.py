@@ -164,6 +164,13 @@ def test_a_listings_picture_stays_with_it_and_has_a_number_and_one_caption(types
     assert f"Figure1.1.{caption}" in text
 
 
+def test_the_caption_of_a_run_is_also_true_on_the_page_after_its_code():
+    cluster = Cluster(3)
+    cluster.put("x", "1")
+    printed = figures.output_figure(markup.listing("draw()"), cluster.draw("space-time"))
+    assert "The run of the preceding code." in printed
+
+
 def test_two_diagrams_in_a_row_share_a_page_and_have_a_number_each(typeset):
     pair = figures.diagram_pair(draw_write(), draw_read(), '"maps"')
     reader, _ = typeset(filler("before", 300) + pair + figure("a", 300))

@@ -133,6 +133,48 @@ def test_a_follower_is_not_said_to_forward_a_read():
     assert "forward" not in text
 
 
+def places(figure, pattern):
+    texts = ElementTree.fromstring(figure.svg).findall(".//{*}text")
+    found = (one for one in texts if re.fullmatch(pattern, one.text))
+    return [(float(one.get("x")), float(one.get("y"))) for one in found]
+
+
+@pytest.fixture(scope="module")
+def failover():
+    cluster = Cluster(3, seed=1)
+    cluster["S1"].campaign()
+    cluster.put("x", "1")
+    cluster.partition(["S1"], ["S2", "S3"])
+    cluster.run(seconds=5)
+    cluster.heal()
+    cluster.run(seconds=1)
+    return cluster.draw("space-time")
+
+
+def test_the_key_allows_for_a_forced_timeout(failover):
+    assert places(failover, "times out: no heartbeat .* forced.*")
+
+
+def test_the_names_are_not_repeated_just_above_those_at_the_foot(failover):
+    (_, head), (_, foot) = places(failover, "S1")
+    assert foot - head > drawing.IMAGE.names_every
+
+
+def test_the_label_of_a_short_lost_arrow_clears_its_senders_bar(failover):
+    ((label, _),) = places(failover, "12 heartbeats")
+    lane, _ = places(failover, "S1")[0]
+    assert label - width_of("12 heartbeats") / 2 > lane + 2
+
+
+@pytest.mark.parametrize(("size", "ends"), [(3, ("S1", "S3")), (5, ("S4", "S5"))])
+def test_a_cut_link_is_noted_at_one_of_its_ends(size, ends):
+    cluster = Cluster(size, seed=1)
+    cluster.cut(*ends)
+    figure = cluster.draw("space-time")
+    ((note, _),) = places(figure, "no link: .*")
+    assert note in [x for x, _ in places(figure, "|".join(ends))]
+
+
 def test_an_idle_minute_is_one_row():
     cluster = Cluster(seed=1)
     cluster.put("x", "1")

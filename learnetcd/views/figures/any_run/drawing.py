@@ -31,6 +31,8 @@ MAX_REPLAYED_STEPS = 40_000
 """About ten idle minutes of three members. Of a longer run, only the end is divided into beats."""
 MAX_FINAL_ENTRIES = 10
 MAX_REORDERED_MEMBERS = 5
+MIN_ROWS_AFTER_NAMES = 12
+"""With fewer rows to go, the names at the foot are near enough."""
 OMISSIONS = (
     "left out: heartbeats, no-ops, retries and replies that decide nothing",
     "a skipped number is a step without a caption",
@@ -99,12 +101,15 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
         )
         sheet.add_remark(omission, lanes.middle, DIM)
     named_at = 0.0
+    rows_left = sum(len(band.rows) for band in bands)
     for previous, band in zip(beats, bands, strict=False):
-        if sheet.y - named_at > sizes.names_every and not diagram.has_open_arrows:
+        is_due = sheet.y - named_at > sizes.names_every
+        if is_due and rows_left >= MIN_ROWS_AFTER_NAMES and not diagram.has_open_arrows:
             named_at = sheet.y
             lanes.repeat_names()
         diagram.add_band(band, previous)
-    if named_at:
+        rows_left -= len(band.rows)
+    if sheet.y > sizes.names_every:
         lanes.add_names()
     lanes.add_roles(end)
     add_logs(sheet, "at the end", end, lanes, MAX_FINAL_ENTRIES)

@@ -15,7 +15,7 @@ from learnetcd.stepping.labels.entries import is_no_op
 class Gloss(Enum):
     """A line of the key. They are printed in this order."""
 
-    TIMEOUT = "times out: no heartbeat has reset its timer in time"
+    TIMEOUT = "times out: no heartbeat came in time, or this run forced it"
     READ_TALLY = "the leader counts itself"
     PROBE = "have entry?: the leader checks where the logs match"
     IGNORED = "ignores: it does not vote while it believes that there is a leader"
