@@ -58,6 +58,12 @@ def varied_beats() -> tuple[Beat, ...]:
     return *repair_beats(), *Stage(cluster._runner.session).beats()
 
 
+def backlog() -> Stage:
+    """Six writes that are in every log, but whose acknowledgments are lost."""
+    writes = [f"put S1 y={number}" for number in range(6)]
+    return stage_after("elect S1", *puts("S1", 3), "cut 2>1 3>1", *writes, "run 200 ms")
+
+
 def sample_widths(frame: Frame) -> Widths:
     whole = {index: 9 + 8 * (index % 3) for index in tiles_by_index(frame)}
     return Widths(whole, readable=20, least=15, even=11, term=4, snapshot=11, fold=5, digit=1)

@@ -13,7 +13,7 @@ from learnetcd.views.widgets import scripts
 from tests.lab.keyboard_users import TinyPage
 from tests.lab.stage_page import StagePage
 from tests.lab.test_pane import LAID_OUT
-from tests.sample_logs import puts, repaired_logs, sample_widths, stage_after, varied_beats
+from tests.sample_logs import backlog, puts, repaired_logs, sample_widths, stage_after, varied_beats
 from tests.stepping.tiny_cluster.copies import act, play_until
 
 CELL = {"width": 934, "height": 650}
@@ -39,7 +39,7 @@ def test_the_browser_chooses_the_same_columns_as_python(page):
     cases = []
     expected = []
     rooms = (21, 40, 60, 90)
-    for beat in varied_beats():
+    for beat in (*varied_beats(), *backlog().beats()):
         widths = sample_widths(beat.after)
         named = named_indexes(beat.after, beat.subjects, beat.subject_index)
         cases.append([to_json(beat), widths._asdict(), list(widths.whole.items()), rooms])
@@ -62,6 +62,12 @@ def test_more_room_shows_more_entries(page):
     expect(texts).to_have_text(["x=10", "x=11"])
     expect(view.stage.locator(".row.leads .log-fold > text")).to_have_text(["… ✓"])
     expect(view.stage.get_by_text("1–11", exact=True)).to_be_visible()
+
+
+def test_a_backlog_shows_in_the_tally_and_on_the_card(page):
+    stage = StagePage(page, backlog().session).stage
+    expect(stage.locator(".meter .saving")).to_have_text(["S2no ack", "S3no ack"])
+    expect(stage.locator(".client .others")).to_have_text("5 more waiting")
 
 
 def test_a_fold_of_one_entry_does_not_read_as_a_range(page):

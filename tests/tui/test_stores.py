@@ -37,6 +37,14 @@ def test_the_tally_names_the_copies_whose_acknowledgments_are_lost():
     assert "S1 S3 (no ack yet)   1 of 3" in draw_meter(frame.tally[0], frame, 80).text
 
 
+def test_an_older_request_leaves_the_card_while_a_new_one_is_sent():
+    stage = stage_after("elect S2", "cut 2|13", "put S2 x=1", "run 50 ms", "put S2 x=2")
+    beat = stage.view().beat
+    assert [client.request for client in beat.before.clients] == ["put x=1"]
+    assert beat.before.client is None
+    assert beat.after.client.request == "put x=2"
+
+
 def test_a_retry_is_not_taken_for_the_lost_write():
     screen = screen_after(new_app(), *ELECTION, "K", *PUT, *COMMIT, *PUT, size=SMALL)
     card = [row[:15].strip() for row in screen.splitlines()[1:5]]

@@ -19,6 +19,7 @@ from learnetcd_tui.stage.logs import draw_entries, draw_logs
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.timing import duration_s
 from tests.sample_logs import (
+    backlog,
     puts,
     repair_beats,
     repaired_logs,
@@ -67,11 +68,22 @@ def test_each_index_is_readable_or_folded_unless_it_conflicts(room):
             assert texts == {index: max(11, width) for index, width in widths.whole.items()}
 
 
-def test_a_fold_has_a_check_mark_only_if_all_of_it_is_committed():
+def test_a_fold_says_how_far_it_is_committed():
     for member in (member for beat in repair_beats() for member in beat.after.members):
         for last in range(1, 11):
             text = fold_text(member, Column(1, last, 5, "fold"))
-            assert ("✓" in text) == (last <= member.commit_index)
+            committed = member.commit_index
+            assert text.endswith("✓") == (0 < min(last, member.last_index) <= committed)
+            is_partial = 0 < committed < last <= member.last_index and "✗" not in text
+            assert (text == f"✓ ≤{committed}") == is_partial
+
+
+def test_a_backlog_hides_neither_the_counted_entry_nor_the_last_committed_one():
+    frame = backlog().view().beat.after
+    header, leader, *_ = (line.text for line in draw_entries(frame, (), 56))
+    assert frame.tally[0].heading == "S1 counts copies of y=0"
+    assert header.split()[:4] == ["log", "1–3", "4", "5"]
+    assert "x=2 ✓ y=0" in " ".join(leader.split())
 
 
 def test_settled_entries_fold_only_when_room_runs_out():

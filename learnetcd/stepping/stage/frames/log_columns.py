@@ -66,6 +66,8 @@ def fit_columns(frame: Frame, named: Sequence[int], widths: Widths, room: int) -
     plan = _Plan(frame.last_index, widths, room)
     if not plan.show(newest, widths.readable):
         plan.show(conflicts[:1], widths.term)
+        if frame.stores and not conflicts:  # a conflict needs the room more
+            plan.show_each([*named[:2], *_commit_boundary(frame)], widths.least)
         plan.show(subject, widths.least)
         plan.split_after(difference - 1)
         plan.show([difference], widths.least)
@@ -89,6 +91,16 @@ def fit_columns(frame: Frame, named: Sequence[int], widths: Widths, room: int) -
         spare = room - sum(column.width for column in columns[1:])
         columns[0] = columns[0]._replace(width=max(columns[0].width, min(spare, widths.snapshot)))
     return columns
+
+
+def _commit_boundary(frame: Frame) -> list[int]:
+    """The entries that the tallies count, and the last committed one, which explains the stores."""
+    counted = [meter.index for meter in frame.meters if meter.kind == "commit"]
+    return [*counted, max(map(_last_committed, frame.members))]
+
+
+def _last_committed(member: Member) -> int:
+    return max(member.commit_index, member.marked_index)
 
 
 def _is_conflict(tiles: Sequence[Tile]) -> bool:
@@ -199,15 +211,22 @@ def named_indexes(frame: Frame, subjects: Collection[str], subject_index: int = 
 
 
 def fold_text(member: Member, fold: Column) -> str:
-    """What a member has in a fold: `… ✓` if it is all committed, `1–5` if its log ends inside."""
+    """What a member has in a fold.
+
+    `… ✓` if it is all committed, `✓ ≤3` if only up to entry 3, and `1–5` if its log ends inside.
+    """
     if member.last_index < fold.first:
         return ""
+    committed = _last_committed(member)
     if member.last_index < fold.last:
-        return fold._replace(last=member.last_index).heading
+        mark = "✓" if member.last_index <= committed else ""
+        return fold._replace(last=member.last_index).heading + mark
     if any(tile.conflicts for tile in member.log if tile.index <= fold.last):
         return "… ✗"
-    if fold.last <= max(member.commit_index, member.marked_index):
+    if fold.last <= committed:
         return "… ✓"
+    if fold.first <= committed:
+        return f"✓ ≤{committed}"
     return fold.heading if fold.first < fold.last == member.last_index else "…"
 
 

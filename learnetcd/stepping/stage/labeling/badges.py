@@ -40,7 +40,7 @@ class Pending:
     meter: str
     """The meter's heading, which says who counts what."""
     member: int
-    reason: Literal["saving", "coming"]
+    reason: Literal["saving", "coming", "no ack"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,7 +102,7 @@ def tag_of(frame: Frame, member: Member) -> Tag | None:
 
 
 def pending_in(frame: Frame, meter: Meter) -> list[Pending]:
-    """The members that are still saving, and then those whose reply is in flight."""
+    """The members that are still saving, those whose reply is in flight, and the silent ones."""
     pending = {id_: Pending(meter.heading, id_, "saving") for id_ in meter.saving}
     members = {member.id: member for member in frame.members}
     reply = REPLIES.get(meter.kind), meter.owner
@@ -122,17 +122,30 @@ def pending_in(frame: Frame, meter: Meter) -> list[Pending]:
         can_count = members[message.sender].role != "learner" and not frame.is_blocked(message)
         if is_open and is_current and can_count:
             pending[message.sender] = Pending(meter.heading, message.sender, "coming")
+    for id_ in _uncounted_holders(frame, meter):
+        pending.setdefault(id_, Pending(meter.heading, id_, "no ack"))
     return list(pending.values())
 
 
+def _uncounted_holders(frame: Frame, meter: Meter) -> list[int]:
+    """The voters with an open count's entry on disk. A scene's captions explain those."""
+    if meter.kind != "commit" or meter.reached or meter.group or not frame.stores:
+        return []
+    owner = next(member for member in frame.members if member.id == meter.owner)
+    voters = dict(owner.copies.voters).get(meter.group, ()) if owner.copies else ()
+    unheard = set(voters) - {owner.id, *meter.yes}
+    copies = ((one.id, one.tile_at(meter.index)) for one in frame.members if one.id in unheard)
+    return [id_ for id_, tile in copies if tile and (tile.term, tile.state) == (meter.term, "disk")]
+
+
 def pending_slots(frame: Frame, meter: Meter) -> list[Pending]:
-    """The pending members to draw. A long meter omits the replies, which the ring shows."""
+    """The pending members to draw. A scene's long meter omits the replies in the ring."""
     # In `split`, S3 has won term 2 while S2's vote is still in flight.
     if meter.reached:
         return []
     # The tally of `no-majority` would name three members as coming.
-    is_short = meter.slots <= SHORT_METER_SLOTS
-    return [one for one in pending_in(frame, meter) if is_short or one.reason == "saving"]
+    names_all = meter.slots <= SHORT_METER_SLOTS or (frame.stores and meter.kind == "commit")
+    return [one for one in pending_in(frame, meter) if names_all or one.reason == "saving"]
 
 
 def extra_votes(frame: Frame, meter: Meter) -> tuple[int, ...]:

@@ -177,7 +177,7 @@ def _across(first: PixelBox, last: PixelBox) -> PixelBox:
 
 
 def _draw_fold(words: str, box: PixelBox) -> Markup:
-    fill = colors.LIGHT["commit-receded" if "✓" in words else "entry-receded"]
+    fill = colors.LIGHT["commit-receded" if words.endswith("✓") else "entry-receded"]
     return Markup(draw_rectangle(box, CORNER_RADIUS, fill) + text(0, 0, words, DIM))
 
 

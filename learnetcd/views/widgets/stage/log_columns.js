@@ -139,6 +139,9 @@ export function fitColumns(frame, named, widths, room) {
   const plan = new Plan(frame.last_index, widths, room);
   if (!plan.show(newest, widths.readable)) {
     plan.show(conflicts.slice(0, 1), widths.term);
+    if (frame.stores && !conflicts.length) {
+      plan.showEach([...named.slice(0, 2), ...commitBoundary(frame)], widths.least);
+    }
     plan.show(subject, widths.least);
     plan.splitAfter(difference - 1);
     plan.show([difference], widths.least);
@@ -167,6 +170,17 @@ export function fitColumns(frame, named, widths, room) {
   }
   return columns;
 }
+
+/** The entries that the tallies count, and the last committed one, which explains the stores.
+ * @param {Frame} frame */
+function commitBoundary({ meters, members }) {
+  const counted = meters.filter(({ kind }) => kind === "commit").map(({ index }) => index);
+  return [...counted, Math.max(...members.map(lastCommitted))];
+}
+
+/** @param {Member} member */
+const lastCommitted = ({ log, commit_index }) =>
+  Math.max(commit_index, ...log.filter(({ state }) => state === "committed").map(({ index }) => index));
 
 /** @param {Tile[]} tiles */
 const isConflict = (tiles) => tiles.some((tile) => tile.conflicts || tile.term !== tiles[0].term);
@@ -252,14 +266,16 @@ class Plan {
 /** @param {{first: number, last: number}} column */
 export const headingOf = ({ first, last }) => (first === last ? String(first) : `${first}–${last}`);
 
-/** What a member has in a fold: `… ✓` if it is all committed, `1–5` if its log ends inside.
- * @type {(member: Member, fold: IndexRange) => string} */
-export function foldText({ log, last_index, commit_index }, { first, last }) {
+/** What a member has in a fold: `… ✓` if it is all committed, `✓ ≤3` if only up to entry 3,
+ * and `1–5` if its log ends inside. @type {(member: Member, fold: IndexRange) => string} */
+export function foldText(member, { first, last }) {
+  const { log, last_index } = member;
   if (last_index < first) return "";
-  if (last_index < last) return headingOf({ first, last: last_index });
+  const committed = lastCommitted(member);
+  if (last_index < last) return headingOf({ first, last: last_index }) + (last_index <= committed ? "✓" : "");
   if (log.some((tile) => tile.conflicts && tile.index <= last)) return "… ✗";
-  const isMarked = log.some((tile) => tile.state === "committed" && tile.index >= last);
-  if (isMarked || last <= commit_index) return "… ✓";
+  if (last <= committed) return "… ✓";
+  if (first <= committed) return `✓ ≤${committed}`;
   return first < last && last_index === last ? headingOf({ first, last }) : "…";
 }
 

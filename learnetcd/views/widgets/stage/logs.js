@@ -77,7 +77,7 @@ function fold(member, box) {
   const lines = member.log
     .filter(({ index }) => box.first <= index && index <= box.last)
     .map((entry) => `${entry.index}: ${entry.text}, term ${entry.term}`);
-  return shape("g", { ...attributes, class: words.includes("✓") ? "log-fold settled" : "log-fold" }, [
+  return shape("g", { ...attributes, class: words.endsWith("✓") ? "log-fold settled" : "log-fold" }, [
     outline,
     text(0, 0, words),
     shape("title", {}, [`folded: ${headingOf(box)}`, ...lines].join("\n")),
