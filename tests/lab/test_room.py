@@ -57,8 +57,8 @@ def test_the_browser_chooses_the_same_columns_as_python(page):
 def test_more_room_shows_more_entries(page):
     view = StagePage(page, stage_after("elect S1", *puts("S1", 12)).session)
     texts = view.stage.locator(".row.leads .tile > .code")
-    expect(texts).to_have_count(7)
-    view.press("Details")
+    expect(texts).to_have_text(["x=8", "x=9", "x=10", "x=11"])
+    page.set_viewport_size(CELL | {"width": 700})
     expect(texts).to_have_text(["x=10", "x=11"])
     expect(view.stage.locator(".row.leads .log-fold > text")).to_have_text(["… ✓"])
     expect(view.stage.get_by_text("1–11", exact=True)).to_be_visible()
