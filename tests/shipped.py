@@ -28,7 +28,6 @@ COVERING = (
     "all-crash",
     "quorum-read",
     "log-backtracking",
-    "all-crash",
     "lecture log-repair",
     "chapter 7: possible-logs",
     "chapter 7: two-truths",

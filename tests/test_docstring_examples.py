@@ -28,6 +28,12 @@ NOT_OURS = {
 QUOTED_PACKAGES = {"learnetcd.stepping.code_view.task_outline": "learnetcd.tiny"}
 """Modules whose examples show the functions of another package."""
 
+WRONG_ON_PURPOSE = (
+    "learnetcd.stepping.cluster.guesses.faults",
+    "learnetcd.stepping.cluster.guesses.requests",
+)
+"""Modules whose examples are students' guesses at methods that do not exist."""
+
 NAME = re.compile(r"(?<![\w/\\-])([A-Za-z_]\w*)(?=(\(|=\S|\.\w|`)?)")
 """A name, and what follows it if it is code."""
 
@@ -116,6 +122,7 @@ def test_docstrings_use_current_names(source: Source):
     problems = {
         f"{module}: {problem}"
         for module, docstrings in source.docstrings.items()
+        if module not in WRONG_ON_PURPOSE
         for docstring in docstrings
         for problem in source.problems(module, docstring)
     }

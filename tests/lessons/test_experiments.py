@@ -328,15 +328,15 @@ def test_a_compaction_keeps_the_files_size_and_a_large_value_overflows(results):
 
 def test_a_leader_survives_a_slow_apply_but_not_a_slow_wal(results):
     run = results(24)
-    put_ms, leader_read_ms, follower_read_ms = map(int, re.findall(r"(\d+) ms", run.printed(1)))
+    put_ms, leader_read_ms, follower_read_ms = map(int, re.findall(r"(\d+) ms", run.printed(3)))
     assert min(put_ms, leader_read_ms) > 2500
     assert follower_read_ms < 100
-    assert run.printed(1).endswith("same leader: True")
+    assert run.printed(3).endswith("same leader: True")
     assert run.tried("slow_wal").text.endswith("same leader: False")
 
 
 def test_each_member_saves_an_entry_in_one_ready_and_applies_it_in_a_later_one(results):
-    readies = results(24).printed(0).splitlines()
+    readies = results(24).printed(2).splitlines()
     for member in "S1", "S2":
         work = [line for line in readies if line.startswith(member) and "entry" in line]
         assert [re.findall(r"save|apply", line) for line in work] == [["save"], ["apply"]]

@@ -67,7 +67,8 @@ class User:
         self.bridge = BrowserBridge(self.session, self.opening)
         self.prompt, self.stage = self.bridge.controller.prompt, self.bridge.controller.stage
         own = scene.picture.partition(" ")[0]
-        self.picture = own if own not in ("", "raft") else self.random.choice(["store", "history"])
+        has_board = own not in ("", "raft", "logs")
+        self.picture = own if has_board else self.random.choice(["store", "history"])
         self.writes = []
         """Of this branch: the key, the ID of the request, and the API."""
         self.places = []

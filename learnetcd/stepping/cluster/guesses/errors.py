@@ -81,7 +81,7 @@ def with_advice(error: AttributeError, owner: object, name: str) -> AttributeErr
 
 
 def note_missing_unit(cluster: object, ms: int) -> None:
-    """In a notebook, point out that `run(5)` is not `sleep 5`. Its caller must be `run`."""
+    """In a notebook, say that `cluster.run(5)` is not `sleep 5`. Its caller must be `run`."""
     cell = notebook.running_cell()
     if cell and 0 < ms <= MAX_LIKELY_SECONDS:
         caller = sys._getframe(3)  # beyond `run` and its decorator

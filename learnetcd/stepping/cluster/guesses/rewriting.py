@@ -62,7 +62,7 @@ def rewrite(call: Call) -> list[Call]:
 
 
 def rewrite_typed_line(call: Call) -> list[Call]:
-    """The methods that do what `act("crash S1")` does, for a cluster that has no `act`."""
+    """The methods that do what `cluster.act("crash S1")` does, for a cluster without `act`."""
     line = " ".join(argument.word for argument in call.arguments)
     if not re.fullmatch(r"\w[\w |>./]*", line):
         return []  # flags, quotes and variables need the prompt
