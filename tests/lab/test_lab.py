@@ -70,7 +70,9 @@ def test_notebook_steps_simulated_and_live_clusters(lab: str, page: Page):
     prompt.fill("")
     stage.get_by_role("button", name="Details").click()
     stage.get_by_role("button", name="One message").click()
-    expect(stage.get_by_role("tabpanel")).to_contain_text("vote?")
+    expect(
+        stage.get_by_role("tabpanel").get_by_role("button", name="S2 to S1: vote?")
+    ).to_be_attached()
 
     # What another cell does moves the same picture.
     run_cell(page, 1)
@@ -160,7 +162,8 @@ def test_a_put_is_followed_to_the_store_on_a_laptops_screen(lab: str, page: Page
         save_screenshot(page, f"put {text}")
 
     stage.get_by_role("button", name="Details").click()
-    see("put x=1")
+    expect(panel.get_by_role("button", name="You to S2: put x=1")).to_be_attached()
+    see("You")
     stage.get_by_role("tab", name="More").click()
     panel.get_by_role("button", name="Clients").click()
     see("curl")

@@ -42,11 +42,11 @@ def test_figure_7_and_its_verdicts_are_whole_on_the_smallest_terminal():
 
 
 @pytest.mark.parametrize("members", [3, 7])
-def test_the_diagram_has_the_last_eight_entries_below_it_on_a_large_terminal(members):
+def test_the_diagram_has_the_last_six_entries_and_the_stores_below_it_on_a_large_terminal(members):
     session = Session.open(members=members)
     for line in ["elect S1", *(f"put S1 k{number}=v" for number in range(8))]:
         session.act(line)
     lines = screen_after(Application(Controller(session), animates=False)).splitlines()
     header = next(line.split() for line in lines if line.startswith(" log "))
-    assert {*"12345678", "commit", "match", "next"} <= set(header)
+    assert {*"345678", "store", "commit", "match", "next"} <= set(header)
     assert any(all(f"k{number}=" in line for number in range(3, 8)) for line in lines)

@@ -55,7 +55,8 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     # A tab and a single step wait for Python.
     cluster.get_by_role("button", name="Details").click()
     cluster.get_by_role("button", name="One message").click()
-    expect(cluster.get_by_role("tabpanel")).to_contain_text("vote?", timeout=PYTHON_MS)
+    arrow = cluster.get_by_role("tabpanel").get_by_role("button", name="S2 to S1: vote?")
+    expect(arrow).to_be_attached(timeout=PYTHON_MS)
     expect(page.locator(bench.LIVE_SELECTOR)).to_be_visible()
     page.keyboard.type("2K")
     expect(cluster.get_by_role("button", name="S2, crashed, term 1")).to_be_visible()

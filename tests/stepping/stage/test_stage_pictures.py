@@ -31,11 +31,11 @@ def test_a_leaders_votes_are_shown_only_in_the_step_of_its_election():
     assert counts(first_beat(stage, "crash").before) == []
 
 
-def test_committed_entries_keep_their_check_marks_through_a_crash_and_a_restart():
+def test_committed_entries_keep_their_check_marks_through_a_crash_until_the_restart():
     lines = "elect S1", "put S1 x=1", "settle", "put S1 x=2", "step 1", "crash S1"
-    for frame in (frame_after(*lines), frame_after(*lines, "restart S1")):
+    for frame, known in (frame_after(*lines), ["x=1"]), (frame_after(*lines, "restart S1"), []):
         committed = [tile.text for tile in frame.members[0].log if tile.state == "committed"]
-        assert committed == ["x=1"]
+        assert committed == known
 
 
 def test_two_leaders_of_one_term_both_show_their_votes():

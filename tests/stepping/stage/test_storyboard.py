@@ -263,7 +263,7 @@ def test_another_run_with_the_name_of_a_library_scene_does_not_get_its_captions(
 
 def test_a_scene_without_a_storyboard_has_computed_captions():
     text = f"{HEADER}put S1 x=1\nsettle"
-    assert storyboard(text) == Storyboard()
+    assert storyboard(text) == Storyboard(shows_stores=False)
     assert captions(stage_of(text))[:2] == [
         "S1 is the leader of term 1.",
         "A client sends put x=1 to S1, which appends it to its log.",
