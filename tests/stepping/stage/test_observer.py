@@ -5,6 +5,7 @@ from collections import Counter
 
 import pytest
 
+from learnetcd import Cluster
 from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.session.ground_truth import GroundTruth
@@ -165,3 +166,11 @@ def test_a_scene_has_stores_and_needs_only_if_it_asks(header, is_shown, tmp_path
 
 def test_the_frame_of_attached_servers_has_no_stores():
     assert frame_from_view(stage_after().session.view()).stores is None
+
+
+def test_a_still_wraps_a_long_key_instead_of_cutting_off_its_value():
+    cluster = Cluster(3, seed=1)
+    cluster.put("greeting", "hello")
+    cluster.run(seconds=1)
+    assert "greeting=h…" not in cluster.draw("stage").svg
+    assert cluster.draw("stage").svg.count(">hello<") >= 3

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from learnetcd.stepping.labels import fit_label
+from learnetcd.stepping.labels import wrap_label
 from learnetcd.stepping.stage.stores import StoreRow, Stores
 from learnetcd.views.figures.stage.colors import DIM, FAULT, GROUND, INK, WHITE, WIRE
 from learnetcd.views.figures.stage.stage_layout import (
@@ -50,14 +50,18 @@ def _draw_store(row: StoreRow, widths: Mapping[int, int], stores: Stores, box: P
     is_current = row.state == "current"
     fill, outline = (WHITE, WIRE) if is_current else (GROUND, FAULT)
     parts = [draw_rectangle(box, CORNER_RADIUS, fill, outline)]
-    offset = min(ROW_HEIGHT, box.height / 2 - 1) / 2 if row.cells and row.notes else 0
+    pitch = min(ROW_HEIGHT, box.height / 2 - 1)
+    offset = pitch / 2 if row.cells and row.notes else 0
+    max_lines = 1 if row.notes else 2
     if row.cells:
         left = (1 - len(widths) - sum(widths.values())) / 2
         for position, width in widths.items():
-            words = fit_label(row.cells[position], width, stores.cells_at(position))
+            lines = wrap_label(row.cells[position], width, max_lines, stores.cells_at(position))
             ink = FAULT if row.stale[position] else INK
             x = (left + width / 2) * CHARACTER_WIDTH
-            parts.append(text(x, -offset, words, ink, font_family=MONO))
+            top = -offset - pitch * (len(lines) - 1) / 2
+            for number, words in enumerate(lines):
+                parts.append(text(x, top + pitch * number, words, ink, font_family=MONO))
             left += width + 1
     if row.notes:
         parts.append(text(0, offset, ", ".join(row.notes), DIM if is_current else FAULT))
