@@ -9,6 +9,7 @@ from tests.advice.tls_cluster import HEALTH, REPLACING, RESTORING
 from tests.waiting import wait_until
 
 RECOVERING = "Recovering lost members"
+UNDOING = "Undoing a deletion"
 
 
 def at(number, command):
@@ -47,7 +48,7 @@ def test_a_survivor_starts_a_new_cluster_and_must_not_keep_the_flag(cluster):
     cluster.turn_on_authentication()
     cluster.stop(2, 3)
     assert '"revision":2' in cluster.operator.run(
-        at(1, span("errors", RECOVERING, "etcdctl endpoint"))
+        at(1, span("errors", RECOVERING, "etcdctl endpoint status"))
     )
     cluster.stop(1)
     cluster.members[1].start(force)
@@ -73,8 +74,8 @@ def test_a_stopped_members_database_can_be_restored_and_undoes_a_later_deletion(
     cluster.stop(1)
     cluster.operator.repeat("etcdctl --endpoints $S2 del greeting")
     cluster.stop(2, 3)
-    cluster.operator.run(f"cp s1.etcd/{span('errors', RECOVERING, 'member/snap/db')} backup.db")
-    skip = span("errors", RECOVERING, "--skip-hash-check")
+    cluster.operator.run(f"cp s1.etcd/{span('errors', UNDOING, 'member/snap/db')} backup.db")
+    skip = span("errors", UNDOING, "--skip-hash-check")
     for member in cluster.members.values():
         member.run(restore.replace("restore backup.db", f"restore backup.db {skip}"))
     cluster.start(1, 2, 3)
