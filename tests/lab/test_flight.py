@@ -137,7 +137,7 @@ def test_a_commit_and_a_response_stay_with_their_dimmed_captions(page):
     page.clock.run_for(100)
     expect(user.caption).to_contain_text("responds to you: OK")
     expect(user.stage.locator(".client[data-subject]")).to_contain_text("OK")
-    assert user.stage.locator(".message text").all_text_contents() == ["commit 2"] * 2
+    assert user.stage.locator(".message text").all_text_contents() == ["commit x=1"] * 2
     for label in user.stage.locator(":is(.message, .tile, .client) > text").all():
         expect(label).to_have_css("transition-duration", "0s")
     page.clock.fast_forward(5000)

@@ -360,7 +360,7 @@ def test_an_arrow_that_ends_at_a_wall_names_a_distant_receiver(sides):
 def test_pending_messages_keep_their_order_on_a_link():
     stage = played(7, "put S2 x=1", 2, "put S2 x=2")
     rows = rows_of(stage, (100, 40))
-    assert positions(rows, "╌ commit 2 ╌") < positions(rows, "╌ x=2 ╌")
+    assert positions(rows, "╌ commit x=1 ╌") < positions(rows, "╌ x=2 ╌")
 
 
 def test_a_crash_says_which_request_gets_no_response():

@@ -48,4 +48,4 @@ def test_an_older_request_leaves_the_card_while_a_new_one_is_sent():
 def test_a_retry_is_not_taken_for_the_lost_write():
     screen = screen_after(new_app(), *ELECTION, "K", *PUT, *COMMIT, *PUT, size=SMALL)
     card = [row[:15].strip() for row in screen.splitlines()[1:5]]
-    assert card == ["You", "put x=2", "2 waiting…", "(1 other lost)"]
+    assert card == ["You, 2 waiting", "put x=2", "waiting…", "for a majority"]

@@ -145,7 +145,7 @@ def test_without_a_diagram_a_commit_shows_the_acknowledgment_that_caused_it():
     keys = "→15 3K →5 1K →2 C 2|13 enter →5 3U →9 H →4 3P name=bob enter →7"
     screen = screen_of(43, keys, SMALL)
     assert "S2's acknowledgment makes a majority" in screen
-    assert "S3 gets ack 2 from S2" in screen
+    assert "S3 gets ack no-op from S2" in screen
 
 
 def test_several_entries_that_end_in_a_read_are_named_by_its_index():

@@ -68,14 +68,31 @@ def test_each_index_is_readable_or_folded_unless_it_conflicts(room):
             assert texts == {index: max(11, width) for index, width in widths.whole.items()}
 
 
-def test_a_fold_says_how_far_it_is_committed():
+def test_a_fold_says_whether_it_is_committed():
     for member in (member for beat in repair_beats() for member in beat.after.members):
         for last in range(1, 11):
             text = fold_text(member, Column(1, last, 5, "fold"))
             committed = member.commit_index
             assert text.endswith("✓") == (0 < min(last, member.last_index) <= committed)
-            is_partial = 0 < committed < last <= member.last_index and "✗" not in text
-            assert (text == f"✓ ≤{committed}") == is_partial
+            assert text.startswith("…") == (last <= member.last_index)
+
+
+def test_an_election_shows_the_last_entry_of_each_voter():
+    commands = "elect S3", *puts("S3", 4), "cut 12|3", *puts("S3", 4, "y"), "crash S3"
+    stage = stage_after(*commands, "time out S1")
+    _, first, second, _ = (row.partition("│")[0] for row in rows_of(Player(stage).state(), 80))
+    assert "x=3" in first
+    assert "x=3" in second
+
+
+@pytest.mark.parametrize("waiting", range(2, 7))
+def test_the_stores_fold_no_single_entry_between_visible_ones(waiting):
+    stage = stage_after("elect S3", *puts("S3", 3), "cut 12|3", *puts("S3", waiting, "y"))
+    header, *rows = rows_of(Player(stage).state(), 80)
+    leader = next(row for row in rows if "★" in row)
+    assert "store" in header
+    folds = [cell for cell in header.split()[2:] if "–" in cell]
+    assert leader.partition("t1")[2].count("…") == len(folds)
 
 
 def test_a_backlog_hides_neither_the_counted_entry_nor_the_last_committed_one():

@@ -174,3 +174,13 @@ def test_a_still_wraps_a_long_key_instead_of_cutting_off_its_value():
     cluster.run(seconds=1)
     assert "greeting=h…" not in cluster.draw("stage").svg
     assert cluster.draw("stage").svg.count(">hello<") >= 3
+
+
+@pytest.mark.parametrize("writes", [1, 12])
+def test_the_plain_picture_has_stores_beside_short_and_long_logs(writes):
+    cluster = Cluster(3, seed=1)
+    cluster["S3"].crash()
+    for number in range(writes):
+        cluster.put("x", str(number))
+    svg = cluster.draw().svg
+    assert svg.count(">store<") == svg.count(">memory erased<") == 1

@@ -46,8 +46,8 @@ def assert_acknowledgments_follow_saves(moment):
     for item in moment.beat.occurrences:
         match item:
             case Transit(phase="sent", kind="ack") if item.label != "ack":
-                index = acknowledged[item.sender] = int(item.label.removeprefix("ack "))
-                assert index <= moment.states[frame.name(item.sender)].durable.last_index, item
+                index = acknowledged[item.sender] = item.content.log_index
+                assert 0 < index <= moment.states[frame.name(item.sender)].durable.last_index, item
             case Change(kind="saved") if item.indexes:
                 assert acknowledged.get(item.party, 0) < item.indexes[0], item
 

@@ -173,3 +173,13 @@ def test_a_failed_swap_changes_no_key_and_a_delete_notifies_the_watcher():
     play_until(run, "S2 notifies the watcher: delete x.")
     assert run.moment.beat.after.members[1].log[-1].text == "-x"
     assert not any("applies x=9" in beat.caption for beat in run.beats())
+
+
+def test_an_acknowledgment_names_its_entry_until_it_arrives():
+    run = open_run()
+    play_until(run, "commits")
+    act(run, f"Write to S{run.moment.beat.focus[0]}", "x=1")
+    play_until(run, "commits x=1")
+    flights = [flight for beat in run.beats() for flight in beat.flights]
+    assert ("ack x=1", "arrives") in {(one.message.label, one.fate) for one in flights}
+    assert not any(one.fate == "lost" for one in flights)

@@ -56,7 +56,7 @@ def test_a_cluster_draws_the_players_picture_with_whole_entries():
     cluster = Cluster(3)
     cluster.put("color", "green")
     figure = cluster.draw()
-    assert svg_texts(figure.svg).count("color=green") == 3
+    assert svg_texts(figure.svg).count("color=green") == 4  # three logs, and the leader's store
     assert "✓ OK" in svg_texts(figure.svg)
     assert "2 color=green t1" in figure.text
 
@@ -67,7 +67,9 @@ def test_a_drawing_grows_to_show_twelve_entries_at_full_size(key, count):
     for number in range(count):
         cluster.put(key, str(number))
     svg = cluster.draw().svg
-    assert all(svg_texts(svg).count(f"{key}={number}") == 3 for number in range(count))
+    texts = svg_texts(svg)
+    logs = texts[: texts.index("store")]
+    assert all(logs.count(f"{key}={number}") == 3 for number in range(count))
     root = ElementTree.fromstring(svg)
     assert root.get("viewBox").split()[2] == root.get("width")
 

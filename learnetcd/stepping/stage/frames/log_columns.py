@@ -53,6 +53,32 @@ class Widths(NamedTuple):
 
 def fit_columns(frame: Frame, named: Sequence[int], widths: Widths, room: int) -> list[Column]:
     """Give the room to what matters most, starting with the caption's `named_indexes`."""
+    columns = _fit(frame, named, widths, room, explains_stores=True)
+    if frame.stores and count_gaps(columns):
+        plain = _fit(frame, named, widths, room, explains_stores=False)
+        return min(columns, plain, key=count_gaps)
+    return columns
+
+
+def count_gaps(columns: Sequence[Column]) -> int:
+    """How many single entries are folded between two visible ones."""
+    return sum(
+        middle.kind == "fold" and middle.first == middle.last
+        for left, middle, right in zip(columns, columns[1:], columns[2:], strict=False)
+        if "fold" not in (left.kind, right.kind)
+    )
+
+
+def compared_indexes(frame: Frame) -> list[int]:
+    """During an election, the last index of each running member, which decides its vote."""
+    if not any(member.status in ("candidate", "pre-vote") for member in frame.members):
+        return []
+    return [member.last_index for member in frame.members if member.up]
+
+
+def _fit(
+    frame: Frame, named: Sequence[int], widths: Widths, room: int, *, explains_stores: bool
+) -> list[Column]:
     newest = sorted(widths.whole, reverse=True)
     tiles = tiles_by_index(frame)
     conflicts = [index for index in sorted(tiles) if _is_conflict(tiles[index])]
@@ -67,7 +93,12 @@ def fit_columns(frame: Frame, named: Sequence[int], widths: Widths, room: int) -
     if not plan.show(newest, widths.readable):
         plan.show(conflicts[:1], widths.term)
         if frame.stores and not conflicts:  # a conflict needs the room more
-            plan.show_each([*named[:2], *_commit_boundary(frame)], widths.least)
+            counted = [meter.index for meter in frame.meters if meter.kind == "commit"]
+            plan.show_each([*named[:2], *compared_indexes(frame), *counted], widths.least)
+            committed = max(map(_last_committed, frame.members))
+            plan.split_after(committed)
+            if explains_stores:
+                plan.show([committed], widths.least)
         plan.show(subject, widths.least)
         plan.split_after(difference - 1)
         plan.show([difference], widths.least)
@@ -91,12 +122,6 @@ def fit_columns(frame: Frame, named: Sequence[int], widths: Widths, room: int) -
         spare = room - sum(column.width for column in columns[1:])
         columns[0] = columns[0]._replace(width=max(columns[0].width, min(spare, widths.snapshot)))
     return columns
-
-
-def _commit_boundary(frame: Frame) -> list[int]:
-    """The entries that the tallies count, and the last committed one, which explains the stores."""
-    counted = [meter.index for meter in frame.meters if meter.kind == "commit"]
-    return [*counted, max(map(_last_committed, frame.members))]
 
 
 def _last_committed(member: Member) -> int:
@@ -211,10 +236,7 @@ def named_indexes(frame: Frame, subjects: Collection[str], subject_index: int = 
 
 
 def fold_text(member: Member, fold: Column) -> str:
-    """What a member has in a fold.
-
-    `… ✓` if it is all committed, `✓ ≤3` if only up to entry 3, and `1–5` if its log ends inside.
-    """
+    """What a member has in a fold: `… ✓` if it is all committed, `1–5` if its log ends inside."""
     if member.last_index < fold.first:
         return ""
     committed = _last_committed(member)
@@ -223,11 +245,7 @@ def fold_text(member: Member, fold: Column) -> str:
         return fold._replace(last=member.last_index).heading + mark
     if any(tile.conflicts for tile in member.log if tile.index <= fold.last):
         return "… ✗"
-    if fold.last <= committed:
-        return "… ✓"
-    if fold.first <= committed:
-        return f"✓ ≤{committed}"
-    return fold.heading if fold.first < fold.last == member.last_index else "…"
+    return "… ✓" if fold.last <= committed else "…"
 
 
 def compacted_columns(member: Member, frame: Frame, columns: Iterable[Column]) -> list[Column]:

@@ -128,7 +128,10 @@ class TinyMessage:
 
     def drop(self) -> None:
         """Lose the message."""
-        if self._message not in self._cluster._run.moment.beat.after.messages:
+        messages = self._cluster._run.moment.beat.after.messages
+        if (self._message.id, self._message.detail) not in {
+            (one.id, one.detail) for one in messages
+        }:
             raise UserError("That message is no longer in flight.")
         self._cluster._perform(Command("drop", message=self._message.id))
 

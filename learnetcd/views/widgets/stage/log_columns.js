@@ -127,6 +127,29 @@ export function namedIndexes({ after: frame, subjects = [], subject_index = 0 })
 /** Give the room to what matters most.
  * @type {(frame: Frame, named: number[], widths: Widths, room: number) => IndexRange[]} */
 export function fitColumns(frame, named, widths, room) {
+  const columns = fit(frame, named, widths, room, true);
+  if (!frame.stores || !countGaps(columns)) return columns;
+  const plain = fit(frame, named, widths, room, false);
+  return countGaps(plain) < countGaps(columns) ? plain : columns;
+}
+
+/** How many single entries are folded between two visible ones. @param {IndexRange[]} columns */
+function countGaps(columns) {
+  const isVisible = columns.map(({ kind }) => kind !== "fold");
+  return columns.filter(
+    ({ first, last }, at) => first === last && !isVisible[at] && isVisible[at - 1] && isVisible[at + 1],
+  ).length;
+}
+
+/** During an election, the last index of each running member, which decides its vote.
+ * @param {Frame} frame */
+function comparedIndexes({ members }) {
+  if (!members.some(({ status }) => status === "candidate" || status === "pre-vote")) return [];
+  return members.filter(({ up }) => up).map(({ last_index }) => last_index);
+}
+
+/** @type {(frame: Frame, named: number[], widths: Widths, room: number, explainsStores: boolean) => IndexRange[]} */
+function fit(frame, named, widths, room, explainsStores) {
   const newest = ascending(widths.whole.keys()).reverse();
   const conflicts = ascending(newest).filter((index) => isConflict(tilesAt(frame, index)));
   const unsettled = newest.filter((index) => tilesAt(frame, index).some((one) => one.state !== "committed"));
@@ -140,7 +163,11 @@ export function fitColumns(frame, named, widths, room) {
   if (!plan.show(newest, widths.readable)) {
     plan.show(conflicts.slice(0, 1), widths.term);
     if (frame.stores && !conflicts.length) {
-      plan.showEach([...named.slice(0, 2), ...commitBoundary(frame)], widths.least);
+      const counted = frame.meters.filter(({ kind }) => kind === "commit").map(({ index }) => index);
+      plan.showEach([...named.slice(0, 2), ...comparedIndexes(frame), ...counted], widths.least);
+      const committed = Math.max(...frame.members.map(lastCommitted));
+      plan.splitAfter(committed);
+      if (explainsStores) plan.show([committed], widths.least);
     }
     plan.show(subject, widths.least);
     plan.splitAfter(difference - 1);
@@ -169,13 +196,6 @@ export function fitColumns(frame, named, widths, room) {
     columns[0].width = Math.max(columns[0].width, Math.min(spare, widths.snapshot));
   }
   return columns;
-}
-
-/** The entries that the tallies count, and the last committed one, which explains the stores.
- * @param {Frame} frame */
-function commitBoundary({ meters, members }) {
-  const counted = meters.filter(({ kind }) => kind === "commit").map(({ index }) => index);
-  return [...counted, Math.max(...members.map(lastCommitted))];
 }
 
 /** @param {Member} member */
@@ -266,17 +286,15 @@ class Plan {
 /** @param {{first: number, last: number}} column */
 export const headingOf = ({ first, last }) => (first === last ? String(first) : `${first}–${last}`);
 
-/** What a member has in a fold: `… ✓` if it is all committed, `✓ ≤3` if only up to entry 3,
- * and `1–5` if its log ends inside. @type {(member: Member, fold: IndexRange) => string} */
+/** What a member has in a fold: `… ✓` if it is all committed, `1–5` if its log ends inside.
+ * @type {(member: Member, fold: IndexRange) => string} */
 export function foldText(member, { first, last }) {
   const { log, last_index } = member;
   if (last_index < first) return "";
   const committed = lastCommitted(member);
   if (last_index < last) return headingOf({ first, last: last_index }) + (last_index <= committed ? "✓" : "");
   if (log.some((tile) => tile.conflicts && tile.index <= last)) return "… ✗";
-  if (last <= committed) return "… ✓";
-  if (first <= committed) return `✓ ≤${committed}`;
-  return first < last && last_index === last ? headingOf({ first, last }) : "…";
+  return last <= committed ? "… ✓" : "…";
 }
 
 /** The index up to which a member has only its snapshot. @type {(member: Member, frame: Frame) => number} */

@@ -94,6 +94,8 @@ const withText = (message, frame) => ({
 
 /** @type {(message: Message & {copies?: number}, isBrief: boolean, most?: number) => string} */
 function labelOf({ label, copies }, isBrief, most = LABEL) {
+  // `ack x=2 ×2` would read as arithmetic.
+  if (copies && /^ack .*=/.test(label)) return fitted(label.replace("ack", `${copies} acks:`), most);
   const count = copies ? ` ×${copies}` : "";
   const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL) - 7 * count.length;
   return fitted(label, room) + count;
