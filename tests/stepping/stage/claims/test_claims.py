@@ -1,5 +1,7 @@
 """What the views say about generated runs is true, and the check notices when it is not."""
 
+from dataclasses import replace
+
 import pytest
 
 from learnetcd.stepping.session import stale_reads
@@ -11,6 +13,7 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.captions import elections, messages, replication
 from learnetcd.stepping.stage.diagram import packing, rows
 from learnetcd.stepping.stage.memory import Memory
+from learnetcd.stepping.stage.pictures.disk import DiskDrawing
 from learnetcd_lectures.catalogue import lecture_names
 from tests.lectures.helpers import rehearsed_lecture
 from tests.shipped import drawn_scenes
@@ -128,6 +131,12 @@ def applied_by_a_running_member(truth, count):
 IS_RULED_OUT = GroundTruth.is_ruled_out
 EARLIER_RESPONSES = stale_reads._earlier_responses
 
+
+def colored_by_the_truth(drawing, row, entry, entry_tile=DiskDrawing._entry_tile):
+    tone = "good" if drawing._was_committed(entry) else "active"
+    return replace(entry_tile(drawing, row, entry), tone=tone)
+
+
 FAULTS = {
     "will be overwritten": (GroundTruth, "is_ruled_out", differs_from_the_running_leader),
     "why uncommitted": (GroundTruth, "_was_committed", known_to_a_running_member),
@@ -137,7 +146,7 @@ FAULTS = {
     "caption held-back": (replication, "_status", lambda world, member, index: None),
     "news two-leaders": (elections, "_other_leaders", lambda world, leader: []),
     "store values": (Memory, "_furthest_after", lambda memory, span: None),
-    "disk committed": (GroundTruth, "_was_committed", known_to_a_running_member),
+    "disk committed": (DiskDrawing, "_entry_tile", colored_by_the_truth),
     "history effect": (GroundTruth, "latest_committed", applied_by_a_running_member),
 }
 """By the kind of claim that the fault makes false."""
