@@ -30,7 +30,7 @@ CONDITIONS = {
     "As the leader, count": "self.log.term_at(index) == self.term",
     "As a follower": "min(request.commit_index, index)",
     "At a restart": "record.term, record.voted_for",
-    "Sync your term": "await self.save_records() self.send_messages()",
+    "Sync a vote": "await self.save_records() self.send_messages()",
     "As the leader, rely": "await self.save_records() self.send_messages() self.apply_committed()",
 }
 """The tiny edition's code for each rule, by the rule's first words."""
