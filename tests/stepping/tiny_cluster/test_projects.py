@@ -1,6 +1,7 @@
 """Each project's scenario passes correct designs, and explains what is wrong with the others."""
 
 import shlex
+from dataclasses import replace
 
 import pytest
 
@@ -117,7 +118,9 @@ def test_a_run_that_nobody_watches_takes_the_same_steps(tmp_path):
         run = TinyRun(sources, seed=1, recorder=recorder)
         verdict = Trial(*find_scenarios("ttl-expiry"), run).finish()
         steps = [(one.command, one.states, one.beat.kind) for one in run.moments]
-        results.append((verdict, steps, [beat.after.messages for beat in run.beats()]))
+        # Only a run that is drawn names the entry in a label. The detail has the whole message.
+        messages = [[replace(one, label="") for one in beat.after.messages] for beat in run.beats()]
+        results.append((verdict, steps, messages))
     assert results[0] == results[1]
 
 
