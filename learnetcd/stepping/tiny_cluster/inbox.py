@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
@@ -58,13 +59,17 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
     def _request_of(self, item: object) -> Request | None:
         if not isinstance(item, str):
             return None
-        # A read that skips the log keeps waiting without a command, while writes pass it.
         label = Label(command_text(item))
+        requests = self._machine.world.requests
+        own = [one for one in requests if one.name == self._machine.name and not one.command]
+        # A new request can overtake one that waited for a leader, and a command stays in the inbox
+        # after its request has timed out. The order decides only if the command names no request.
+        named = [request for request in own if _is_command_of(request, label)]
+        waiting = [one for one in named or own if one.response.state == "waiting"]
+        # A read that skips the log keeps waiting without a command, while writes pass it.
         is_write = bool(label.key) and label.verb != "get"
-        for request in self._machine.world.requests:
-            is_new = request.response.state == "waiting" and not request.command
-            needs_log = request.method != "GET" or (request.is_quorum_read and not is_write)
-            if is_new and needs_log and request.name == self._machine.name:
+        for request in waiting:
+            if request.method != "GET" or (request.is_quorum_read and not is_write):
                 request.command = item
                 return request
         return None
@@ -81,6 +86,12 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
     async def aclose(self) -> None:
         """Close the channel."""
         await self._inputs.aclose()
+
+
+def _is_command_of(request: Request, command: Label) -> bool:
+    """Whether a command's label has the verb, the key and the value of a request."""
+    fields = ["", request.verb, request.key, request.value]
+    return command.without_options == command_text(json.dumps(fields))
 
 
 def describe_stuck_loop(states: Iterable[State], now_ms: int) -> str:
