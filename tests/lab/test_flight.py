@@ -1,5 +1,6 @@
 """In the player, the words wait for the picture, and Play has the race in every kind of run."""
 
+import re
 from math import dist
 
 import pytest
@@ -150,19 +151,49 @@ def test_the_caption_of_an_idle_cluster_goes_when_something_happens(page):
     page.clock.fast_forward(5000)
     assert page.evaluate("document.querySelector('.past')") is None
     user.type("P", "Enter")
-    expect(user.caption).to_have_css("opacity", "0")
+    expect(user.caption).to_have_text("The request put x=1 is on its way to S2.")
+    expect(user.caption).not_to_have_css("opacity", "0")
     page.clock.fast_forward(5000)
     expect(user.caption).to_contain_text("You send put")
     expect(user.caption).to_have_css("opacity", "1")
 
 
-def test_a_put_during_play_blanks_the_caption_of_heartbeats_in_flight(page):
+def test_a_put_during_play_replaces_the_caption_of_heartbeats_in_flight(page):
     user = open_with_still_clock(page, Session(new_cluster()))
     user.type(*["ArrowRight"] * 6)
     page.clock.fast_forward(5000)
     user.type(" ", "P", "Enter")
-    assert "Heartbeats from S2" in user.caption.text_content()
-    expect(user.caption).to_have_css("opacity", "0")
+    expect(user.caption).to_have_text("The request put x=1 is on its way to S2.")
+
+
+def test_the_request_on_the_card_is_never_listed_among_the_others(page):
+    user = open_with_still_clock(page, Session(new_cluster()))
+    press_and_finish(user, *["ArrowRight"] * 6, *["P", "Enter"] * 3)
+    read = """stage => [".client .code", ".log-remark"].map(
+      (part) => [...stage.querySelectorAll(part)].map((one) => one.textContent).join(" "))"""
+    listed = set()
+    for _ in range(6):
+        user.type("ArrowRight")
+        for _ in range(8):
+            page.clock.run_for(250)
+            card, remarks = user.stage.evaluate(read)
+            if others := re.search(r"also waiting: (x=\d(, x=\d)*)", remarks):
+                assert card.removeprefix("put ") not in others[1]
+                listed.add(others[1])
+    assert len(listed) > 1
+
+
+def test_play_leaves_unrelated_messages_out_of_a_crowded_ring_until_it_pauses(page):
+    user = open_with_still_clock(page, Session(new_cluster()))
+    press_and_finish(user, *["ArrowRight"] * 6)
+    for _ in range(4):
+        press_and_finish(user, "P", "Enter")
+    user.type(" ")
+    page.clock.run_for(1500)
+    messages = user.stage.locator(".message")
+    playing = messages.count()
+    user.type(" ")
+    assert 0 < playing < messages.count()
 
 
 def test_a_message_beside_a_lost_one_flies_until_it_has_its_effect(page):

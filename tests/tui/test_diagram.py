@@ -60,6 +60,22 @@ def positions(rows, *texts):
     return [max(y for y, row in enumerate(rows) if text in row) for text in texts]
 
 
+def test_no_log_has_an_entry_while_its_broadcast_is_still_on_the_way():
+    stage = played(7, "put S2 y=1", "settle", "cut 1|23", "put S2 x=0", "settle", "heal", 3)
+    stage.session.act("put S2 x=1")
+    seconds = duration_s(stage.next().beat)
+    holders = set()
+    for tenth in range(int(10 * seconds)):
+        state = replace(Player(stage).state(), elapsed_s=tenth / 10)
+        members = state.frame.members[::2]
+        holder = tuple(any(tile.text == "x=1" for tile in one.log) for one in members)
+        holders.add(holder)
+        if any(holder):
+            rows = [line.text for line in draw_picture(state, 80, 30)]
+            assert any(re.search("│◀─+ x=1 ─+●─+ x=1 ─+▶│", row) for row in rows)
+    assert (False, True) in holders  # the copies take effect in different hops
+
+
 def test_a_write_reads_from_top_to_bottom():
     rows = rows_of(played(7, "put S2 x=1", 2), (100, 30))
     order = positions(rows, "─ put x=1 ─", "─ x=1 ─", "saves x=1", "─ ack x=1 ─", "✓ commits x=1")
@@ -143,7 +159,7 @@ def test_the_lanes_are_out_of_order_only_during_a_partition(edition):
             run.perform(Command(verb))
     assert lane_names(run) == ["S1", "S2", "S3"]
     run.seek([stop.kind for stop in run.view().stops].index("heal"))
-    assert any("healed (the members are back in order)" in row for row in rows_of(run))
+    assert any("healed (the members are drawn in order again)" in row for row in rows_of(run))
     run.back()
     assert lane_names(run) == ["S2", "S1", "S3"]
     assert any("S2 | S1 S3 (S2 is now drawn on the left)" in row for row in rows_of(run))
@@ -347,8 +363,8 @@ def test_a_long_note_covers_no_other_lifeline():
 
 def test_lost_heartbeats_fold_while_a_read_waits():
     rows = rows_of(played(7, "partition 2|13", "v3 get S2 x", 2), (120, 60))
-    assert any("? ×" in row for row in rows)
-    assert sum("♥ leader?" in row for row in rows) <= 5
+    assert any("♥ ×" in row for row in rows)
+    assert 0 < sum("still leader?" in row for row in rows) <= 2
 
 
 @pytest.mark.parametrize("sides", ["3|12", "1|23"])
@@ -414,7 +430,7 @@ def test_the_tiny_edition_names_overlapping_requests_and_counts_their_entries():
     play_until(run, "Only heartbeats")
     text = "\n".join(rows_of(run, (160, 90)))
     assert "(to put x=1)" in text
-    assert "─ 2 entries ─" in text
+    assert "─ entries 2–3 ─" in text
     assert "busy: queues it" in text
 
 

@@ -132,8 +132,41 @@ def test_the_caption_of_an_idle_cluster_goes_when_something_happens():
         await user.type("P", "enter")
         assert user.app.state.is_in_flight
         assert "Nothing more will happen" not in user.screen
+        assert "The request put x=1 is on its way to S2." in user.screen
 
     use(new_app(animates=True), scenario)
+
+
+def test_a_race_leaves_no_aside_of_the_caption_that_it_replaces():
+    player = new_app(animates=True).player
+    for _ in ELECTION:
+        player.next()
+    for action in ("crash", "restart"):
+        player.state()
+        player.controller.member = 2
+        player.do(action)
+    player.land()
+    assert "etcd saves" in words(replace(player.state(), is_in_flight=False))
+    racing = [state for state in states_of_play(player, 5) if state.is_racing]
+    assert racing
+    assert not any("etcd saves" in words(state) for state in racing)
+
+
+def test_the_request_and_the_tally_stay_with_their_caption_while_requests_overlap():
+    player = new_app(animates=True).player
+    for _ in ELECTION:
+        player.next()
+    for write in ("x=1", "x=2"):
+        player.state()
+        player.do("put", write)
+    dimmed = [
+        picture(state)
+        for state in states_of_play(player, 25)
+        if state.is_in_flight and "A majority has x=1" in words(state)
+    ]
+    assert dimmed
+    assert all("put x=1" in drawn.splitlines()[1] for drawn in dimmed)
+    assert all("counts copies of x=1" in drawn for drawn in dimmed)
 
 
 def test_a_racing_timer_is_a_bar_in_ascii():

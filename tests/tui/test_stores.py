@@ -15,6 +15,7 @@ def test_a_follower_is_behind_until_it_learns_of_the_commit():
     screen = screen_after(new_app(), *ELECTION, *PUT, *COMMIT, *PUT, *COMMIT[:3], size=SMALL)
     assert re.search(r"S1 .* x=2 +│ x=1 \(behind\)", screen)
     assert re.search(r"S2 .* x=2 ✓ +│ x=2 *\n", screen)
+    assert "the stores of S1 and S3 are missing x=2" in screen
 
 
 def test_the_card_and_why_say_that_a_write_is_lost_long_after_it_was():
@@ -24,7 +25,7 @@ def test_the_card_and_why_say_that_a_write_is_lost_long_after_it_was():
 
 
 def test_the_row_above_the_logs_says_why_a_store_lags_behind_its_log():
-    assert "S2 has yet to apply x=1" in screen_after(
+    assert "x=1 is committed, but in no store yet" in screen_after(
         new_app(), *ELECTION, *PUT, *COMMIT[:2], size=SMALL
     )
     screen = screen_after(new_app(), *ELECTION, *PUT, *COMMIT, "KU", "right", size=SMALL)
@@ -35,6 +36,7 @@ def test_the_tally_names_the_copies_whose_acknowledgments_are_lost():
     stage = stage_after("elect S2", "cut 1>2 3>2", "put S2 x=1", "run 200 ms")
     frame = stage.view().beat.after
     assert "S1 S3 (no ack yet)   1 of 3" in draw_meter(frame.tally[0], frame, 80).text
+    assert frame.remarks[0] == "S2 has counted too few acks for x=1"
 
 
 def test_an_older_request_leaves_the_card_while_a_new_one_is_sent():
@@ -48,4 +50,19 @@ def test_an_older_request_leaves_the_card_while_a_new_one_is_sent():
 def test_a_retry_is_not_taken_for_the_lost_write():
     screen = screen_after(new_app(), *ELECTION, "K", *PUT, *COMMIT, *PUT, size=SMALL)
     card = [row[:15].strip() for row in screen.splitlines()[1:5]]
-    assert card == ["You, 2 waiting", "put x=2", "waiting…", "for a majority"]
+    assert card == ["You", "put x=2", "waiting… (+1)", "for a majority"]
+    assert "also waiting: 1 lost request" in screen
+
+
+def test_a_repeated_acknowledgment_appears_only_for_a_user_who_selects_a_row():
+    keys = (*ELECTION, *PUT, *COMMIT, "right")
+    repeat = r"learns ✓ x=1 *\n.* ack (2|x=1) "
+    assert not re.search(repeat, screen_after(new_app(), *keys, size=(120, 40)))
+    assert re.search(repeat, screen_after(new_app(), *keys, "up", size=(120, 40)))
+
+
+def test_the_timeline_names_the_partition_that_is_in_force():
+    faults = ("C", "enter", "H") * 12
+    screen = screen_after(new_app(), *ELECTION, *faults, "C", "enter", *PUT, size=(120, 40))
+    assert screen.splitlines()[-2].split()[-1] != "healed"
+    assert "partition" in screen.splitlines()[-2][-30:]

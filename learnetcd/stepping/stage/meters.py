@@ -75,7 +75,10 @@ def candidate_meters(member: MemberView, voters: Voters) -> Iterator[Meter]:
         yes = [voter for voter, vote in member.votes if vote]
         no = [voter for voter, vote in member.votes if vote is False]
         term = 0 if member.role == "pre-candidate" else member.term
-        yield from vote_meters(member.id, member.name, term, voters, yes, no)
+        # Where a candidate sends before it saves, its own vote counts only after its fsync.
+        is_saving = term and (member.id, None) in member.votes and len(voters) == 1
+        for meter in vote_meters(member.id, member.name, term, voters, yes, no):
+            yield replace(meter, saving=(member.id,)) if is_saving else meter
 
 
 def empty_meter(slots: int) -> Meter:
@@ -125,10 +128,14 @@ def with_commit_meters(
     return replace(frame, meters=tuple(meters))
 
 
-def counted_index(leader: Member, index: int) -> int:
-    """The entry whose count decides about this one: an earlier term's commits with a later one."""
+def counted_index(leader: Member, index: int, *, looks_ahead: bool = False) -> int:
+    """The entry whose count decides about this one: an earlier term's commits with a later one.
+
+    That later entry must be committed already, unless the caller `looks_ahead`.
+    """
+    last = leader.last_index if looks_ahead else leader.commit_index
     for tile in leader.log:
-        if index <= tile.index <= leader.commit_index and tile.term == leader.term:
+        if index <= tile.index <= last and tile.term == leader.term:
             return tile.index
     return index
 
@@ -151,7 +158,7 @@ def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> 
     has_majorities = _has_majorities(voters, yes)
     if reached and not has_majorities and not (copies.is_fixed and tile.term == leader.term):
         return  # an earlier leader or an earlier configuration committed it
-    headings = _commit_headings(leader, tile)
+    headings = _commit_headings(leader, tile, frame)
     for group, members in voters.items():
         meter = _count("commit", leader.id, members, yes, group, reached=reached)
         verdict = shortfall(len(meter.yes), meter.needed)
@@ -171,9 +178,12 @@ def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> 
         yield _with_words(meter, leader.name, headings, verdict)
 
 
-def _commit_headings(leader: Member, tile: Tile) -> list[str]:
+def _commit_headings(leader: Member, tile: Tile, frame: Frame) -> list[str]:
     """The longest first. An entry whose text the logs may not show is named by its index."""
     entry = "the change" if Label(tile.text).verb in ("change", "joint change") else tile.text
+    # Every term begins with a no-op. In a scene, the author's captions say which one is meant.
+    if frame.stores and tile.is_no_op and tile.index > 1:
+        entry = f"no-op at {tile.index}"
     shortest = f"{leader.name}, entry {tile.index}"
     if tile.conflicts or width_in_cells(entry) > MAX_ENTRY_WIDTH:
         return [f"{leader.name} counts entry {tile.index}", shortest]

@@ -24,12 +24,15 @@ class Need:
     is_lost: bool = False
     """It will never take effect, or get a result."""
     client: int = 0
+    remark: str = ""
+    """The cause in a few words that follow the request, where the picture does not show it."""
 
     def of(self, client: int, member: str, peer: str = "") -> Need:
         """Fill in one of the templates below, for a request to `member`."""
         wordings = tuple(text.format(member=member, peer=peer) for text in self.wordings)
         cause = self.cause.format(member=member, peer=peer)
-        return replace(self, wordings=wordings, cause=cause, client=client)
+        remark = self.remark.format(member=member, peer=peer)
+        return replace(self, wordings=wordings, cause=cause, client=client, remark=remark)
 
     def explain(self, request: str) -> str:
         """The text for Why, given the request's label."""
@@ -39,25 +42,36 @@ class Need:
 
 LEADER = Need(("for a leader", "election"), "Only a leader can take it further.")
 UNKNOWN_LEADER = Need(
-    ("to reach {peer}", "for {peer}"), "{peer} leads, but {member} holds it until it hears that."
+    ("to reach {peer}", "for {peer}"),
+    "{peer} leads, but {member} holds it until it hears that.",
+    remark="is held until {member} hears from {peer}",
 )
 MAJORITY = Need(
     ("for a majority", "for majority", "majority"),
     "{peer} commits its entry once it knows that a majority has it on disk.",
 )
+OUTDATED_LEADER = Need(
+    ("on outdated {peer}", "on {peer}"),
+    "{peer} has appended it, but a later term has another leader, which may not have it.",
+    remark="went to {peer}, which has been replaced as leader",
+)
 COMMIT = Need(
     ("for its commit", "commit"),
     "The member that appended it no longer leads, so another will commit or overwrite it.",
+    remark="is from an earlier term, and depends on the new leader",
 )
 FORWARD = Need(
     ("to reach {peer}", "for {peer}"),
     "Only a leader appends entries, so {member} has forwarded it.",
 )
+FORWARD_TO_CRASHED = replace(FORWARD, wordings=("for crashed {peer}", "for {peer}"))
+FORWARD_TO_FORMER = replace(FORWARD, remark="is on its way to {peer}, which no longer leads")
 FSYNC = Need(("for an fsync", "fsync"), "It cannot go on until a disk has finished a write.")
 APPLY = Need(
     ("for {member} to apply", "on {member} to apply", "for {member}"),
     "Its entry is committed, but {member} responds only once it knows that, and has applied it.",
 )
+UNKNOWN_COMMIT = replace(APPLY, remark="is committed, but {member} has yet to learn that")
 RESUME = Need(
     ("for {member} to resume", "for {member} to run", "for {member}"), "{member} is paused."
 )
@@ -67,23 +81,53 @@ BACKEND = Need(
 )
 
 CONFIRMATION = replace(MAJORITY, cause="A majority must first confirm that the leader still leads.")
+OUTDATED_READ = replace(
+    OUTDATED_LEADER,
+    cause="{peer} asks a majority to confirm that it leads, but a later term has another leader.",
+    remark="needs a majority to confirm that {peer} leads",
+)
 FIRST_COMMIT = Need(
-    ("for a commit", "commit"), "A new leader serves no such read until it has committed an entry."
+    ("for a commit", "commit"),
+    "A new leader serves no such read until it has committed an entry.",
+    remark="needs the new leader's first commit",
 )
 READ_INDEX = Need(
-    ("for {peer}'s reply", "for {peer}"), "{member} has to hear from the leader what is committed."
+    ("while {member} asks {peer}", "as {member} asks {peer}", "for {peer}"),
+    "{member} has to hear from the leader what is committed.",
+)
+INBOX = Need(
+    ("for busy {member}", "for {member}"),
+    "It is in the inbox of {member}, which handles one input at a time.",
 )
 CATCH_UP = replace(APPLY, cause="{member} must first apply what was committed before the read.")
 
 
-def _lost(cause: str) -> Need:
-    return Need(("(request lost)", "(lost)"), cause, is_lost=True)
+def forward_to(role: str) -> Need:
+    """The template for a write that is on its way to a member with this role."""
+    return {"leader": FORWARD, "down": FORWARD_TO_CRASHED}.get(role, FORWARD_TO_FORMER)
 
 
-SENT_TO_CRASHED = _lost("{member} forwarded it to {peer}, which was down, and nobody resends it.")
-LOST_IN_TRANSIT = _lost("The network lost it on its way to {peer}, and nobody resends it.")
-RULED_OUT = _lost("A later leader's log has won over its entry, which can now never commit.")
-DROPPED = _lost("A crash or a change of leader has left no copy of it, and nobody resends it.")
+def _lost(remark: str, cause: str) -> Need:
+    return Need(("(request lost)", "(lost)"), cause, is_lost=True, remark=remark)
+
+
+SENT_TO_CRASHED = _lost(
+    "was forwarded to {peer} while it was down",
+    "{member} forwarded it to {peer}, which was down, and nobody resends it.",
+)
+LOST_IN_TRANSIT = _lost(
+    "was lost on its way to {peer}",
+    "The network lost it on its way to {peer}, and nobody resends it.",
+)
+RULED_OUT = _lost(
+    "lost its place in the log to a later term",
+    "A later leader's log has won over its entry, which can now never commit.",
+)
+DROPPED = _lost(
+    "was lost in a crash or a change of leader",
+    "A crash or a change of leader has left no copy of it, and nobody resends it.",
+)
 READ_DROPPED = _lost(
-    "No leader has {member}'s request for a read index, and it does not ask again."
+    "has reached no leader, and is not retried",
+    "No leader has {member}'s request for a read index, and it does not ask again.",
 )

@@ -38,7 +38,11 @@ def with_losses(beat: Beat, *, is_told: bool = False) -> Beat:
         return beat
     caption = beat.caption
     if lost and not is_told:
-        subject = lost[0] if len(lost) == 1 else f"{len(lost)} requests"
+        subject = lost[0]
+        if len(lost) == 2:
+            subject = Label(lost[0], " and ", lost[1])
+        elif len(lost) > 2:
+            subject = Label(lost[0], f" and {len(lost) - 1} others")
         caption = Sentence(
             caption, " Nobody tells the client that ", subject, " can never succeed."
         )

@@ -60,6 +60,8 @@ class Stores:
     rows: tuple[StoreRow, ...]
     key_count: int
     """How many keys there are, including those that are left out."""
+    missing: str = ""
+    """The latest change that every store that is behind lacks: `x=2`, `del x`."""
 
     @property
     def headings(self) -> tuple[str, ...]:
@@ -102,8 +104,23 @@ def compare_stores(
         deleted = {key for one in filled for key in one.values if key not in newest.values}
         keys = sorted([*newest.values, *deleted], key=rank)[:MAX_KEYS]
         key_count = newest.size + len(deleted)
-    rows = (_build_row(member, own, newest, keys) for member, own in members.items())
-    return Stores(tuple(map(key_label, keys)), tuple(rows), key_count)
+    rows = tuple(_build_row(member, own, newest, keys) for member, own in members.items())
+    behind = [own for row in rows if row.state == "behind" and (own := members[row.member])]
+    missing = _missing_change(behind, newest, revisions)
+    return Stores(tuple(map(key_label, keys)), rows, key_count, missing)
+
+
+def _missing_change(
+    behind: Sequence[Contents], newest: Contents, revisions: Mapping[bytes, int]
+) -> str:
+    if not behind:
+        return ""
+    keys = sorted({*newest.values, *behind[0].values})
+    for key in sorted(keys, key=lambda key: -revisions.get(key, 0)):
+        value = newest.values.get(key)
+        if all(one.values.get(key) != value for one in behind):
+            return Label("del ", key_label(key)) if value is None else pair_label(key, value)
+    return ""
 
 
 def _build_row(

@@ -107,15 +107,15 @@ def test_settled_entries_fold_only_when_room_runs_out():
     commands = "elect S1", *puts("S1", 8)
     assert words_after(*commands, width=100)[0] == "log 1 2 3 4 5 6 7 8 9"
     header, leader, *_ = words_after(*commands, width=50)
-    assert header == "log 1–5 6 7 8 9"
-    assert leader == "S1 ★ … ✓ t1 x=4 ✓ x=5 ✓ x=6 ✓ x=7 ✓"
+    assert header == "log 1–4 5 6 7 8 9"
+    assert leader == "S1 ★ … ✓ t1 x=3 ✓ x=4 ✓ x=5 ✓ x=6 ✓ x=7 ✓"
 
 
 def test_what_a_lagging_member_lacks_folds_after_its_first_entry():
     header, *_, lagging = words_after(
         "elect S1", *puts("S1", 3), "crash S3", *puts("S1", 9, "color")
     )
-    assert header == "log 1–4 5 6–10 11 12 13"
+    assert header == "log 1–4 5 6–9 10 11 12 13"
     assert lagging == "S3 … ✓"
 
 

@@ -57,8 +57,35 @@ def check_need(client, need, world):
         assert words.endswith("to apply") == is_committed
     if words == "for a leader":
         assert not GroundTruth(world).leader
+    rafts = [world.member(one).raft for one in world.alive_ids]
+    terms = {f"S{raft.id}": raft.term for raft in rafts if raft.role.name == "leader"}
     if words == "for a majority":
-        assert any(world.member(one).raft.role.name == "leader" for one in world.alive_ids)
+        assert terms
+    if words.startswith("on outdated"):
+        assert terms[words.split()[-1]] < max(terms.values())
+
+
+def check_remark(remark, frame, world):
+    """Return its kind, if it claims something about a write."""
+    committed = {entry_label(entry): entry.index for entry in committed_entries(world)}
+    applied = {one: world.member(one).applied_index for one in world.alive_ids}
+    if match := re.fullmatch(r"(.*) missing (.*)", remark):
+        behind = [row.member for row in frame.stores.rows if row.state == "behind"]
+        assert re.findall(r"S(\d)", match[1]) == [str(member) for member in behind]
+        assert all(applied[member] < committed[match[2]] for member in behind)
+        return "not applied"
+    if match := re.fullmatch(r"(.*) is committed, but in no store yet", remark):
+        assert max(applied.values()) < committed[match[1]]
+        return "in no store"
+    if match := re.fullmatch(r"(.*) can commit only with an entry of a later term", remark):
+        assert match[1] not in committed
+        return "inherited"
+    if match := re.fullmatch(r"put (.*) is committed, but S(.) has yet to learn that", remark):
+        assert world.member(int(match[2])).raft.log.commit_index < committed[match[1]]
+    if match := re.fullmatch(r"S(.) has counted too few acks for (.*)", remark):
+        assert match[2] not in committed
+        assert world.member(int(match[1])).raft.role.name == "leader"
+    return None
 
 
 def check_run(seed):
@@ -79,6 +106,7 @@ def check_run(seed):
             check_stores(frame, world, furthest)
             check_changes_are_told(beat)
             seen.update(row.state for row in frame.stores.rows)
+            seen.update(check_remark(remark, frame, world) for remark in frame.remarks)
         for client in frame.clients:
             if need := frame.need_of(client):
                 check_need(client, need, world)
@@ -109,6 +137,7 @@ def repair(reader):
 def test_the_stores_and_needs_of_random_runs_are_true():
     seen = sum(map(check_run, (1, 5, 7, 9, 10, 12, 13, 20)), Counter())
     assert {"behind", "erased", "(request lost)", "for a leader", "for a majority"} <= set(seen)
+    assert {"not applied", "in no store", "inherited"} <= set(seen)
 
 
 def stage_after(*commands):
@@ -151,8 +180,46 @@ def test_a_write_that_is_forwarded_to_a_crashed_leader_is_reported_as_lost():
     beat = stage.next().beat
     assert beat.caption.startswith("S1 forwarded x=2 to S2, which is down. Nobody resends it")
     assert "waiting… (request lost)" in still_words(beat)
+    assert beat.after.remarks == (
+        "put x=2 was forwarded to S2 while it was down",
+        "its client is not told",
+    )
     timeout = next(beat for _ in range(20) if (beat := stage.next().beat).kind == "response")
     assert "S1 forwarded it to S2, which was down" in timeout.why
+
+
+@pytest.mark.parametrize("request_", ["put S2 x=2", "v3 get S2 x"])
+def test_a_request_at_an_outdated_leader_does_not_seem_to_wait_for_the_new_majority(request_):
+    stage = stage_after("cut 2|13", request_)
+    assert [need.wordings[0] for need in stage.view().beat.after.needs] == ["for a majority"]
+    stage.session.act("time out S1")
+    beat = next(beat for _ in range(9) if (beat := stage.next().beat).kind == "elected")
+    assert [need.wordings[0] for need in beat.after.needs] == ["on outdated S2"]
+
+
+def test_a_tally_and_a_rejection_say_which_no_op_they_mean():
+    stage = stage_after("crash S3", "elect S1", "run 200 ms", "restart S3", "time out S2")
+    beats = [stage.next().beat for _ in range(6)]
+    headings = {meter.heading for beat in beats for meter in beat.after.meters}
+    assert "S2 counts copies of no-op at 4" in headings
+    assert "S2 counts copies of no-op at 3" not in headings
+    assert any("lacks the previous entry, at index 3." in beat.caption for beat in beats)
+    labels = {getattr(item, "label", "") for beat in beats for item in beat.occurrences}
+    assert "✗ no match at 3" in labels
+
+
+def test_a_rejection_has_the_count_of_the_entry_that_will_commit_the_missing_one():
+    stage = stage_after("cut 3|12", "put S2 x=2", "run 20 ms", "crash S2", "heal", "time out S1")
+    beats = (stage.next().beat for _ in range(12))
+    beat = next(one for one in beats if one.caption.endswith("it lacks the previous entry, x=2."))
+    assert [meter.heading for meter in beat.after.tally] == ["S1 counts copies of no-op at 4"]
+
+
+def test_a_candidate_has_no_tally_beside_the_leader_of_its_term():
+    stage = stage_after("cut 3|12", "time out S3", "elect S1", "run 50 ms", "cut 1|23")
+    frame = stage.view().beat.after
+    assert [(one.role, one.term) for one in frame.members[::2]] == [("leader", 2), ("candidate", 2)]
+    assert not [meter for meter in frame.meters if meter.kind == "votes"]
 
 
 @pytest.mark.parametrize(("header", "is_shown"), [("", False), ("stores: shown\n", True)])

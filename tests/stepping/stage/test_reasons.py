@@ -67,7 +67,7 @@ def test_a_response_has_the_reason_for_its_result(picture, script, caption, reas
             "applies promote",
             "etcd would have refused",
         ),
-        (f"{DEPOSED}; change S2 -S3; run 500 ms; put S1 x=3", "stale leader", "S1 has not applied"),
+        (f"{DEPOSED}; change S2 -S3; run 500 ms; put S1 x=3", "unaware of", "S1 has not applied"),
         ("transfer S1 S2", "take over", "TimeoutNow"),
         (f"{LEASED}; run 3 s; crash S2; restart S2; run 300 ms", "replaying", "After a start"),
         (f"{LEARNER}; settle; time out S4", "does not start", "voter"),

@@ -338,7 +338,7 @@ def test_an_entry_that_a_later_leader_has_committed_needs_no_more_copies():
 
 def test_a_read_without_a_leader_has_one_note_however_often_it_is_retried():
     stage = played("crash S2", "crash S3", "v3 get S1 x", "run 4000 ms")
-    assert told(stage).count("1 no leader") == 1
+    assert told(stage).count("1 no leader for the read") == 1
 
 
 def test_next_tells_an_fsync_before_its_acknowledgment_counts():

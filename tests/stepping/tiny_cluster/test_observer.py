@@ -6,6 +6,7 @@ from random import Random
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
+from tests.stepping.tiny_cluster.copies import play_until
 
 VERBS = ("put", "put", "put", "crash", "restart", "restart", "partition", "heal")
 
@@ -54,6 +55,9 @@ def check_run(seed):
             if need := frame.need_of(client):
                 seen[need.wordings[0]] += 1
                 assert need.wordings[0].endswith("to apply") == (client.request in committed)
+                if need.wordings[0].startswith("for busy"):
+                    logged = {f"put {tile.text}" for one in frame.members for tile in one.log}
+                    assert client.request not in logged
                 if need.is_lost:
                     lost.add(client.request)
     assert not lost & committed
@@ -63,3 +67,24 @@ def check_run(seed):
 def test_the_stores_and_needs_of_random_runs_are_true():
     seen = sum(map(check_run, (2, 3)), Counter())
     assert {"behind", "erased", "(request lost)", "for a leader", "for a majority"} <= set(seen)
+
+
+def test_a_write_that_overtakes_another_is_not_mistaken_for_it():
+    run = open_run()
+    run.next()
+    run.perform(Command("put", "S1", key="x", value="1"))
+    play_until(run, "becomes the leader")  # the first handler wakes only after the next fsync
+    run.perform(Command("put", "S1", key="x", value="2"))
+    queued = set()
+    for _ in range(24):
+        frame = run.next().beat.after
+        logged = {f"put {tile.text}" for member in frame.members for tile in member.log}
+        for client in frame.clients:
+            need = frame.need_of(client)
+            if need and need.wordings[0].startswith("for busy"):
+                assert client.request not in logged
+                queued.add(client.request)
+            elif need and need.wordings[0] == "for a majority":
+                assert client.request in logged
+    assert "put x=1" in queued
+    assert [tile.text for tile in frame.members[0].log] == ["no-op", "x=2", "x=1"]

@@ -141,7 +141,7 @@ def test_a_move_selects_the_call_of_the_caption_again():
 
 def test_a_loop_that_takes_a_queued_message_neither_wakes_its_sender_nor_waits():
     run = open_run()
-    play_until(run, "the loop is busy")
+    play_until(run, "and queues it")
     run.next()
     assert labels(run.task_outline().items)[2:] == [
         "2 member's loop: run() unblocks the peer handler",

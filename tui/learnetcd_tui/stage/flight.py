@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.stepping.stage import Meter
+from learnetcd.stepping.stage import Frame, Meter
 from learnetcd.views.controller.idle_time import IDLE_KINDS
 from learnetcd_tui.stage.state import StageState
 
@@ -25,6 +25,7 @@ def hold_back(state: StageState, drawn: StageState | None) -> StageState:
         state,
         earlier_caption=_earlier_caption(state, drawn),
         earlier_tally=_earlier_tally(state, drawn),
+        earlier_frame=_earlier_frame(state, drawn),
         notice=state.notice if state.notice == drawn.notice else "",
         hint=state.hint if state.hint == drawn.hint else "",
         aside=state.aside if state.aside == drawn.aside else "",
@@ -40,6 +41,8 @@ def _earlier_caption(state: StageState, drawn: StageState) -> str:
         return ""
     if _is_same_flight(state, drawn):
         return drawn.earlier_caption
+    if state.view.beat.lead_in and (state.is_playing or not drawn.is_in_flight):
+        return state.view.beat.lead_in
     ends_idle_time = drawn.view.beat.kind in IDLE_KINDS and state.view.beat.kind not in IDLE_KINDS
     if ends_idle_time and not drawn.is_in_flight:
         return ""  # "Nothing more will happen" would stand below a request that is on its way
@@ -51,12 +54,21 @@ def _earlier_tally(state: StageState, drawn: StageState) -> tuple[Meter, ...]:
 
     Beside "has 2 of 3 votes", the no-op's "needs 1 more" would seem to count votes.
     """
-    if not _earlier_caption(state, drawn):
+    if _earlier_caption(state, drawn) in ("", state.view.beat.lead_in):
         return ()
     if _is_same_flight(state, drawn):
         return drawn.earlier_tally
     tally = drawn.view.beat.after.tally
     return tuple(meter for meter in tally if meter.reached)
+
+
+def _earlier_frame(state: StageState, drawn: StageState) -> Frame | None:
+    """Where requests overlap, the next beat is often about another one."""
+    if _earlier_caption(state, drawn) in ("", state.view.beat.lead_in):
+        return None
+    if not drawn.view.beat.after.stores:
+        return None
+    return drawn.earlier_frame if _is_same_flight(state, drawn) else drawn.view.beat.after
 
 
 def _is_same_flight(state: StageState, drawn: StageState) -> bool:

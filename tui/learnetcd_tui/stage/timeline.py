@@ -11,6 +11,7 @@ from learnetcd_tui.stage.grid import Grid
 from learnetcd_tui.stage.state import StageState
 
 MAX_COLUMNS_PER_BEAT = 8
+NETWORK = ("partition", "heal")
 
 
 def draw_timeline(state: StageState, width: int, height: int) -> list[Line]:
@@ -40,7 +41,12 @@ def _draw_stops(grid: Grid, state: StageState, columns: list[int]) -> None:
     view = state.view
     width = grid.width
     taken: list[range] = []
-    for number in sorted(range(len(view.stops)), key=lambda number: abs(number - view.number)):
+    numbers = sorted(range(len(view.stops)), key=lambda number: abs(number - view.number))
+    # Otherwise "healed" could be the last word on a network that is partitioned again.
+    changes = [one for one in numbers if one <= view.number and view.stops[one].kind in NETWORK]
+    if len(changes) > 1:
+        numbers.sort(key=lambda number: number != changes[0])
+    for number in numbers:
         label = view.stops[number].label
         target = Target("beat", index=number)
         is_ahead = _is_ahead(number, view)

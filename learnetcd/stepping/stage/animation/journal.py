@@ -100,7 +100,8 @@ class Journal:
         self._messages[drawn.id] = message
         label = PLAIN_LABELS.get(kind, drawn.label)
         link = (drawn.sender, drawn.receiver)
-        self._depart(drawn.id, kind, link, label, causes, _content(kind, body), is_routine)
+        content = _content(kind, body)._replace(indexes=drawn.entry_indexes)
+        self._depart(drawn.id, kind, link, label, causes, content, is_routine)
 
     def arrive(self, message_id: str, *, is_routine: bool = False) -> None:
         """A message reaches its receiver. If it has done so before, this is a duplicate."""
@@ -161,7 +162,10 @@ class Journal:
     def _finish(self, request: Transit) -> str:
         """Return `to put x=1`, unless this is the latest request, and no other one is waiting."""
         self._waiting.discard(request.id)
-        if request.id == self._latest_request and not self._waiting:
+        follows_another = any(
+            isinstance(one, Change) and one.kind == "no-response" for one in self._occurrences[-1:]
+        )
+        if request.id == self._latest_request and not (self._waiting or follows_another):
             return ""
         return Label("to ", brief_label(Label(request.label)))
 

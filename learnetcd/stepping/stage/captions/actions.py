@@ -272,7 +272,7 @@ def _heal(span: Span) -> Caption:
             "The network heals, and messages get through again.", faults.HEAL, label="healed"
         )
     return say(
-        "The network heals, so the {messages} to {receivers} can arrive after all.",
+        "The network heals in time for the {messages} still on the way to {receivers}.",
         faults.RESCUED,
         messages=messages_noun("messages" if len(rescued) > 1 else "message", rescued),
         receivers=CaptionSubject(*sorted({packet.receiver for packet in rescued})),

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from learnetcd.etcd.raft.messages import AppendEntries
 from learnetcd.etcd.tracing import member_name, replication
+from learnetcd.stepping.labels.entries import entry_label, is_no_op
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
@@ -28,10 +31,18 @@ def rejection_caption(event: replication.AppendRefused, who: CaptionSubject, spa
     if not index:
         template = "{who} {who:reject} AppendEntries: the previous entry does not match."
         return say(template, reason, who=who)
-    entry: Noun | str = f"entry {index}"
+    position = f"at index {index}"
+    entry: Noun | str = position
     log = GroundTruth(span.after).logs.get(event.leader)
-    if log and log.matches(index, event.verdict.facts.previous_term):
+    if (
+        log
+        and span.after.alive(event.leader)
+        and log.matches(index, event.verdict.facts.previous_term)
+    ):
         entry = entries_noun(span.after, [event.leader], index, index)
+        # A new leader's AppendEntries carries a no-op too, so "the no-op" could be either.
+        if index < log.first_index or is_no_op(entry_label(log.entry(index))):
+            entry = replace(entry, text=position)
     template = "{who} {who:reject} AppendEntries: {they} {who:lack} the previous entry, {entry}."
     return say(template, reason, who=who, they="they" if who.is_plural else "it", entry=entry)
 

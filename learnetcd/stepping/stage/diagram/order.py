@@ -55,7 +55,7 @@ def describe_move(before: Sequence[int], after: Sequence[int], backdrop: Backdro
     if before == after:
         return ""
     if list(after) == sorted(after):
-        return "the members are back in order"
+        return "the members are drawn in order again"
     left = backdrop.side_of(after[0])
     if set(left) == set(before[: len(left)]):
         return "each side is now drawn together"

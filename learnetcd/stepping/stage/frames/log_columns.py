@@ -26,6 +26,8 @@ class Column(NamedTuple):
     last: int
     width: int
     kind: Literal["text", "term", "fold"] = "text"
+    has_tag: bool = True
+    """In the terminal, whether a cell with text has room for its term."""
 
     @property
     def heading(self) -> str:

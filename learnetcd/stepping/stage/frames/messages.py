@@ -56,8 +56,10 @@ def message_id(sender: int, receiver: int, number: int, copy: int) -> str:
 def message_from_packet(packet: Packet, now: int, world: World | None = None) -> Message:
     """A message in flight, at its position by now. With a world, a promotion is called one."""
     term = packet.message.term
+    indexes = range(0)
     if isinstance(packet.message, raft.AppendEntries) and packet.message.entries:
         term = packet.message.entries[-1].term
+        indexes = range(packet.message.entries[0].index, packet.message.entries[-1].index + 1)
     match_index = 0
     if isinstance(packet.message, raft.AppendEntriesReply) and not packet.message.rejected:
         match_index = packet.message.index
@@ -72,6 +74,7 @@ def message_from_packet(packet: Packet, now: int, world: World | None = None) ->
         position=_position(packet, now),
         held=packet.held,
         match_index=match_index,
+        entry_indexes=indexes,
     )
 
 

@@ -1,31 +1,32 @@
-"""Messages that name their entry. Beside a write of `x=3`, `ack 3` or `commit 3` is misread."""
+"""Messages that name their entries. Beside a write of `x=3`, `ack 3` or `commit 3` is misread."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
 
-from learnetcd.stepping.labels import Label, width_in_cells
+from learnetcd.stepping.labels import Label, abbreviation, width_in_cells
 from learnetcd.stepping.stage.model import Beat, Frame, Member, Message, map_frames
-from learnetcd.stepping.stage.occurrences import Occurrence, Party, Transit
+from learnetcd.stepping.stage.occurrences import PLAIN_LABELS, Occurrence, Party, Transit
 
 MAX_ENTRY_WIDTH = 6
 """A longer entry would not fit on an arrow, so it goes by its index."""
+READ_CHECK = abbreviation("still leader?", "confirm?")
 
 
 def with_entry_names(beat: Beat, kept: Iterable[Message] = ()) -> Beat:
-    """Turn `ack 3` into `ack x=2`, and `commit 3` likewise, except for the `kept` messages."""
+    """Turn `ack 3` into `ack x=2`, and the others likewise, except for the `kept` messages."""
     messages = [flight.message for flight in beat.flights] + list(beat.after.drawn_messages)
-    labels = {one.id: label for one in messages if (label := _label(one, beat.after))}
+    labels = {one.id: label for one in messages if (label := label_with_entry(one, beat.after))}
     labels |= {one.id: one.label for one in kept if one.kind == "ack"}
-    commits = _commit_labels(beat)
-    if not labels and not commits:
-        return beat
+    heartbeats = _heartbeat_labels(beat)
 
     def label_of(message: Message | Transit) -> str:
-        if message.kind == "ack":
+        if isinstance(message, Transit) and message.kind in ("entry", "reject"):
+            return _arrow_label(message)
+        if message.kind in ("ack", "entry"):
             return labels.get(message.id, message.label)
-        return commits.get((message.id, message.label), message.label)
+        return heartbeats.get((message.id, message.label), message.label)
 
     def name(message: Message) -> Message:
         return replace(message, label=label_of(message))
@@ -48,24 +49,59 @@ def with_entry_names(beat: Beat, kept: Iterable[Message] = ()) -> Beat:
     )
 
 
-def _commit_labels(beat: Beat) -> dict[tuple[str, str], str]:
+def label_with_entry(message: Message, frame: Frame) -> str:
+    """`entries 3–5`, or `ack x=2`; empty if a message has no better label than its own."""
+    if len(message.entry_indexes) > 1:
+        return _range_label(message.entry_indexes)
+    for member in frame.members:
+        # In a later term, the sender may have another entry at that index.
+        is_sender = (member.id, member.term) == (message.sender, message.term)
+        if is_sender and (entry := _short_entry(member, message.match_index)):
+            return Label("ack ", entry)
+    return ""
+
+
+def _arrow_label(message: Transit) -> str:
+    """The diagram has room to say why a follower rejects, and also draws what no frame has."""
+    content = message.content
+    if len(content.indexes) > 1:
+        return _range_label(content.indexes)
+    if message.kind == "reject" and content.log_index:
+        return abbreviation(f"✗ no match at {content.log_index}", "✗ no match")
+    return message.label
+
+
+def _range_label(indexes: range) -> Label:
+    return Label(abbreviation("entries ", "log "), f"{indexes[0]}–{indexes[-1]}")
+
+
+def _heartbeat_labels(beat: Beat) -> dict[tuple[str, str], str]:
     """By message and old label, so that a dot without a label stays one."""
     members: dict[Party, Member] = {member.id: member for member in beat.after.members}
     labels: dict[tuple[str, str], str] = {}
     for item in beat.occurrences:
-        if isinstance(item, Transit) and item.content.purpose == "commit":
-            sender = members.get(item.sender)
-            tile = sender.tile_at(item.content.log_index) if sender else None
-            if tile and tile.state == "committed" and width_in_cells(tile.text) <= MAX_ENTRY_WIDTH:
-                labels[item.id, item.label] = Label("commit ", tile.text)
+        if isinstance(item, Transit) and item.kind == "heartbeat" and item.sender in members:
+            labels.setdefault((item.id, item.label), _heartbeat_label(item, members[item.sender]))
     return labels
 
 
-def _label(message: Message, frame: Frame) -> str:
-    """Empty unless the sender is still in the message's term, and so still has that entry."""
-    for member in frame.members:
-        if (member.id, member.term) == (message.sender, message.term):
-            tile = member.tile_at(message.match_index)
-            if tile and width_in_cells(tile.text) <= MAX_ENTRY_WIDTH:
-                return Label("ack ", tile.text)
-    return ""
+def _heartbeat_label(heartbeat: Transit, sender: Member) -> str:
+    index = heartbeat.content.log_index
+    entry = _short_entry(sender, index)
+    match heartbeat.content.purpose:
+        case "commit" if entry and index <= sender.marked_index:
+            return Label("commit ", entry)
+        case "probe" if entry and heartbeat.phase == "sent":
+            return Label("have ", entry, "?")
+        case "read-check" if heartbeat.phase == "sent" and heartbeat.is_routine:
+            # A periodic heartbeat repeats the question, often just before the read is served.
+            return PLAIN_LABELS["heartbeat"]
+        case "read-check":
+            return READ_CHECK
+        case _:
+            return heartbeat.label
+
+
+def _short_entry(member: Member, index: int) -> str:
+    tile = member.tile_at(index)
+    return tile.text if tile and width_in_cells(tile.text) <= MAX_ENTRY_WIDTH else ""

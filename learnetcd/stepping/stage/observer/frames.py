@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.memory import Memory
+from learnetcd.stepping.stage.meters import with_commit_meters
 from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.observer.needs import needs_in
 from learnetcd.stepping.stage.observer.stores import stores_in
@@ -14,4 +15,5 @@ from learnetcd.stepping.stage.observer.stores import stores_in
 def with_observations(frame: Frame, world: World, memory: Memory) -> Frame:
     """Add both to the frame of a world."""
     stores = stores_in(frame, world, memory.furthest)
-    return replace(frame, stores=stores, needs=needs_in(frame, world, memory.lost_writes))
+    frame = replace(frame, stores=stores, needs=needs_in(frame, world, memory.lost_writes))
+    return with_commit_meters(frame)  # beside the stores, a meter may name its entry differently

@@ -78,7 +78,7 @@ class _Request:
             case Awaited.APPLY:
                 return self._fill(needs.CATCH_UP)
             case Awaited.QUORUM:
-                return self._fill(needs.CONFIRMATION)
+                return self._need_of_confirmation(leader)
             case Awaited.FIRST_COMMIT:
                 return self._fill(needs.FIRST_COMMIT)
             case Awaited.TIMEOUT:
@@ -86,16 +86,34 @@ class _Request:
             case _ if not leader:
                 return self._need_of_leader()
             case _ if leader != self._member.id:
+                if not (self._truth.leader or self._may_get_read_index(leader)):
+                    return self._fill(needs.LEADER)
                 return self._fill(needs.READ_INDEX, leader)
             case _:  # a replaced leader still counts confirmations
-                return self._fill(needs.CONFIRMATION) if self._truth.is_deposed(leader) else None
+                is_deposed = self._truth.is_deposed(leader)
+                return self._need_of_confirmation(leader) if is_deposed else None
+
+    def _need_of_confirmation(self, leader: int) -> Need:
+        is_outdated = self._is_outdated(leader)
+        return self._fill(needs.OUTDATED_READ if is_outdated else needs.CONFIRMATION, leader)
+
+    def _is_outdated(self, member: int) -> bool:
+        """Whether a member still leads, although a later term has another leader."""
+        latest = world_queries.leader_of_latest_term(self._world)
+        is_leader = world_queries.role_name(self._world, member) == "leader"
+        return is_leader and bool(latest) and self._truth.has_later_term(latest, member)
+
+    def _may_get_read_index(self, leader: int) -> bool:
+        """Whether a former leader may have sent its reply in time."""
+        return any(packet.link == (leader, self._member.id) for packet in self._world.packets())
 
     def _need_of_write(self, lost_writes: Sequence[Need]) -> Need | None:
         logged = self._outcomes.find_entry(self._record)
         if logged and logged.status is not EntryStatus.RULED_OUT:
             return self._need_of_entry(logged)
         if message := forwarded_request(self._world, self._record.request_id):
-            return self._fill(needs.FORWARD, message.receiver)
+            role = world_queries.role_name(self._world, message.receiver)
+            return self._fill(needs.forward_to(role), message.receiver)
         match explain_wait(self._outcomes, self._record).awaited:
             case Awaited.DISK:
                 return self._fill(needs.FSYNC)
@@ -110,11 +128,16 @@ class _Request:
         entry = logged.entry
         if logged.status is EntryStatus.COMMITTED:
             # A member does not respond to a request whose entry it has received in a snapshot.
-            is_skipped = entry.index <= world_queries.last_compacted(self._world, self._member.id)
-            return None if is_skipped else self._fill(needs.APPLY)
+            if entry.index <= world_queries.last_compacted(self._world, self._member.id):
+                return None
+            is_known = entry.index <= self._member.raft.log.commit_index
+            return self._fill(needs.APPLY if is_known else needs.UNKNOWN_COMMIT)
         for member in world_queries.running_members(self._world):
             if (member.raft.role.name, member.raft.term) == ("leader", entry.term):
-                return self._fill(needs.MAJORITY, member.id)
+                is_outdated = self._is_outdated(member.id)
+                return self._fill(
+                    needs.OUTDATED_LEADER if is_outdated else needs.MAJORITY, member.id
+                )
         return self._fill(needs.COMMIT if self._truth.leader else needs.LEADER)
 
     def _need_of_leader(self) -> Need:

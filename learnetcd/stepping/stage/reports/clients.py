@@ -81,7 +81,8 @@ def report_responses(report: Report, names: Mapping[int, str]) -> None:
 def _which_request(report: Report, record: ClientRecord) -> str:
     """`to put x=1`, unless this is the latest request, and no other one is waiting."""
     world = report.span.after
-    if record.request_id == world.clients.last_id and not world.clients.pending:
+    timeouts = sum(new.outcome == "unknown" for _, new in report.step.client_updates)
+    if record.request_id == world.clients.last_id and not world.clients.pending and timeouts < 2:
         return ""
     request = request_summary(record, world)
     latest = world.clients.get(world.clients.last_id)

@@ -92,8 +92,10 @@ def _content(step: Step, message: raft.Message) -> Content:
             return Content("read-check")
         case raft.AppendEntries() if not message.entries:
             return _content_of_empty_append(step, message)
-        case raft.AppendEntries() if len(message.entries) <= MAX_LISTED_ENTRIES:
-            return Content(entries=tuple(map(entry_label, message.entries)))
+        case raft.AppendEntries(entries=entries):
+            listed = entries if len(entries) <= MAX_LISTED_ENTRIES else ()
+            indexes = range(entries[0].index, entries[-1].index + 1)
+            return Content(entries=tuple(map(entry_label, listed)), indexes=indexes)
         case raft.AppendEntriesReply() if _corrects_term(step, message):
             return Content("old-term")
         case raft.AppendEntriesReply():

@@ -2,31 +2,65 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from learnetcd.stepping.stage import Frame, needs
+from learnetcd.stepping.stage.drawing import Animation
+from learnetcd.stepping.stage.meters import with_commit_meters
 from learnetcd.stepping.stage.needs import Need
+from learnetcd.stepping.stage.observer.entry_names import label_with_entry
 from learnetcd.stepping.stage.stores import Contents, Stores, compare_stores
-from learnetcd.stepping.tiny_cluster.beats.frames import IDS
+from learnetcd.stepping.tiny_cluster.beats.frames import IDS, drawn
 from learnetcd.stepping.tiny_cluster.client import Request
-from learnetcd.stepping.tiny_cluster.machine import Gate
 from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.world import Packet, World
 
 
-def with_observations(frame: Frame, before: Frame, world: World) -> Frame:
-    """Add both to a frame that has its clients."""
+def with_observations(frame: Frame, before: Frame, world: World, animation: Animation) -> Frame:
+    """Add the stores, the needs and the inboxes to a frame that has its clients."""
     if not world.requests:
         return frame
-    frame = replace(frame, stores=_stores(world))
+    frame = with_commit_meters(replace(frame, stores=_stores(world)))
     if not world.sources.is_ours:  # a student's code may hold or retry a request in any way
         return frame
     lost = {need.client: need for need in before.needs if need.is_lost}
     waiting = {client.id for client in frame.clients if client.state == "waiting"}
     found = (lost.get(one.id) or _need(one, world) for one in world.requests if one.id in waiting)
-    return replace(frame, needs=tuple(filter(None, found)))
+    members = (
+        replace(member, inbox=tuple(_inbox(member.name, frame, world, animation)))
+        for member in frame.members
+    )
+    return replace(frame, needs=tuple(filter(None, found)), members=tuple(members))
+
+
+def _inbox(name: str, frame: Frame, world: World, animation: Animation) -> Iterator[str]:
+    """The labels of what has reached a member, but not its Raft."""
+    for packet in _queued_packets(name, world):
+        message = drawn(animation, packet)
+        if message.label and not packet.is_routine:
+            yield label_with_entry(message, frame) or message.label
+    for request in world.requests:
+        if request.name == name and _is_queued(request, world):
+            yield request.label.without_options
+
+
+def _queued_packets(name: str, world: World) -> list[Packet]:
+    machine = world.machines[name]
+    if not machine.state.is_up:
+        return []
+    return [*(gate.packet for gate in world.gates(name, "message") if gate.packet), *machine.inbox]
+
+
+def _is_queued(request: Request, world: World) -> bool:
+    """Whether a request for the log has yet to be taken from its member's inbox."""
+    if request.command or request.response.state != "waiting":
+        return False
+    if any(gate.request is request for gate in world.gates(request.name, "response")):
+        return False
+    needs_log = request.method != "GET" or request.is_quorum_read
+    is_busy = bool(world.gates(request.name, "message", "fsync", "proposal"))
+    return needs_log and is_busy and bool(world.states[request.name].leader)
 
 
 def _stores(world: World) -> Stores | None:
@@ -54,6 +88,8 @@ def _encode(text: str) -> bytes:
 def _need(request: Request, world: World) -> Need | None:
     if any(gate.request is request for gate in world.gates(request.name, "response")):
         return None
+    if _is_queued(request, world):
+        return needs.INBOX.of(request.id, request.name)
     if not request.command:
         has_leader = bool(world.states[request.name].leader)
         if has_leader or world.gates(request.name, "proposal", "fsync"):
@@ -61,16 +97,8 @@ def _need(request: Request, world: World) -> Need | None:
         leader = _leader(world)
         template = needs.UNKNOWN_LEADER if leader else needs.LEADER
         return template.of(request.id, request.name, leader)
-    if not _is_own_command(request):
-        return None
     template, peer = _locate(request.command, world)
     return template.of(request.id, request.name, peer)
-
-
-def _is_own_command(request: Request) -> bool:
-    """Handlers that wake together reach the inbox in any order, which can mix up their commands."""
-    _, *fields = json.loads(request.command)
-    return f"/{request.key.removeprefix('/')}" in fields and request.value in (None, *fields)
 
 
 def _locate(command: str, world: World) -> tuple[Need, str]:
@@ -79,7 +107,7 @@ def _locate(command: str, world: World) -> tuple[Need, str]:
         return needs.APPLY, ""
     packets = _undelivered(world)
     if receiver := _forwarded_to(packets, command):
-        return needs.FORWARD, receiver
+        return needs.forward_to(world.states[receiver].role), receiver
     states = world.states.values()
     entries = [entry for one in states for entry in (*one.log.entries, *one.durable.entries)]
     entries += (entry for one in packets for entry in getattr(one.message.body, "entries", ()))
@@ -93,7 +121,8 @@ def _locate(command: str, world: World) -> tuple[Need, str]:
         return needs.RULED_OUT, ""
     for state in states:
         if (state.role, state.term) == ("leader", entry.term):
-            return needs.MAJORITY, state.name
+            is_outdated = state.name != _leader(world)
+            return (needs.OUTDATED_LEADER if is_outdated else needs.MAJORITY), state.name
     return (needs.COMMIT if _leader(world) else needs.LEADER), ""
 
 
@@ -105,12 +134,7 @@ def _leader(world: World) -> str:
 
 def _undelivered(world: World) -> list[Packet]:
     """The messages that no member's Raft has seen yet."""
-    packets = world.packets
-    packets += (one.packet for one in world.pending if isinstance(one, Gate) and one.packet)
-    for machine in world.machines.values():
-        if machine.state.is_up:
-            packets += machine.inbox
-    return packets
+    return [*world.packets, *(one for name in IDS for one in _queued_packets(name, world))]
 
 
 def _forwarded_to(packets: Iterable[Packet], command: str) -> str:

@@ -120,6 +120,9 @@ class Stepper:
         if taken or step.received:
             inputs = [*step.received, *(item for item in taken if isinstance(item, Request))]
             journal.handle(name, *map(self._id, inputs))
+            if step.gate and step.packet and step.committed and step.new.role == "leader":
+                # Without a note, a leader that is now cut off would seem to commit by itself.
+                journal.note(name, "dequeued")
         if name in step.failures or step.cause == "start":
             return
         if step.cause == "fsync" and step.gate and step.gate.name == name and not step.saved:

@@ -50,9 +50,10 @@ def describe_input(step: Step) -> Words:
     name = step.name
     packet = step.packet
     if packet and step.is_queued:
+        work = "an fsync" if step.is_syncing else "another input"
         return Words(
-            f"{name} receives {noun(packet)} from {packet.message.sender}. "
-            "It waits, because the loop is busy.",
+            f"{name} receives {noun(packet)} from {packet.message.sender}, "
+            f"but is busy with {work}, and queues it.",
             "The loop finishes with one input, including its fsync, before it takes the next.",
         )
     if step.cause == "tick" and (words := _simultaneous_timeouts(step)):
@@ -128,7 +129,8 @@ def _premise(step: Step) -> str:
         case "elected", "ballot" if message.term == step.new.term:
             return f"{sender}'s vote makes a majority"
         case "commit", "ack" if step.after[sender].log.holds(step.committed[-1]):
-            return f"{sender}'s acknowledgment makes a majority"
+            what = "queued ack" if step.gate else "acknowledgment"
+            return f"{sender}'s {what} makes a majority"
         case "commit", "heartbeat":
             return f"{sender}'s heartbeat carries a new commit index"
         case "commit", "entry":

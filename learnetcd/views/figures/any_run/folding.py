@@ -19,7 +19,7 @@ from learnetcd.views.figures.whole_scene.thinning import AFTERMATH, changes_in
 
 CAMPAIGNS = ("timed-out", "forced", "pre-campaigned")
 VOTING = ("voted", "pre-voted", "has-newer-log", "has-voted", "has-leader", "ignored", "gave-up")
-ROUTINE = (*AFTERMATH, "queued")
+ROUTINE = (*AFTERMATH, "queued", "dequeued")
 """These kinds of change link a cause to its effect, but get no note."""
 UNPROMPTED = ("entry", "heartbeat", "snapshot")
 """A leader sends these anyway. Their causes would lead back through all of its earlier messages."""

@@ -14,6 +14,7 @@ export const NAMES = 32;
 const TERM_COLUMN = 28;
 const FOLD_COLUMN = 38;
 const MIN_TEXT_COLUMN = 54;
+const TIGHT_COLUMN = 34;
 const PLAIN_COLUMN = 76;
 const LEAST_COLUMN = 84;
 const READABLE_COLUMN = 108;
@@ -26,9 +27,10 @@ const TWO_LINE_ROW = 44;
 export function columnsOf(beat, { left, width, row }) {
   const room = Math.floor(width - NAMES);
   const named = namedIndexes(beat);
-  const columns =
-    evenColumns(beat.after, room, row) ??
-    fitColumns(beat.after, named, measure(beat.after, named, row), room);
+  const widths = measure(beat.after, named, row);
+  let columns = evenColumns(beat.after, room, row) ?? fitColumns(beat.after, named, widths, room);
+  if (beat.after.stores && row >= TWO_LINE_ROW && columns.some(({ kind }) => kind !== "text"))
+    columns = fitColumns(beat.after, named, tighten(widths, beat.after), room);
   let edge = left + NAMES;
   return columns.map((column) => {
     edge += column.width;
@@ -73,6 +75,17 @@ function measure(frame, named, row) {
     fold: FOLD_COLUMN,
     digit: widthOf("0"),
   };
+}
+
+/** Beside the stores, a short entry gives up its margins before another is folded.
+ * @type {(widths: Widths, frame: Frame) => Widths} */
+function tighten(widths, frame) {
+  const whole = new Map(widths.whole);
+  for (const [index, width] of whole) {
+    const length = longest(tilesAt(frame, index).map(({ text }) => text));
+    if (width === MIN_TEXT_COLUMN) whole.set(index, Math.max(TIGHT_COLUMN, Math.ceil(length) + 11));
+  }
+  return { ...widths, whole, fold: TIGHT_COLUMN };
 }
 
 /** @type {(frame: Frame, index: number) => Tile[]} */

@@ -16,6 +16,7 @@ const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 
 const TWO_LINE_HEIGHT = 38;
 const SMALL_TILE = 64;
+const TIGHT_TILE = 46;
 
 /** The columns end with the longest log, so an empty slot is an entry that its member lacks.
  * @type {(moment: Moment, allColumns: Column[]) => Shape[]} */
@@ -179,7 +180,9 @@ function wideFace(entry, { width, height }, beat) {
     ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
     : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
   const x = hasBand && !isBandBelow ? 8 : 0;
-  const corner = { x: width / 2 - 4, y: 4 - height / 2 };
+  const term = width < TIGHT_TILE ? `t${entry.term}` : `term ${entry.term}`;
+  const inset = width < TIGHT_TILE ? 1 : 4; // there, the text reaches the corner
+  const corner = { x: width / 2 - 4, y: inset - height / 2 };
   return [
     ...rows.map((words, row) => {
       const look = entry.was && row < rows.length - 1 ? "code was" : "code";
@@ -187,7 +190,7 @@ function wideFace(entry, { width, height }, beat) {
       const isShort = hasTwoLines && widthOf(words, "code bold") < 0.5 * room; // a projector enlarges it
       return text(x, y, words, isShort && !isLong ? `${look} short` : look);
     }),
-    hasBand && termBand(entry, band, isBandBelow ? `term ${entry.term}` : String(entry.term)),
+    hasBand && termBand(entry, band, isBandBelow ? term : String(entry.term)),
     badge(entry, corner),
   ];
 }

@@ -18,7 +18,7 @@ const REMARK_ROW = 14;
 /** The room that an arrowhead needs, in any direction. */
 const ARROW = 16;
 /** The largest share of a link that a flight leaves out at each end. */
-const MAX_RIM = 0.3;
+const MAX_RIM = 0.45;
 /** How many places along a link are tried. */
 const ALONG = 13;
 /** An arrived message stops short of a crown or a tag, because beside its link it could seem to be the client's. */
@@ -32,8 +32,8 @@ const INWARD_FIRST = [0, -16, 16, -32, 32, 46, 62, -46, -62];
 /** @typedef {Box & {copies?: number, remark?: Box}} Place Identical messages share one place. */
 
 /** A flight can span several hops, so this moment has the frames of the whole beat.
- * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
-export function messages(moment, { flights, settled }) {
+ * @type {(moment: Moment, schedule: Schedule, hidden: string[]) => Shape[]} */
+export function messages(moment, { flights, settled }, hidden) {
   const { beat, layout, time } = moment;
   const [before, after] = [beat.ready, beat.after].map((frame) => restingPlaces(frame, layout, beat));
   const unfinished = flights.filter(({ moves }) => moves.some(({ until }) => time < until));
@@ -42,7 +42,7 @@ export function messages(moment, { flights, settled }) {
   /** @type {Set<Place>} */
   const filled = new Set();
   const resting = visible(beat.after).flatMap((message) => {
-    if (time < settled && !flown.has(message.id)) return [];
+    if (hidden.includes(message.id) || (time < settled && !flown.has(message.id))) return [];
     const box = after.get(message.id) ?? (message.position !== 1 && before.get(message.id));
     if (!box || moving.has(message.id)) return [];
     const fate = beat.after.lost?.includes(message) ? "stopped" : "resting";
@@ -55,12 +55,13 @@ export function messages(moment, { flights, settled }) {
     return [token(moment, message, box, 1, fate), ...notes];
   });
   const flying = unfinished.flatMap(({ message, moves, fate, start, end }) => {
+    if (hidden.includes(message.id)) return [];
     const origin = before.get(message.id);
     // What the caption says is sent appears with the caption.
     if (time < Math.min(moves[0].from, settled) && !origin) return [];
     const { from, until } = moves[moves.length - 1];
     const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
-    const own = sizeOf(message, layout.isLarge);
+    const own = sizeOf(message, layout.isLarge || isBesideStores(layout));
     // It flies from rim to rim, because under a member it would be hidden for a third of its flight.
     const rim = Math.min(MAX_RIM, (layout.reach + own.width / 2) / distance(sender, receiver));
     /** @param {number} position */
@@ -83,6 +84,9 @@ export function messages(moment, { flights, settled }) {
   return [...resting, ...flying];
 }
 
+/** Whether the stores leave a large ring only short links. @param {Layout} layout */
+const isBesideStores = ({ ids, storesWidth }) => ids.length > 3 && storesWidth > 0;
+
 /** The messages in flight, and the others that the beat is about. @param {Frame} frame */
 const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived, ...messages];
 
@@ -93,11 +97,11 @@ const withText = (message, frame) => ({
 });
 
 /** @type {(message: Message & {copies?: number}, isBrief: boolean, most?: number) => string} */
-function labelOf({ label, copies }, isBrief, most = LABEL) {
-  // `ack x=2 ×2` would read as arithmetic.
-  if (copies && /^ack .*=/.test(label)) return fitted(label.replace("ack", `${copies} acks:`), most);
+function labelOf({ kind, label, copies }, isBrief, most = LABEL) {
   const count = copies ? ` ×${copies}` : "";
   const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL) - 7 * count.length;
+  // `ack x=2 ×2` would read as arithmetic.
+  if (copies && kind === "ack") return `${copies}× ${fitted(label, room)}`;
   return fitted(label, room) + count;
 }
 
@@ -247,7 +251,7 @@ function restingPlaces(frame, layout, beat) {
       });
     const named = { ...withText(message, frame), copies };
     // A minor message is drawn smaller, unless that would shorten its label.
-    const mayShrink = labelOf(named, true) === labelOf(named, isCrowded);
+    const mayShrink = isBesideStores(layout) || labelOf(named, true) === labelOf(named, isCrowded);
     const isMinor = rank(message) < 2 || layout.ids.length > 3;
     const usual = sizeOf(named, isCrowded || (mayShrink && isMinor));
     // On the line of the beat's request, an older message would seem to be that request.

@@ -33,11 +33,15 @@ export class Scrubber {
     this.#slider.ariaValueText = this.#count.textContent;
     this.element.style.setProperty("--done", percent(number));
     const marked = stops.flatMap(({ label }, index) => (label ? [{ label, index }] : []));
+    // Otherwise "healed" could be the last word on a network that is partitioned again.
+    const network = stops.findLastIndex(
+      ({ kind }, index) => index <= number && (kind === "partition" || kind === "heal"),
+    );
     const marks = marked.slice(-40).map(({ label, index }) => {
       const mark = html("span", {}, html("span", {}, index <= seen ? label : ""));
       mark.style.setProperty("--at", percent(index));
       mark.classList.toggle("late", index > 0.9 * last); // its words keep clear of the time
-      mark.dataset.distance = String(Math.abs(index - number));
+      mark.dataset.distance = String(index === network ? -1 : Math.abs(index - number));
       return mark;
     });
     this.#labels.replaceChildren(...marks);

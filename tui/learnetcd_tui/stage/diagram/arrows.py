@@ -93,7 +93,9 @@ class PlacedArrow:
 
     def draw_head(self, grid: Grid, style: str) -> None:
         """Draw the head."""
-        ending = self._arrow.ending if self._is_complete else "arrives"
+        ending = self._arrow.ending
+        if not self._is_complete:
+            ending = "travels" if ending in UNDER_WAY else "arrives"
         grid.put(self.tip, 0, HEADS[ending][self._direction > 0], style, self._target)
 
     def draw_receiver(self, grid: Grid, style: str) -> None:

@@ -1,6 +1,7 @@
 """Draws the rows below the cards: what has happened, a line, and what is still under way.
 
-The rows of a beat have their final places from the start, and its animation only fills them in.
+In a scene, the rows of a beat have their final places from the start, and its animation only fills
+them in. The user's own run scrolls as they appear.
 """
 
 from __future__ import annotations
@@ -12,7 +13,8 @@ from itertools import groupby
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Divider, Mark, Note
 from learnetcd.stepping.stage.diagram.order import lane_of
-from learnetcd.stepping.stage.diagram.rows import REPLIES
+from learnetcd.stepping.stage.diagram.repeats import repeated_messages
+from learnetcd.stepping.stage.diagram.rows import REPLIES, SequenceDiagram
 from learnetcd.stepping.stage.model import Beat, Frame
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines
@@ -49,16 +51,23 @@ class Viewport:
             step = state.selected.index or state.view.beat.last
         diagram = state.history.diagram(height + (state.scrolled or 0), step)
         self._lit = diagram.chain(mark) if mark else frozenset()
-        self._past = diagram.rows
+        self._repeats = _hidden_repeats(state, diagram)
+        if self._repeats and len(diagram.rows) <= height + len(self._repeats):
+            # Earlier rows take their places.
+            diagram = state.history.diagram(height + len(self._repeats))
+            self._repeats = _hidden_repeats(state, diagram)
+        self._past = [row for row in diagram.rows if not self._is_repeat(row)]
         self._pending = self._fit_pending(diagram.pending)
         self._room = max(0, height - max(len(self._pending), RESERVED_ROWS))
         if height <= RESERVED_ROWS and not mark:  # only the newest rows fit
             sent = _join_broadcasts(_sent_in(state, diagram.pending), state.history.order)
-            self._past = [*diagram.rows, *sent[:height]]
+            self._past = [*self._past, *sent[:height]]
             self._pending = []
             self._room = height
         if not mark and not state.scrolled:
             self._past = _without_side_losses(state, self._past, self._room)
+            if state.view.beat.after.stores:
+                self._drop_future_rows()
         wanted = self._follow_selection() if state.scrolled is None else state.scrolled
         self.scrolled = max(0, min(wanted, len(self._past) - self._room))
         """By how many rows it is scrolled back."""
@@ -81,17 +90,26 @@ class Viewport:
         lines += [self._draw_blank(lanes)] * (self._height - len(lines))
         return lines[: self._height]
 
+    def _drop_future_rows(self) -> None:
+        """A busy beat's empty rows would push out those that the caption is still about."""
+        while len(self._past) > self._room and self._emphasis(self._past[-1]) is None:
+            self._past.pop()
+
+    def _is_repeat(self, row: DiagramRow) -> bool:
+        return bool(row.marks) and _ids(row) <= self._repeats
+
     def _fit_pending(self, rows: Sequence[DiagramRow]) -> list[DiagramRow]:
         """The line, and as many of the messages below it as fit. Older ones are hidden first."""
-        if not rows:
+        news = [row for row in rows if not self._is_repeat(row)]
+        if not news:
             return []
-        own = _sent_in(self._state, rows)
+        own = _sent_in(self._state, news)
         own_past = sum(row.step >= self._state.view.beat.first for row in self._past)
         share = max(RESERVED_ROWS, self._height // 2) - 1
         spare = self._height - 1 - own_past
         room = max(1, min(share, len(own)), min(max(share, len(own)), spare))
         selected = self._state.selected_mark
-        ranked = sorted(rows, key=lambda row: (selected not in _ids(row), row not in own))
+        ranked = sorted(news, key=lambda row: (selected not in _ids(row), row not in own))
         visible = [row for row in rows if row in ranked[:room]]
         hidden = sum(len(row.marks) for row in rows) - sum(len(row.marks) for row in visible)
         title = f"{PENDING} (↑↓ for {hidden} more)" if hidden else PENDING
@@ -150,7 +168,9 @@ class Viewport:
         if row.step < beat.first:
             return -1
         hops = beat.hops
-        hop = bisect_left(hops, row.step, key=lambda hop: hop.after.step)
+        # The copies of a broadcast share a row. None may arrive later than its effect on a log.
+        arrivals = [arrow.step for arrow in _arrows(row) if arrow.step >= beat.first]
+        hop = bisect_left(hops, min([row.step, *arrivals]), key=lambda hop: hop.after.step)
         match row.marks:
             case (Arrow() as arrow, *_) if arrow.kind == "response" or not _has_ended(arrow):
                 hop += 1
@@ -158,6 +178,16 @@ class Viewport:
 
     def _draw_blank(self, lanes: Lanes) -> Line:
         return draw_row(DiagramRow(Backdrop.of(self._state.frame)), lanes, Emphasis("now"))
+
+
+def _hidden_repeats(state: StageState, diagram: SequenceDiagram) -> set[str]:
+    """In the user's own run, repeats appear only for one who goes through the messages."""
+    view = state.view
+    if not view.beat.after.stores or state.selected_mark or state.scrolled or view.is_single_step:
+        return set()
+    shown = {subject.removeprefix("message-") for subject in view.beat.subjects}
+    shown.update(item.id for item in diagram.occurrences if item.step in view.single_steps)
+    return repeated_messages(diagram.occurrences) - shown
 
 
 def _sent_in(state: StageState, pending: Sequence[DiagramRow]) -> list[DiagramRow]:
