@@ -123,7 +123,7 @@ def test_a_leader_stays_outdated_when_its_successor_crashes():
 
 def test_a_rejection_says_where_the_logs_differ():
     stage = played(ELECTION, "put S2 x=1", "X", "put S2 x=2", "run 50 ms")
-    assert "1>2 ✗ rejected at 2 arrives" in told(stage)
+    assert "1>2 ✗ no match at 2 arrives" in told(stage)
 
 
 def test_an_outdated_leader_counts_the_entry_that_is_still_open():
