@@ -90,7 +90,7 @@ def test_only_the_messages_of_this_step_are_bold(page):
 def test_identical_messages_share_a_place_and_the_keyboard_reaches_each(page):
     view = open_tiny(page, busy_run())
     labels = view.stage.locator(".message.ack text:visible")
-    assert sorted(labels.all_text_contents()) == ["ack 2 \u00d72", "ack 2 \u00d73"]
+    assert sorted(labels.all_text_contents()) == ["2\u00d7 ack 2", "3\u00d7 ack 2"]
     view.stage.locator(".member").first.focus()
     visited = set()
     for _ in range(view.stage.locator(".picture [data-target]").count()):

@@ -35,6 +35,11 @@ def cell(page):
     page.set_viewport_size(CELL)
 
 
+def as_in_browser(column):
+    """Only the terminal leaves out a cell's term."""
+    return {name: value for name, value in column._asdict().items() if name != "has_tag"}
+
+
 def test_the_browser_chooses_the_same_columns_as_python(page):
     cases = []
     expected = []
@@ -46,7 +51,7 @@ def test_the_browser_chooses_the_same_columns_as_python(page):
         for room in rooms:
             expected.append(
                 [
-                    [one._asdict(), [fold_text(member, one) for member in beat.after.members]]
+                    [as_in_browser(one), [fold_text(member, one) for member in beat.after.members]]
                     for one in fit_columns(beat.after, named, widths, room)
                 ]
             )
@@ -57,7 +62,7 @@ def test_the_browser_chooses_the_same_columns_as_python(page):
 def test_more_room_shows_more_entries(page):
     view = StagePage(page, stage_after("elect S1", *puts("S1", 12)).session)
     texts = view.stage.locator(".row.leads .tile > .code")
-    expect(texts).to_have_text(["x=8", "x=9", "x=10", "x=11"])
+    expect(texts).to_have_text([f"x={number}" for number in range(4, 12)])
     page.set_viewport_size(CELL | {"width": 700})
     expect(texts).to_have_text(["x=10", "x=11"])
     expect(view.stage.locator(".row.leads .log-fold > text")).to_have_text(["… ✓"])

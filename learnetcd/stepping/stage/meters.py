@@ -128,14 +128,10 @@ def with_commit_meters(
     return replace(frame, meters=tuple(meters))
 
 
-def counted_index(leader: Member, index: int, *, looks_ahead: bool = False) -> int:
-    """The entry whose count decides about this one: an earlier term's commits with a later one.
-
-    That later entry must be committed already, unless the caller `looks_ahead`.
-    """
-    last = leader.last_index if looks_ahead else leader.commit_index
+def counted_index(leader: Member, index: int) -> int:
+    """The entry whose count decides about this one: an earlier term's commits with a later one."""
     for tile in leader.log:
-        if index <= tile.index <= last and tile.term == leader.term:
+        if index <= tile.index <= leader.commit_index and tile.term == leader.term:
             return tile.index
     return index
 

@@ -208,11 +208,11 @@ def test_a_tally_and_a_rejection_say_which_no_op_they_mean():
     assert "✗ no match at 3" in labels
 
 
-def test_a_rejection_has_the_count_of_the_entry_that_will_commit_the_missing_one():
+def test_a_rejection_has_no_count_of_an_entry_from_an_earlier_term():
     stage = stage_after("cut 3|12", "put S2 x=2", "run 20 ms", "crash S2", "heal", "time out S1")
     beats = (stage.next().beat for _ in range(12))
     beat = next(one for one in beats if one.caption.endswith("it lacks the previous entry, x=2."))
-    assert [meter.heading for meter in beat.after.tally] == ["S1 counts copies of no-op at 4"]
+    assert beat.after.tally == []
 
 
 def test_a_candidate_has_no_tally_beside_the_leader_of_its_term():

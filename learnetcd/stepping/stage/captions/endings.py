@@ -92,7 +92,7 @@ def _describe_rest(span: Span) -> Caption:
         return say(template, reason, leader=CaptionSubject(stranded))
     if cause or world_queries.has_candidate(world):
         leader = CaptionSubject(world_queries.leader_of_latest_term(world))
-        template = "{leader} leads the majority, and nothing will change that."
+        template = "{leader} leads the majority, and nothing more will change that."
         return say(template, faults.IDLE.given(deposed), leader=leader)
     return say("Nothing more will happen, except heartbeats.", faults.IDLE.given(deposed))
 

@@ -66,7 +66,7 @@ def check_notes(beat, expect):
     for verb in re.findall(r"which (ignores|rejects) it in term", caption):
         expect("a note has the caption's verb", any(verb in note for note in notes), caption, notes)
     if "cannot get a read index" in caption:
-        expect("a dropped read has a note", "no leader" in notes, caption)
+        expect("a dropped read has a note", "no leader for the read" in notes, caption)
     commits = [len(change.indexes) for change in changes if change.kind == "committed"]
     if beat.topic == "commit" and len(commits) == 1:
         for count in re.findall(r"(?:commits|majority has) (\d+) entries", caption):
