@@ -64,9 +64,9 @@ def test_more_room_shows_more_entries(page):
     texts = view.stage.locator(".row.leads .tile > .code")
     expect(texts).to_have_text([f"x={number}" for number in range(4, 12)])
     page.set_viewport_size(CELL | {"width": 700})
-    expect(texts).to_have_text(["x=10", "x=11"])
+    expect(texts).to_have_text(["x=8", "x=9", "x=10", "x=11"])
     expect(view.stage.locator(".row.leads .log-fold > text")).to_have_text(["… ✓"])
-    expect(view.stage.get_by_text("1–11", exact=True)).to_be_visible()
+    expect(view.stage.get_by_text("1–9", exact=True)).to_be_visible()
 
 
 def test_a_backlog_shows_in_the_tally_and_on_the_card(page):
