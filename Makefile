@@ -24,6 +24,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
 .PHONY: help tui lab class units test test-all tests quick-tests slow-tests lint types quick-types spelling javascript
 .PHONY: book site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
 .PHONY: advice-test fault-test colab-test webkit-test lowest-test wine-test platform-types platform-wheels
+.PHONY: stored stored-screens stored-course
 .NOTPARALLEL:
 
 help:
@@ -252,16 +253,28 @@ format: $(VENV)/installed-test
 	$(BIN)/ruff check --fix
 	$(BIN)/ruff format
 
-# The stored pictures that people see on a code host: in the notebooks, and in the README.
-picture: $(VENV)/installed-dev
-	$(BIN)/python -m learnetcd_lessons.terminal.output
-	cp lessons/learnetcd_lessons/chapters/the_tiny_edition/faults/outputs/11.svg docs/fault-test.svg
-	cp lessons/learnetcd_lessons/chapters/the_architecture_of_etcd/outputs/1.svg docs/five-parts.svg
+CHAPTERS = lessons/learnetcd_lessons/chapters
+
+# Rewrites every stored copy of the product's words. It needs no browser, and no idle machine.
+stored: stored-screens stored-course tables
+
+stored-screens: $(VENV)/installed-dev
+	LEARNETCD_REWRITE=1 $(PYTEST) -q -n 2 -m stored $$(grep -rl --include='*.py' mark.stored tests)
+	$(BIN)/python tests/tui/readme_picture.py
+	$(BIN)/python -m tests.views.widgets.example_animation
+
+stored-course: $(VENV)/installed-dev
+	$(BIN)/python -m tests.lessons.repeatable_outputs
+	cp $(CHAPTERS)/the_architecture_of_etcd/outputs/1.svg docs/five-parts.svg
 	$(BIN)/python -m learnetcd_lessons.content.shipped_scenes
 	rm -f notebooks/*.ipynb
 	$(BIN)/python -m learnetcd_lessons.jupyter.notebook notebooks
-	$(BIN)/python tests/tui/readme_picture.py
-	$(BIN)/python -m tests.views.widgets.example_animation
+
+# Also renews what real processes print, and the README's screenshots of a browser.
+picture: $(VENV)/installed-dev
+	$(BIN)/python -m learnetcd_lessons.terminal.output
+	cp $(CHAPTERS)/the_tiny_edition/faults/outputs/11.svg docs/fault-test.svg
+	$(MAKE) stored
 	$(PYTEST) tests/lab/readme_pictures.py
 
 tables: $(VENV)/installed-dev

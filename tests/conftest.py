@@ -38,8 +38,9 @@ settings.register_profile("brief", settings.get_profile("ci"), max_examples=10)
 settings.load_profile("ci" if IN_CI else "here")
 
 
-def pytest_configure() -> None:
-    """Collect garbage less often. By default, that takes a third of the time to load the tests."""
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "stored: `make stored` rewrites what it compares with")
+    # By default, garbage collection takes a third of the time to load the tests.
     gc.set_threshold(20_000)
 
 

@@ -96,13 +96,13 @@ def test_every_cell_runs_from_top_to_bottom(chapter, notebook_run, lessons_dir):
 @pytest.mark.parametrize("number", WITH_CELLS)
 def test_the_stored_outputs_are_those_of_a_new_run(number, notebook_run):
     stored = stored_outputs(chapter_by_number(number))
-    assert stored, "run `make picture`"
+    assert stored, "run `make stored`"
     for cell, old in stored.items():
         new = notebook_run(number).outputs[cell]
         if old.value is None or cell.is_plot:
-            assert old.text == new.text, "run `make picture`"
+            assert old.text == new.text, "run `make stored`"
         else:  # a reworded caption need not touch every chapter
-            assert old.printed == new.printed.rstrip("\n"), "run `make picture`"
+            assert old.printed == new.printed.rstrip("\n"), "run `make stored`"
 
 
 def test_every_suggestion_has_a_test():

@@ -50,4 +50,4 @@ def test_a_lecture_finds_each_map(number, words, draw):
 
 def test_the_tutorial_has_the_current_map():
     stored = Path(__file__).parents[2] / "docs" / "five-parts.svg"
-    assert stored.read_text(encoding="utf-8") == draw_five_parts().svg, "run `make picture`"
+    assert stored.read_text(encoding="utf-8") == draw_five_parts().svg, "run `make stored`"

@@ -23,10 +23,10 @@ from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.terminal.cell_runner import run_cell
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from learnetcd_lessons.terminal.own_commands import print_commands
+from tests.lessons.repeatable_outputs import VARIES
 from tests.paths import ROOT
 
 EVERY_TUTORIAL = pytest.mark.parametrize("name", [page.name for page in TUTORIALS])
-VARIES = "# this number varies"
 LEFT_OUT = {"send_to_peer", "post", "handle_peer", "Store.snapshot", "Store.restore"}
 """What the tutorials use without showing it."""
 ELSEWHERE = {"Wal.recover", "Member.run"}
@@ -77,13 +77,13 @@ def test_a_stored_notebook_has_the_cells_of_its_page(name):
         return [cell["source"] for cell in json.loads(text)["cells"]]
 
     stored = (ROOT / "notebooks" / PAGES[name].file_name).read_text(encoding="utf-8")
-    assert sources(stored) == sources(notebook.page_text(PAGES[name])), "run `make picture`"
+    assert sources(stored) == sources(notebook.page_text(PAGES[name])), "run `make stored`"
 
 
 @pytest.mark.parametrize("name", [page.name for page in TUTORIALS if page is not FAULT_TEST])
 def test_a_tutorial_prints_what_is_stored(name, run):
     stored = stored_outputs(PAGES[name].subfolder())
-    assert stored, "run `make picture`"
+    assert stored, "run `make stored`"
     for cell, text in run(name)[1].items():
         if VARIES in cell.code:  # lost updates, or reads during a save: some, but not all ten
             assert 1 <= int(text.strip("'")) <= (9 if name == "server" else 1000)

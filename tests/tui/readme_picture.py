@@ -1,4 +1,4 @@
-"""The README's pictures of the TUI, as animated SVGs: `make picture`.
+"""The README's pictures of the TUI, as animated SVGs: `make stored`.
 
 They show the first election and write of `learnetcd tui`, and a write's way through a member and
 through the tiny edition's tasks, stepped by key in the real application. A test fails when the
@@ -18,6 +18,7 @@ from learnetcd_tui.app import Application
 from learnetcd_tui.app.run_application import RunApplication
 from tests.paths import ROOT
 from tests.stepping.tiny_cluster.copies import act, play_until
+from tests.tui import screen_helpers
 
 PICTURE = ROOT / "tui" / "first-election.svg"
 INSIDE_PICTURE = ROOT / "tui" / "inside.svg"
@@ -89,7 +90,7 @@ def inside() -> str:
         snapshot_entries=1, keep_entries=0, remember_commit_index=True
     )
     application = Application(Controller(Session(new_cluster(setup))), animates=False)
-    while "learn from the leader" not in application.player.stage.view().beat.caption:
+    for _ in screen_helpers.ELECTION:
         application.player.next()
     application.player.run_command("put S2 x=1")
     return asyncio.run(animate(application, INSIDE, INSIDE_STILL_FRAME))

@@ -1,10 +1,5 @@
-"""Applications for tests, and snapshots of the words on their screens.
+"""Applications for tests, and snapshots of the words on their screens."""
 
-LEARNETCD_UPDATE_SNAPSHOTS=1 python -m pytest tests/tui     rewrites them; review the diff
-"""
-
-import difflib
-import os
 from pathlib import Path
 
 from learnetcd.stepping.session.opening import new_cluster
@@ -12,6 +7,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
+from tests.stored import assert_stored
 
 SNAPSHOTS = Path(__file__).parent / "snapshots"
 
@@ -34,12 +30,4 @@ def scene_app(name, **options):
 
 
 def assert_looks_like(name: str, text: str) -> None:
-    """Compare with the stored text, or store it."""
-    file = SNAPSHOTS / f"{name}.txt"
-    if os.environ.get("LEARNETCD_UPDATE_SNAPSHOTS"):
-        file.write_text(text, encoding="utf-8")
-    stored = file.read_text(encoding="utf-8") if file.exists() else ""
-    difference = difflib.unified_diff(
-        stored.splitlines(), text.splitlines(), "stored", "now", lineterm=""
-    )
-    assert stored == text, "\n".join(difference)
+    assert_stored(SNAPSHOTS / f"{name}.txt", text)

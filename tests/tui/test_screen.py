@@ -1,9 +1,12 @@
 """The one screen: where its parts are, at each size."""
 
+import re
+
 import pytest
 
 from learnetcd_tui.guide import Guide, GuidePage
 from tests.paths import ROOT
+from tests.stored import assert_stored
 from tests.tui.screen_helpers import (
     ELECTION,
     LARGE,
@@ -21,6 +24,7 @@ WRITE = (*ELECTION, "P", "enter", "right", "right")
 
 
 @pytest.mark.parametrize("size", [(60, 16), SMALL, LARGE])
+@pytest.mark.stored
 def test_a_commit_and_a_partition_match_their_snapshots(size):
     async def scenario(user):
         await user.type(*WRITE)
@@ -31,11 +35,16 @@ def test_a_commit_and_a_partition_match_their_snapshots(size):
     use(new_app(), scenario, size)
 
 
+@pytest.mark.stored
 def test_the_manual_shows_the_real_screen():
-    manual = (ROOT / "docs" / "using-the-screen.md").read_text("utf-8")
-    assert (SNAPSHOTS / "commit-80x24.txt").read_text("utf-8") in manual
+    manual = ROOT / "docs" / "using-the-screen.md"
+    text = manual.read_text("utf-8")
+    blocks = re.findall(r"^```\w*\n(.*?)^```", text, re.M | re.S)
+    screen = (SNAPSHOTS / "commit-80x24.txt").read_text("utf-8")
+    assert_stored(manual, text.replace(max(blocks, key=len), screen))
 
 
+@pytest.mark.stored
 def test_an_ascii_terminal_gets_only_ascii():
     async def scenario(user):
         await user.type(*["right"] * 9)

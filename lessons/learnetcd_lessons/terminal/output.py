@@ -3,7 +3,7 @@
     outputs(chapter)[cell]      Output(printed="1 members stop at ...", value=Figure(...))
 
 An experiment takes seconds and its plot needs matplotlib, so a chapter stores its outputs in the
-folder `outputs/`. `make picture` writes it, and a test compares it with a new run. If the folder is
+folder `outputs/`. `make stored` writes it, and a test compares it with a new run. If the folder is
 missing, or was written for other code, the cells run in this process instead.
 """
 
@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import shutil
 import sys
 from functools import cache
 from pathlib import Path
@@ -80,16 +79,16 @@ def stored_outputs(chapter: Chapter) -> dict[Cell, Output]:
     return by_cell
 
 
-def store_outputs(chapter: Chapter) -> None:
-    """Run a chapter's cells, and replace its stored outputs."""
+def store_outputs(chapter: Chapter, by_cell: dict[Cell, Output]) -> None:
+    """Replace the stored outputs of a chapter's cells."""
     cells = code_cells(chapter)
     if not cells:
         return
-    by_cell = run_chapter(chapter)
     assert by_cell.keys() == set(cells), "storing outputs needs the extra `lab`"
     folder = Path(str(chapter.directory), FOLDER)
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir()
+    folder.mkdir(exist_ok=True)
+    for picture in folder.glob("*.svg"):
+        picture.unlink()
     stored = [
         store_output(by_cell[cell], folder / f"{number}.svg")
         for number, cell in enumerate(cells, 1)
@@ -120,7 +119,7 @@ def main(numbers: list[str]) -> None:
     selected = [chapter_by_number(int(number)).number for number in numbers]
     for chapter in folders_with_cells():  # a chapter's number includes the pages that it owns
         if chapter.number in selected or not selected:
-            store_outputs(chapter)
+            store_outputs(chapter, run_chapter(chapter))
             record_blocks(chapter)
 
 

@@ -1,10 +1,8 @@
 """Stored scenes and lectures do not depend on wording, while the shipped ones quote it exactly.
 
-LEARNETCD_UPDATE_SCENES=1 python -m pytest tests/stepping/scenarios/test_quotes.py     refreshes the
-latter
+`make stored` refreshes the latter.
 """
 
-import os
 from dataclasses import fields, replace
 from pathlib import Path
 
@@ -27,6 +25,7 @@ from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd_lectures import lecture
 from learnetcd_lectures.rehearsal import rehearse
+from tests.stored import IS_REWRITING, REWRITE
 
 OLD_QUOTE = "| S2 has won term 1, thanks to S1, S2."
 SCENE = f"claim: S2 wins.\n\ntime out S2\nrun until S2 leads\n{OLD_QUOTE}\n? S2 leads\n"
@@ -45,14 +44,16 @@ SHIPPED = [Path(str(FOLDER / "first-leader.txt")), *CHAPTER_SCENES, *LECTURES]
 
 
 @pytest.mark.parametrize("path", SHIPPED, ids=lambda path: path.stem)
+@pytest.mark.stored
 def test_a_shipped_file_quotes_the_trace_exactly(path):
     if path in LECTURES:
         stale = rehearse(lecture.parse(path.stem, path.read_text(encoding="utf-8"))).stale_quotes
     else:
         stale = play(load_scene(str(path))).stale_quotes
-    if os.environ.get("LEARNETCD_UPDATE_SCENES"):
+    if IS_REWRITING:
         quotes.refresh(path, stale)
-    assert not stale, "\n".join(["", *map(str, stale)])
+    else:
+        assert not stale, "\n".join([REWRITE, *map(str, stale)])
 
 
 def test_a_stale_quote_fails_only_a_strict_scene():

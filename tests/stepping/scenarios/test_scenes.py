@@ -1,12 +1,5 @@
-"""Every scene that comes along shows what it claims.
+"""Every bundled scene shows what it claims. `make stored` rewrites their expectations."""
 
-After a change that is meant, write the scenes anew and read the difference:
-
-    LEARNETCD_UPDATE_SCENES=1 python -m pytest tests/stepping/scenarios/test_scenes.py
-    git diff learnetcd/stepping/simulator/scenes
-"""
-
-import os
 from pathlib import Path
 
 import pytest
@@ -25,20 +18,22 @@ from learnetcd.stepping.simulator.language.scene_header import TOPICS
 from learnetcd.stepping.simulator.language.scene_runner import play, start_scene
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.stepping.simulator.timeline import Timeline
+from tests.stored import IS_REWRITING
 
 FOLDER = Path(learnetcd.stepping.simulator.__file__).parent / "scenes"
 CHAPTERS = Path(learnetcd_lessons.__file__).parent / "chapters"
-UPDATE = "LEARNETCD_UPDATE_SCENES"
 
 DEMOS = {"first-leader", "split", "split-2-of-3", "lost-vote", "one-write", "cut-leader", "fig8"}
 """The lecturer's scenes: their names are typed in front of a class."""
 
 
 @pytest.mark.parametrize("name", scene_names())
+@pytest.mark.stored
 def test_a_scene_passes(name):
     result = play(load_scene(name))
-    if os.environ.get(UPDATE) and not result.ok:
+    if IS_REWRITING and not result.ok:
         (FOLDER / f"{name}.txt").write_text(result.updated_text, encoding="utf-8")
+        result = play(load_scene(str(FOLDER / f"{name}.txt")))
     assert result.ok, "\n".join(["", *map(str, result.mismatches)])
 
 

@@ -1,5 +1,7 @@
 """In a reader's own run, the stage says what is true, and what matters most."""
 
+from pathlib import Path
+
 import pytest
 
 from learnetcd.stepping.prompt import Prompt
@@ -8,6 +10,7 @@ from learnetcd.stepping.session.session import Session, Subject
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
+from tests.stored import assert_stored
 
 WRITTEN = "elect S1; put S1 x=old; run 500 ms"
 TWO_SIDES = "elect S1; partition 1|23; put S1 x=1; elect S2; put S2 x=2; run 100 ms"
@@ -224,22 +227,10 @@ def test_a_step_that_is_only_an_fsync_says_so():
     assert "S2's fsync puts x=1 on disk, so it acknowledges it." in captions
 
 
+@pytest.mark.stored
 def test_the_captions_of_an_election_a_write_and_a_failover():
     stage = play(
         "time out S1; run 100 ms; put S1 x=1; run 100 ms; crash S1; time out S2; run 100 ms"
     )
-    assert [beat.caption for beat in stage.beats()[1:14]] == [
-        "S1 is forced to time out and requests votes for term 1.",
-        "S2 and S3 vote for S1 in term 1.",
-        "S1 has 2 of 3 votes, a majority, and becomes the leader of term 1.",
-        "S2 and S3 accept S1 as leader.",
-        "A client sends put x=1 to S1, which appends it to its log.",
-        "S2 and S3 write x=1 to disk and acknowledge it.",
-        "A majority has x=1 on disk, so S1 commits it.",
-        "S1 applies put x=1 and responds to the client: OK.",
-        "S2 and S3 learn from the leader that x=1 is committed.",
-        "The leader S1 crashes, so its heartbeats stop.",
-        "S2 is forced to time out and requests votes for term 2.",
-        "S3 votes for S2 in term 2.",
-        "S2 has 2 of 3 votes, a majority, and becomes the leader of term 2.",
-    ]
+    captions = "".join(f"{beat.caption}\n" for beat in stage.beats()[1:14])
+    assert_stored(Path(__file__).with_name("failover_captions.txt"), captions)

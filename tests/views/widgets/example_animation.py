@@ -1,4 +1,4 @@
-"""The example of an animation in `docs/teaching.md`: `make picture`."""
+"""The example of an animation in `docs/teaching.md`: `make stored`."""
 
 from dataclasses import replace
 from xml.etree import ElementTree
@@ -9,7 +9,7 @@ from learnetcd_book import start_page
 from tests.paths import ROOT
 
 PICTURE = ROOT / "docs" / "stage.svg"
-REFRESH = "run `make picture`"
+REFRESH = "run `make stored`"
 
 
 def words_in(svg: str) -> set[str]:
