@@ -177,6 +177,35 @@ def test_a_figure_is_found_after_its_chapter_has_moved_and_reworded_it():
     assert find_figure(figures, "third sync") is None
 
 
+@pytest.mark.parametrize(
+    "words",
+    [
+        "Meta page 0 leads to revisions 2, 11. The file has 5 pages, with 1 free.",
+        "page 0, revisions 2, 11, 5 pages",
+    ],
+)
+def test_the_words_of_a_released_caption_still_find_its_figure(words: str, tmp_path: Path):
+    rehearsed = with_card(f"figure: 23 {words}", tmp_path)
+    current = with_card("figure: 23 defragmentation", tmp_path)
+    assert rehearsed.parts[0].image == current.parts[0].image
+    assert rehearsed.warnings == current.warnings == ()
+
+
+@pytest.mark.parametrize(
+    ("words", "has_rival"),
+    [
+        ("first sync", False),
+        ("sync", True),
+        ("Meta page 1 leads to revisions 2-10. The file has 9 pages, with 3 free.", False),
+        ("Meta page 1 points to revisions 2-10 in a file of nine pages, 3 of them free.", True),
+    ],
+)
+def test_words_that_fit_two_figures_get_a_warning(words: str, has_rival: bool, tmp_path: Path):
+    rehearsed = with_card(f"figure: 23 {words}", tmp_path)
+    assert rehearsed.parts[0].image
+    assert bool(rehearsed.figure_warnings) == has_rival
+
+
 def test_a_lecture_still_opens_if_a_chapter_has_lost_its_figure(tmp_path: Path):
     rehearsed = with_card("figure: 23 a flying elephant", tmp_path)
     assert rehearsed.parts[0].image is None

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from dataclasses import replace
 from functools import cache
 from html import escape
 from typing import NamedTuple
@@ -21,6 +22,13 @@ from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.search.words import stems
 from learnetcd_lessons.terminal.output import outputs
+
+EARLIER_CAPTIONS = {
+    "After the defragmentation, the same records need 5 pages instead of 9.": (
+        "Meta page 0 leads to revisions 2, 11. The file has 5 pages, with 1 free.",
+    ),
+}
+"""The released wordings of each caption that has been rewritten. Users' lectures quote them."""
 
 
 class ChapterFigure(NamedTuple):
@@ -58,15 +66,28 @@ def _with_caption(figure: Figure) -> ChapterFigure:
 
 
 def find_figure(figures: Iterable[ChapterFigure], words: str) -> ChapterFigure | None:
-    """The figure whose caption has the most of these words, if that is more than half."""
+    """The figure whose caption has the most of these words, if that is more than half.
+
+    Its image has a warning if the words might mean another figure.
+    """
     wanted = set(stems(words))
-    best = None
-    best_count = len(wanted) // 2
+    counts: dict[ChapterFigure, int] = {}
     for figure in figures:
-        if figure.caption == words:
+        captions = (figure.caption, *EARLIER_CAPTIONS.get(figure.caption, ()))
+        if words in captions:
             return figure
-        shared = len(wanted.intersection(stems(figure.caption)))
-        if shared > best_count:
-            best = figure
-            best_count = shared
-    return best
+        shared = max(len(wanted.intersection(stems(caption))) for caption in captions)
+        if shared > len(wanted) // 2:
+            counts[figure] = shared
+    if not counts:
+        return None
+    best, *others = sorted(counts, key=lambda figure: -counts[figure])
+    # Each word that the best caption lacks may have been in another, before that was reworded.
+    missing = len(wanted) - counts[best]
+    if not others or counts[others[0]] + missing < counts[best]:
+        return best
+    warning = (
+        f"the card shows the figure {best.caption!r}, but its words also fit "
+        f"{others[0].caption!r}. To choose one, give its whole caption."
+    )
+    return ChapterFigure(best.caption, replace(best.image, warning=warning))

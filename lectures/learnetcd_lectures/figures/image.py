@@ -39,7 +39,7 @@ class Image:
     description: str
     """What a terminal or a screen reader gets instead. Its lines may be indented."""
     warning: str = ""
-    """Why the class may not see all of it."""
+    """Why the class may not see what the lecturer intended."""
 
     @cached_property
     def digest(self) -> str:
