@@ -35,7 +35,7 @@ from learnetcd.stepping.stage.board import (
     Tile,
     Tone,
 )
-from learnetcd.stepping.stage.meters import with_commit_meters
+from learnetcd.stepping.stage.meters import is_ruled_out
 from learnetcd.stepping.stage.model import Meter, map_frames
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
 from learnetcd.stepping.stage.pictures.kubernetes.cards import ETCD_ROW
@@ -104,8 +104,9 @@ class Spoilers:
             members = tuple(replace(member, outdated=False) for member in members)
             members = tuple(one if one.up else replace(one, voted_for=0) for one in members)
             frame = replace(frame, arrived=())  # without a caption, they would seem to be in flight
-        meters = _meters_without_conflicts(frame) if self.conflicts else frame.meters
-        meters = tuple(meter for meter in meters if meter.kind not in self.meters)
+        meters = tuple(meter for meter in frame.meters if meter.kind not in self.meters)
+        if self.conflicts:
+            meters = tuple(meter for meter in meters if not _reports_conflict(meter, frame))
         if "votes" in self.meters:
             frame = replace(frame, empty_meter=None)
         violation = "" if self.is_voting or self.warnings else frame.violation
@@ -143,15 +144,13 @@ def _recolor(item: _Colored, tone: Tone) -> _Colored:
     return replace(item, tone=tone) if item.tone == "bad" else item
 
 
-def _meters_without_conflicts(frame: Frame) -> tuple[Meter, ...]:
-    """The meters, except those that say that their entry cannot commit."""
-    members = (replace(_member_without_conflicts(one), outdated=False) for one in frame.members)
-    indexes = {meter.owner: meter.index for meter in frame.meters if meter.kind == "commit"}
-    recounted = with_commit_meters(
-        replace(frame, members=tuple(members)), indexes, committers=indexes
-    )
-    shown = {(meter.id, meter.text) for meter in frame.meters}
-    return tuple(meter for meter in recounted.meters if (meter.id, meter.text) in shown)
+def _reports_conflict(meter: Meter, frame: Frame) -> bool:
+    """Whether a meter says that its entry cannot commit."""
+    if meter.kind != "commit" or meter.reached:
+        return False
+    leader = next(member for member in frame.members if member.id == meter.owner)
+    tile = leader.tile_at(meter.index)
+    return tile is not None and is_ruled_out(tile, leader, frame)
 
 
 def _member_without_conflicts(member: Member) -> Member:
@@ -174,11 +173,12 @@ def _row_without_warnings(row: BoardRow, is_voting: bool) -> BoardRow:
         row = replace(row, card=replace(card, lines=lines, tone=tone))
     if is_voting:
         row = replace(row, notes=tuple(map(_as_fact, row.notes)))
-    # A cross or a red note reports a failed request. The class must see that as it happens, so it
-    # is hidden only during a vote. The row's other notes are then hidden too, because a
+    # A refusal or a red note reports a failed request. The class must see that as it happens, so
+    # it is hidden only during a vote. The row's other notes are then hidden too, because a
     # transaction's branches reveal that its comparison failed.
     is_spoiler = any(
-        note.tone == "bad" or "✕" in note.text or isinstance(note, AuthorNote) for note in row.notes
+        note.tone == "bad" or note.style == "refusal" or isinstance(note, AuthorNote)
+        for note in row.notes
     )
     return replace(row, notes=()) if is_spoiler and is_voting else row
 

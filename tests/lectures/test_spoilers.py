@@ -5,9 +5,11 @@ from typing import Any
 
 import pytest
 
+from learnetcd.stepping.stage.board import Board, BoardRow, Text
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presentation import Presentation
+from learnetcd_lectures.spoilers import without_warnings
 from learnetcd_lectures.terminal.notes import WAIT, note_lines
 from tests.lectures.helpers import published_script, start_presentation, terminal_after
 
@@ -111,6 +113,13 @@ def test_a_failed_transaction_is_shown_when_it_happens_but_not_during_a_vote():
     assert "then put lock=bob" in json.dumps(published_script(lecture)["beats"][-1]["board"])
     lecture.go_forward()
     assert "then put lock=bob" not in json.dumps(published_script(lecture)["beats"][-1]["board"])
+
+
+def test_a_vote_hides_a_refusal_by_its_style_and_not_by_its_text():
+    value = BoardRow("Ann", "Ann", notes=(Text("put mark=✕", style="code"),))
+    refusal = BoardRow("Bob", "Bob", notes=(Text("rejected", style="refusal"),))
+    board = without_warnings(Board("", (), (value, refusal)), is_voting=True)
+    assert [row.notes for row in board.rows] == [value.notes, ()]
 
 
 def test_a_restore_shows_the_outage_and_only_the_violation_that_its_board_explains():
