@@ -63,9 +63,11 @@ def chapter_page(chapter: Chapter, *, has_lab: bool = False) -> str:
     return notebook.serialize_notebook(page_cells + notebook.next_step_cells(chapter))
 
 
-def unnumbered_page(page: unnumbered.UnnumberedPage) -> str:
-    """Return a tutorial, the error messages or the v2 appendix, as the JSON of a notebook."""
+def unnumbered_page(page: unnumbered.UnnumberedPage, *, has_lab: bool = False) -> str:
+    """Return the tour, a tutorial or a reference, as the JSON of a notebook."""
     page_cells = [part_cell(chapter, part) for chapter, part in page.parts()]
+    if has_lab and page is unnumbered.HOUR:
+        _link_to_notebook(page_cells, page.file_name)
     if page.after:
         how = "*This page shows stored output. To run and change its cells, use `learnetcd lab`.*"
         page_cells.insert(1, notebook.markdown_cell(how))
@@ -106,6 +108,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
     match part:
         case lesson.Prose(text, label):
             text = EXAMPLE.sub(r"[\g<0>](manual/examples.md)", lesson.without_claims(text))
+            text = text.replace(f"({unnumbered.CLAIMS.file_name})", "(claims.md)")
             return spoiler(label, text) if label else text
         case lesson.Cell():
             raise AssertionError("a cell is more than text")
@@ -126,7 +129,8 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             picture = figure_block(figure, claim, open_scene_command(chapter, name))
             return f"{picture}\n\n{raw_html(frames.stage_element(name, has_poster=True))}"
         case lesson.ScenePart(name):
-            has_poster = name not in lesson.scenes_that_answer_a_quiz(chapter.body())
+            answers_a_quiz = name in lesson.scenes_that_answer_a_quiz(chapter.body())
+            has_poster = not (answers_a_quiz or chapter.is_introductory)
             return raw_html(frames.stage_element(name, has_poster=has_poster))
         case lesson.StatementPart(text, name):
             return f"**{text}**\n\n{raw_html(frames.collapsible_stepper(name))}"

@@ -30,6 +30,7 @@ from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapte
 from learnetcd_lessons.content.course import LAB_CHAPTER, LAB_TIME, MAIN_ROUTE, PATHS, listed_routes
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.raft_page import raft_page
+from learnetcd_lessons.content.unnumbered import UnnumberedPage
 from learnetcd_lessons.search import chinese
 
 TRACING = ("elections", "replication", "membership", "storage", "clients")
@@ -67,9 +68,13 @@ def chapter_list() -> str:
 def parts_menu() -> str:
     """The sidebar's section for each part. Its order is also that of Previous and Next."""
     return "\n".join(
-        toctree([page.slug for page in route.pages()], f":caption: {route.heading}")
+        toctree([*map(_menu_entry, route.pages())], f":caption: {route.heading}")
         for route in listed_routes()
     )
+
+
+def _menu_entry(page: Chapter | UnnumberedPage) -> str:
+    return page.slug if isinstance(page, Chapter) else f"Build it: {page.title} <{page.slug}>"
 
 
 def path_list() -> str:

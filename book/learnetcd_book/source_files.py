@@ -120,9 +120,9 @@ def write_manual(work: Workspace, source_url: str) -> None:
 
 
 def library_scenes_in_book() -> list[str]:
-    """Return the names of the library's scenes that a chapter or the appendix shows."""
+    """Return the names of the library's scenes that the tour, a chapter or the appendix shows."""
     names = {part.scene for part in claims.parts() if isinstance(part, ScenePart)}
-    for chapter in chapters():
+    for chapter in (unnumbered.HOUR.subfolder(), *chapters()):
         names.update(chapter.referenced_scenes())
     return [name for name in LIBRARY if name in names]
 
@@ -147,11 +147,12 @@ def build_chapter(number: int, has_python: bool) -> Texts:
 def build_page(name: str, has_python: bool) -> Texts:
     """Make an unnumbered page and its notebook. The chapters make the runs that it shows."""
     page = unnumbered.PAGES[name]
-    texts = {f"source/{page.file_name}": unnumbered_page(page)}
+    texts = {f"source/{page.file_name}": unnumbered_page(page, has_lab=has_python)}
     if has_python:
         texts[f"notebooks/{page.file_name}"] = notebook.page_text(page)
     if has_python and page is unnumbered.V2:  # the one job that depends on most chapters
         texts[f"notebooks/{CONTENTS_FILE}"] = notebook.contents_text()
+        texts[f"notebooks/{unnumbered.CLAIMS.file_name}"] = notebook.claims_text()
     return texts
 
 

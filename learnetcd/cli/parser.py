@@ -24,12 +24,11 @@ DESCRIPTION = "See how etcd works: step through a cluster, break it, rewind, and
 SECTIONS = {
     "start here": ("tui", "lesson", "class"),
     "the course in other forms": ("lab", "site", "book"),
-    "real members": ("cluster", "serve", "etcdctl", "kubernetes"),
+    "real members": ("cluster", "serve", "etcdctl", "ctl", "kubernetes"),
     "scenes and recordings": ("simulate", "replay", "export"),
     "more for learners": ("tiny", "demo", "exercise", "differences"),
     "more for operators": ("etcdutl", "certs"),
     "for maintainers": ("check", "bench"),
-    "superseded": ("ctl",),
 }
 """The commands under each heading of the help."""
 

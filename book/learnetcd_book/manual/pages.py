@@ -15,6 +15,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from learnetcd_book.manual import contents
+from learnetcd_lessons.content.unnumbered import PAGES
 
 LINK = re.compile(
     r"""(?P<code>^[ ]*```.*?^[ ]*```|`[^`\n]+`)
@@ -66,6 +67,8 @@ def adapt_links(
             return f"![{link['text']}](pictures/{linked})"
         if linked in names:
             return f"[{link['text']}]({names[linked]}.md{fragment})"
+        if linked in (f"notebooks/{page.file_name}" for page in PAGES.values()):
+            return f"[{link['text']}](../{posixpath.basename(linked)})"
         if linked.startswith("docs/") and linked.endswith(".md"):
             return link[0]  # a missing page, which Sphinx reports
         if source_url:

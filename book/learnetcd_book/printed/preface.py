@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from learnetcd.util.text import join_with_and
 from learnetcd_book.printed.markup import blocks, call
-from learnetcd_lessons.content.course import LAB_CHAPTER, LAB_TIME, NUMERALS, PATHS, ROUTES, Route
+from learnetcd_lessons.content.course import LAB_CHAPTER, LAB_TIME, NUMERALS, ROUTES, Route
 
 INTRODUCTION = """\
 This book explains how etcd keeps its data safe while machines crash and networks fail. It is for
@@ -22,9 +21,10 @@ and part V follows the source of 3.7.
 ROUTES_TEXT = """\
 ## The five parts
 
-Begin with part I. After that, read on in order, or choose: the first page of each part says what it
-needs. Four *build-alongs*, chapters 2a, 6a, 8a and 12a, build and test a small etcd of your own,
-the *tiny edition*. You can skip them at first. If you have only an hour, read chapters {short}.
+Chapter 0, “etcd in one hour”, tours the whole system. If you have only an hour, read that. The
+course itself begins with part I. After that, read on in order, or choose: the first page of each
+part says what it needs. Four *build-alongs*, chapters 2a, 6a, 8a and 12a, build and test a small
+etcd of your own, the *tiny edition*. You can skip them at first.
 
 | part | chapters | with the exercises |
 |---|---|---|
@@ -92,8 +92,7 @@ the moment is not about is pale.
 
 def preface(example: str) -> str:
     """Return the preface. `example` is the picture above its key."""
-    short = join_with_and([str(number) for number in PATHS["lecture"].numbers])
-    routes = ROUTES_TEXT.format(short=short, rows="\n".join(map(_row, ROUTES)))
+    routes = ROUTES_TEXT.format(rows="\n".join(map(_row, ROUTES)))
     text = blocks("\n".join([INTRODUCTION, routes, INSTALLING]))
     key = blocks(PICTURES) + example + blocks(KEY)
     return call("preface", f"{text}#pagebreak()\n{key}")

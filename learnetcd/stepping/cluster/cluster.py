@@ -148,7 +148,9 @@ class Cluster(BaseCluster):
         return cluster
 
     @classmethod
-    def _of_scene(cls, session: Session, *, has_poster: bool = False) -> Self:
+    def _of_scene(
+        cls, session: Session, *, has_poster: bool = False, opens_at_start: bool = False
+    ) -> Self:
         """Wrap a session that is at the start of a scene, and record the script ahead."""
         cluster = cls._of(session)
         runner = cluster._runner
@@ -157,6 +159,7 @@ class Cluster(BaseCluster):
             runner.script = Script(session, scene.commands)
         if has_poster:
             runner.poster_at = runner.cursor.position
+            runner.opens_at_start = opens_at_start
         return cluster
 
     @property

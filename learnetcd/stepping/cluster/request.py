@@ -151,7 +151,10 @@ class Request(Generic[Result]):
 
     def _describe_status(self) -> str:
         """The status, with what a read or a watch has returned, or why the request has failed."""
-        record = self._record()
+        try:
+            record = self._record()
+        except UserError:
+            return "undone"
         if self.error:
             return f"{self.status}, {strictly_printable(_failure_reason(record))}"
         if self.changes:
@@ -164,12 +167,11 @@ class Request(Generic[Result]):
                 return f"{text}, returned {_result_of(record)!r}"
         return text
 
+    def __str__(self) -> str:
+        return f"{self.command} at {self.member}: {self._describe_status()}"
+
     def __repr__(self) -> str:
-        try:
-            status = self._describe_status()
-        except UserError:
-            status = "undone"
-        return f"<Request {self.name} at {self.member}, {self.command}: {status}>"
+        return f"<Request {self.name} at {self.member}, {self.command}: {self._describe_status()}>"
 
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 

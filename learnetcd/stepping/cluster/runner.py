@@ -59,6 +59,8 @@ class Runner:
         self.script: Script | None = None
         self.poster_at: Position | None = None
         """While the cluster is here, its stage opens with a preview of the scene."""
+        self.opens_at_start = False
+        """Whether only the still in a saved notebook shows that preview."""
         self.hooks = Hooks()
         self.is_in_hook = False
         self.program: Program | None = None

@@ -46,11 +46,19 @@ class LinkedStage(Cluster):
         bridge = self.bridge.stage
         bridge.prompt.is_open = self.session.history.check_goal is not None
         if picture is None:
-            bridge.shows_poster = self.runner.poster_at == self.runner.cursor.position
+            bridge.shows_poster = self._has_preview() and not self.runner.opens_at_start
         else:
             bridge.stage.show(picture)
         if picture or bridge.shows_poster or bridge.prompt.is_open:
             self.show()
+
+    def _has_preview(self) -> bool:
+        return self.runner.poster_at == self.runner.cursor.position
+
+    def _still_shows_poster(self) -> bool:
+        if self.runner.opens_at_start:
+            return self._has_preview()
+        return super()._still_shows_poster()
 
     def show(self) -> None:
         """Send the current state to the browser."""

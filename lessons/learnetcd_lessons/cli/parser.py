@@ -27,6 +27,7 @@ _AddCommand = Callable[[str, str, Handler], Callable[..., object]]
 
 DESCRIPTION = """\
 start here:
+  learnetcd lesson hour        tour etcd in one hour
   learnetcd lesson             list the chapters and your progress
   learnetcd lesson start raft  create the folder `raft` for your work
   learnetcd lesson 1           read chapter 1 next to a cluster"""

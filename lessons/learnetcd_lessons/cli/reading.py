@@ -30,7 +30,10 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
     chapter, heading = sections.find_section(chapter, args.section)
     lessons_dir = folder.find_current()
     streams = (sys.stdin, sys.stdout, sys.stderr)
-    has_no_scenes = isinstance(chapter, unnumbered.UnnumberedPage) and chapter is not unnumbered.V2
+    has_no_scenes = isinstance(chapter, unnumbered.UnnumberedPage) and chapter not in (
+        unnumbered.HOUR,
+        unnumbered.V2,
+    )
     if args.text or has_no_scenes or not all(stream.isatty() for stream in streams):
         progress = None if lessons_dir is None else Progress.read(lessons_dir)
         text = messages.chapter_text(chapter, progress)

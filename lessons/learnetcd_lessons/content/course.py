@@ -13,6 +13,7 @@ twice as long, plus the time for each required quiz and exercise.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from math import ceil
 
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -238,5 +239,7 @@ def format_minutes(minutes: int) -> str:
     if minutes < 105:
         nearest_ten = round(minutes, -1)
         return f"{nearest_ten} min"
+    if minutes > 600:  # at this length, half an hour would be false precision
+        return f"{ceil(minutes / 60)} h"
     hours = round(minutes / 30) / 2  # to the nearest half
     return f"{hours:g} h"

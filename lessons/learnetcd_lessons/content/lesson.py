@@ -464,7 +464,7 @@ def format_for_terminal(text: str, width: int = 0) -> str:
 def without_page_links(text: str) -> str:
     """Replace each link to a page of the course with its text, in quotes if that is a title."""
     return PAGE_LINK.sub(
-        lambda link: link[1] if link[1].startswith("chapter ") else f'"{link[1]}"', text
+        lambda link: link[1] if link[1].lower().startswith("chapter ") else f'"{link[1]}"', text
     )
 
 

@@ -84,7 +84,7 @@ def terminal_blocks(chapter: Chapter) -> list[TerminalPart]:
     if any(isinstance(exercise, OwnMember) for exercise in chapter.exercises):
         return []  # their members run the reader's code, and the reader starts them
     blocks = (part for part in chapter.body() if isinstance(part, TerminalPart))
-    return [block for block in blocks if block.server in MEMBERS and "v2" not in block.apis]
+    return [block for block in blocks if block.server in MEMBERS and block.apis != ("v2",)]
 
 
 def typed_lines(part: TerminalPart) -> str:

@@ -44,6 +44,9 @@ def index_page() -> str:
 def course_contents(progress: Progress | None) -> str:
     """List the chapters and tutorials by part, below the next step."""
     paragraphs = [_next_step(progress)] if progress else []
+    tour = f"New to etcd? Start with **{unnumbered.HOUR.link()}**. {unnumbered.HOUR.summary}"
+    has_begun = progress is not None and bool(progress.by_id)
+    paragraphs.insert(1 if has_begun else 0, tour)
     line_break = LINE_BREAK if progress else "\n"  # without ticks, the rows are a list
     for route in course.listed_routes():
         rows = [
@@ -55,7 +58,7 @@ def course_contents(progress: Progress | None) -> str:
         if course.LAB_CHAPTER in route.numbers:
             rows.append(_lab_row(progress))
         paragraphs += [f"## {route.heading}", route.advice, line_break.join(rows)]
-    references = ", ".join(page.link() for page in unnumbered.REFERENCES)
+    references = ", ".join(page.link() for page in (*unnumbered.REFERENCES, unnumbered.CLAIMS))
     paragraphs.append(f"For reference: {references}.")
     text = "\n\n".join(paragraphs)
     if progress is None or progress.folder.is_relative_to(workspace.BROWSER_DRIVE):

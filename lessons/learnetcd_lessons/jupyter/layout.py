@@ -19,7 +19,7 @@ from urllib.parse import quote
 
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.lesson import PAGE_LINK
-from learnetcd_lessons.content.unnumbered import PAGES, TUTORIALS, UnnumberedPage
+from learnetcd_lessons.content.unnumbered import IN_SEQUENCE, UnnumberedPage, all_notebooks
 from learnetcd_lessons.grading import folder
 
 CONTENTS_FILE = "00_contents.ipynb"
@@ -40,18 +40,17 @@ def notebook_path(lessons_dir: Path, page: Chapter | UnnumberedPage) -> Path:
         return folder.chapter_dir(lessons_dir, page) / file_name(page)
     at_top = lessons_dir / page.file_name
     in_folder = lessons_dir / page.slug / page.file_name
-    if page in TUTORIALS and not in_folder.exists():  # the learner may have renamed its folder
+    if page in IN_SEQUENCE and not in_folder.exists():  # the learner may have renamed its folder
         number, _, _ = page.slug.partition("_")
         in_folder = min(lessons_dir.glob(f"{number}*/{page.file_name}"), default=in_folder)
-    if page not in TUTORIALS or (at_top.exists() and not in_folder.exists()):
+    if page not in IN_SEQUENCE or (at_top.exists() and not in_folder.exists()):
         return at_top
     return in_folder
 
 
 def resolve_links(text: str, lessons_dir: Path, start: Path) -> str:
     """Make each Markdown link to one of the course's notebooks lead there from `start`."""
-    pages: list[Chapter | UnnumberedPage] = [*chapters(), *PAGES.values()]
-    paths = {file_name(page): notebook_path(lessons_dir, page) for page in pages}
+    paths = {file_name(page): notebook_path(lessons_dir, page) for page in all_notebooks()}
     paths[CONTENTS_FILE] = lessons_dir / CONTENTS_FILE
 
     def resolve(link: re.Match[str]) -> str:

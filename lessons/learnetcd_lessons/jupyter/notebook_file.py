@@ -34,10 +34,10 @@ from learnetcd_lessons.content.chapter import (
 )
 from learnetcd_lessons.content.unnumbered import (
     FAULT_TEST,
+    HOUR,
     PAGES,
-    REFERENCES,
     UnnumberedPage,
-    with_tutorials,
+    all_notebooks,
 )
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
@@ -124,7 +124,7 @@ class NotebookFile:
         """Return the contents of a new notebook, marked with its edition."""
         contents: dict[str, Any] = json.loads(self._render())
         contents["metadata"][EDITION_KEY] = self._current_edition()
-        if self.chapter is chapters()[0]:
+        if self.chapter in (HOUR, chapters()[0]):
             guide = notebook.markdown_cell(FOLDER_GUIDE) | {"id": "folder-guide"}
             contents["cells"].append(guide)
         if self.chapter is FAULT_TEST:  # our runs would pass for the learner's, and spoil them
@@ -150,8 +150,7 @@ class NotebookFile:
 
 def notebook_files(lessons_dir: Path) -> list[NotebookFile]:
     """Return the notebooks of a folder in reading order, whether or not they exist."""
-    pages = (*with_tutorials(chapters()), *REFERENCES)
-    return [NotebookFile(lessons_dir, page) for page in pages]
+    return [NotebookFile(lessons_dir, page) for page in all_notebooks()]
 
 
 def write_contents(lessons_dir: Path) -> None:

@@ -78,7 +78,7 @@ OUTPUT_UNAVAILABLE = (
 
 def format_overview(progress: Progress | None) -> str:
     """All parts and their chapters, with the learner's progress in each exercise."""
-    lines = []
+    lines = [*format_entry(unnumbered.HOUR.name, unnumbered.HOUR), ""]
     for route in listed_routes():
         lines += [route.heading, "=" * len(route.heading), *wrap(route.advice, WIDTH), ""]
         for page in route.pages():
@@ -167,6 +167,7 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
     """The next thing to do, with the commands for it; without a folder, the first chapter."""
     if progress is None:
         return (
+            f"For a one-hour tour:  learnetcd lesson {unnumbered.HOUR.name}\n"
             f"To start reading:     learnetcd lesson {first}\n"
             "To do the exercises:  learnetcd lesson start DIR"
         )

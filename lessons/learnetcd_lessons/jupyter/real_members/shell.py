@@ -2,10 +2,11 @@ r"""Run the lines of a terminal session, each to its end, next to real members.
 
     $ etcdctl put x 1        a command for bash; the `$` is optional
     > put x 1                a line of input for that command
+    $ ^C                     ends that command, such as a watch, soon after its first output
     m1$ ^\                   a key in a member's terminal: ^C, ^\, ^Z or fg
     m1$ learnetcd serve      starts that member again
 
-Left out: commands that keep running, such as `etcdctl watch`. The simulated prompt has those.
+Left out: commands that keep running beside later ones. The simulated prompt has those.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ import os
 import re
 import shlex
 from collections.abc import Iterator
-from itertools import takewhile
+from itertools import pairwise, takewhile
 
 from learnetcd.errors import UserError
 from learnetcd.student_code.subprocess_run import run_isolated
@@ -51,6 +52,15 @@ eval "$3"
 { export -p; printf 'cd %q\\n' "$PWD"; } > "$1"
 """
 """Runs the command $3 with the default endpoint $2. The file $1 keeps the shell's state."""
+UNTIL_INTERRUPTED = """\
+printed=$(mktemp)
+eval {command} > "$printed" 2>&1 &
+until [[ -s $printed || $SECONDS -ge 20 ]]; do sleep 0.2; done
+sleep 1
+cat "$printed"
+rm "$printed"
+"""
+"""Waits for a command's output, however slow the machine is. The command ends with the shell."""
 
 
 class Shell:
@@ -70,6 +80,9 @@ class Shell:
     def run(self, commands: str, transcript: str = "") -> Iterator[str]:
         """Yield each line, and then its output. The chapter's `transcript` has the IDs to match."""
         steps = _parse(commands)
+        interrupted = {
+            index for index, pair in enumerate(pairwise(steps)) if _is_interrupted(*pair)
+        }
         for index, step in enumerate(steps):
             if step.kind != "command":
                 continue
@@ -79,6 +92,10 @@ class Shell:
             prompt = "$" if step.terminal == OWN_TERMINAL else f"{step.terminal}$"
             yield f"{prompt} {command}"
             yield from (line.line for line in inputs)
+            if index - 1 in interrupted:
+                continue  # this is the ^C
+            if index in interrupted:
+                command = UNTIL_INTERRUPTED.format(command=shlex.quote(command))
             output = self._execute(step.terminal, self.members.with_real_ports(command), inputs)
             output = self.members.with_documented_ports(output).rstrip()
             self._learn_ids(step, output, transcript)
@@ -121,6 +138,13 @@ class Shell:
             if documented.text == step.text:
                 expected = documented.output.get(documented.terminal, [])
                 self.ids |= match_output(expected, output, self.ids, step.text) or {}
+
+
+def _is_interrupted(step: Step, following: Step) -> bool:
+    """Whether a step is a client's command, and the next one is Ctrl+C in its terminal."""
+    if MEMBER_TERMINAL.fullmatch(step.terminal) or STARTS_MEMBER.match(step.text):
+        return False
+    return following.terminal == step.terminal and following.text == "^C"
 
 
 def _parse(commands: str) -> list[Step]:

@@ -1,0 +1,1 @@
+"""The tour of the whole system, which comes before chapter 1."""
