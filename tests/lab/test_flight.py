@@ -44,7 +44,7 @@ def test_a_caption_waits_for_the_picture_or_for_the_next_press(page):
     expect(user.caption).not_to_have_class("past")
     expect(user.caption).to_contain_text("becomes the leader")
     user.type("ArrowRight", "ArrowRight")
-    expect(user.caption).to_contain_text("write the no-op to disk")
+    expect(user.caption).to_contain_text("save the no-op to disk")
 
 
 def test_the_tally_agrees_with_the_leader_and_with_the_dimmed_caption(page):
@@ -81,7 +81,7 @@ def test_an_entry_and_its_acknowledgment_appear_with_their_caption(page):
     slot = center(tile)
     user.type("ArrowRight")
     page.clock.run_for(750)
-    expect(user.caption).to_contain_text("write the no-op to disk and acknowledge it")
+    expect(user.caption).to_contain_text("save the no-op to disk and acknowledge it")
     assert "tile" in tile.get_attribute("class")
     assert center(tile) == pytest.approx(slot, abs=6)
     assert user.stage.locator(".message.ack text").all_text_contents() == ["ack 1"] * 2

@@ -11,7 +11,7 @@ def test_one_screen_shows_the_fork_the_logs_and_what_the_client_was_told():
         await user.type("B\r")
         rows = user.screen.splitlines()
         for left, right in (
-            ("A network partition", "write x=1 to disk"),
+            ("A network partition", "save x=1 to disk"),
             ("x=1 ✗", "x=1 ✓"),
             ("no response", "✓ OK"),
         ):

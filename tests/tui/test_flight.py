@@ -213,7 +213,7 @@ def test_a_press_in_flight_shows_that_caption_and_the_pane_waits_too():
         tick(1)
         user.app._tick()
         await user.wait()
-        assert "write the no-op to disk" in user.screen
+        assert "save the no-op to disk" in user.screen
 
     use(new_app(animates=True), scenario)
 

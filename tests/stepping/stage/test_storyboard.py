@@ -266,7 +266,7 @@ def test_a_scene_without_a_storyboard_has_computed_captions():
     assert storyboard(text) == Storyboard(shows_stores=False)
     assert captions(stage_of(text))[:2] == [
         "S1 is the leader of term 1.",
-        "A client sends put x=1 to S1, which appends it to its log.",
+        "A client sends put x=1 to S1, which saves it in its log.",
     ]
 
 

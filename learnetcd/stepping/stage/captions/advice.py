@@ -24,7 +24,9 @@ class Advice(NamedTuple):
 def suggestions(world: World) -> list[Advice]:
     """The repairs that the cluster needs, or else some ways to disturb it."""
     repairs = []
-    if world.cuts:
+    # Healing a link is of no use while one of its ends is down.
+    running = set(filter(world.alive, world.member_ids))
+    if any(running.issuperset(link) for link in world.cuts):
         repairs.append(Advice("healing the network"))
     members = world_queries.current_members(world)
     for member in members:

@@ -198,7 +198,7 @@ def is_on_a_majority_of_disks(now, leader):
     return 2 * sum(now.has_saved(voter, index) for voter in started) > len(voters)
 
 
-@premise("<members> writes? .* to disk and acknowledge")
+@premise("<members> saves? .* to disk and acknowledge")
 def have_honest_disks(now, members):
     return "lying" not in map(now.disk_fault, members)
 

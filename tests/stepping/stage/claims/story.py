@@ -13,7 +13,7 @@ from tests.stepping.stage.claims.diagram import number
 
 DEEDS = {
     "fsyncs? ": {"WalSynced"},
-    "writes? .* to disk": {"WalSynced"},
+    "saves? .* to disk": {"WalSynced"},
     "receives? .* in memory": {"EntryAppended"},
     "votes? for": {"VoteGranted"},
     "commits": {"EntryCommitted"},
