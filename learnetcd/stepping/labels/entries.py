@@ -1,4 +1,4 @@
-"""The labels of log entries: `x=1`, `-x`, `no-op`, `txn`, `promote S4`."""
+"""The labels of log entries: `x=1`, `-x`, `no-op`, `txn x=1`, `promote S4`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from learnetcd.stepping.labels.requests import (
     change_label,
     message_label,
     range_label,
-    request_label,
+    short_request_label,
     v2_operand,
 )
 
@@ -55,7 +55,7 @@ def _command_label(payload: bytes) -> Label:
         case Expiry():
             return Label("TTL check")
         case Command(request=ClusterRequest(path=path)):
-            return Label("version" if path == "/0/version" else "member")
+            return Label("version" if path == "/0/version" else "member", verb="publish")
         case Command(request=KeyRequest(method=Method.DELETE) as request):
             return Label("-", v2_operand(request), verb="delete")
         case Command(request=KeyRequest(method=Method.POST) as request):
@@ -63,7 +63,8 @@ def _command_label(payload: bytes) -> Label:
         case V3Command(request=V3Request(DeleteRangeRequest() as delete)):
             return Label("-", range_label(delete.key, delete.range_end), verb="delete")
         case Command() | V3Command() as command:
-            return message_label(request_label(command.request))
+            label = short_request_label(command.request)
+            return label if label.verb == "txn" else message_label(label)
         case _:
             return Label("(no effect)")
 

@@ -163,6 +163,19 @@ def _v2_watch_label(request: WatchRequest) -> Label:
     return Label("watch ", key_label(request.key), option(options), verb="watch")
 
 
+def short_request_label(request: Request) -> Label:
+    """A request without its details. A transaction goes by its first write: `txn x=1`."""
+    label = brief_label(request_label(request))
+    match request:
+        case V3Request(kv.TxnRequest() as txn) if label.verb == "txn":
+            for operation in (*txn.success, *txn.failure):
+                if put := operation.request_put:
+                    return Label(label, " ", put_operand(put))
+                if delete := operation.request_delete_range:
+                    return Label(label, " -", range_label(delete.key, delete.range_end))
+    return label
+
+
 def _transaction_label(request: kv.TxnRequest) -> Label:
     if write := parse_write(request):
         condition = option(str(write.resource_version or ""), " (if resourceVersion is {})")

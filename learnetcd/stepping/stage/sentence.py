@@ -58,6 +58,12 @@ class Suggestion(str):
     __slots__ = ()
 
 
+class ElapsedTime(str):
+    """The part of a caption that says how long nothing has happened."""
+
+    __slots__ = ()
+
+
 class Sentence(str):
     """A string that keeps its parts. Any string operation on it returns plain text."""
 

@@ -54,7 +54,7 @@ def test_a_response_has_the_reason_for_its_result(picture, script, caption, reas
         ("crash S3; change S1 +S4", "no majority is left", "a majority is 3 of 4"),
         (f"{LEARNER}; heal; run 500 ms; change S1 +S4", "applies promote S4", "is 3 of S1"),
         (f"{LEASED}; v3 put S1 k=2", "applies put k=2", "detaches k from lease 7"),
-        (f"{CREATE}; {CREATE}", "executes transaction 2", "A comparison fails"),
+        (f"{CREATE}; {CREATE}", "executes txn", "A comparison fails"),
         ("crash S2; disk S3 slow 400; put S1 x=1", "sends put x=1", "400 ms on S3"),
         ("lose disk S2; start S2; run 200 ms", "impossible state", "no longer has"),
         ("cut 2>1 3>1; run 300 ms", "replies are lost", "out of contact with S2 and S3"),

@@ -1,8 +1,8 @@
-"""Captions for the writes that a real member makes by itself when it starts."""
+"""Captions for the writes that record a cluster's own members and version."""
 
 from __future__ import annotations
 
-from learnetcd.etcd.member import cluster
+from learnetcd.etcd.member import cluster, namespace
 from learnetcd.etcd.member.request import ClusterRequest
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage.captions.phrases import Caption, say
@@ -15,6 +15,10 @@ PUBLISH = Reason(
     "It serves clients only once it has applied that entry.",
 )
 VERSION = Reason("request", "The leader records the lowest version that any member runs.")
+LISTING = Reason(
+    "request",
+    "Only the simulator needs this entry. In etcd, the membership change itself carries the URLs.",
+)
 
 
 def internal_write_caption(record: ClientRecord) -> Caption | None:
@@ -28,6 +32,9 @@ def internal_write_caption(record: ClientRecord) -> Caption | None:
     elif request.path.endswith("/attributes"):
         what = "its name and client URLs"
         reason = PUBLISH
+    elif request.path.startswith(f"{namespace.CLUSTER}/listings/"):
+        what = "a member's peer URLs"
+        reason = LISTING
     else:
         return None
     templates = {

@@ -10,6 +10,7 @@ from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
 from learnetcd.stepping.labels import Label, width_in_cells
 from learnetcd.stepping.labels.entries import entry_label
+from learnetcd.stepping.labels.requests import short_request_label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
@@ -21,7 +22,7 @@ from learnetcd.stepping.stage.subjects import entry_ids
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."
 
-MAX_NUMBERED_REQUESTS = 100
+RECENT_REQUESTS = 100
 
 OPERATION_NOUNS = {
     "txn": "the transaction",
@@ -123,7 +124,7 @@ def describe_entry(entry: Entry, world: World) -> str:
     if not entry.payload:
         return "the no-op"
     label = entry_label(entry)
-    if not label.verb and label in ("member", "version"):
+    if label.verb == "publish":
         return f"the {label} entry"
     if label.verb == "delete":
         return DELETION
@@ -140,13 +141,11 @@ def describe_operation(label: Label, request_id: int, world: World) -> str:
 
 
 def name_transaction(request_id: int, world: World) -> str:
-    """`the transaction`, or `transaction 2` once a short run has more than one."""
-    ids = []
-    if len(world.clients) <= MAX_NUMBERED_REQUESTS:
-        for record in world.clients.latest(MAX_NUMBERED_REQUESTS):
-            match record.request:
-                case V3Request(TxnRequest()):
-                    ids.append(record.request_id)
-    if len(ids) < 2 or request_id not in ids:
-        return OPERATION_NOUNS["txn"]
-    return f"transaction {ids.index(request_id) + 1}"
+    """`the transaction`, or once a run has several, the label of its entry: `txn x=1`."""
+    record = world.clients.get(request_id)
+    for other in world.clients.latest(RECENT_REQUESTS):
+        match other.request:
+            case V3Request(TxnRequest()) if record and other.request_id != request_id:
+                label = short_request_label(record.request)
+                return label if label.key else OPERATION_NOUNS["txn"]
+    return OPERATION_NOUNS["txn"]

@@ -1,8 +1,8 @@
 """Delays: the messages that cannot be drawn as if they had left when they arrived.
 
 An arrow is on the row of its arrival. That would mislead if, while it was in flight, either end
-crashed or paused, its sender got a new role or term, its link changed, or it was overtaken. Such a
-message is *late*, and says why: `held`, `sent before S1 crashed`.
+crashed or paused, its sender got a new role or term, its link changed, it was overtaken, or much
+time passed. Such a message is *late*, and says why: `held`, `sent before S1 crashed`.
 """
 
 from __future__ import annotations
@@ -17,6 +17,8 @@ from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurren
 HELD = "held"
 SENT_EARLIER = "sent earlier"
 EARLIER_TERM = "sent in an earlier term"
+
+LONG_FLIGHT_MS = 150
 
 HALTS = ("crashed", "stopped", "paused")
 NEW_TERMS = ("timed-out", "campaigned", "entered-term")
@@ -46,7 +48,8 @@ def reasons_for_delay(occurrences: Iterable[Occurrence], start: Backdrop) -> dic
             case Transit() if item.phase in ENDS and item.id in in_flight:
                 for sent in _overtaken_by(item, in_flight.values()):
                     reasons.setdefault(sent.id, "overtaken")
-                del in_flight[item.id]
+                if item.at_ms - in_flight.pop(item.id).at_ms >= LONG_FLIGHT_MS:
+                    reasons.setdefault(item.id, SENT_EARLIER)
             case Change(party=int(member)):
                 for sent in in_flight.values():
                     if item.kind in HALTS and member == sent.sender:

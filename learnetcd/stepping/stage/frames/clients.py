@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from learnetcd.etcd.kubernetes.objects import format_object_name
 from learnetcd.etcd.kubernetes.writes import parse_write
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import (
@@ -92,7 +93,7 @@ def is_drawn(record: ClientRecord) -> bool:
 def client_from_record(record: ClientRecord) -> Client:
     """A client's request, and a short form of the response."""
     request = request_label(record.request)
-    if outcome := _outcome_of_object_write(record):
+    if outcome := _outcome_of_transaction(record):
         state, response = outcome
     else:
         state = CLIENT_STATES[record.outcome]
@@ -123,8 +124,9 @@ def _short_response(record: ClientRecord, verb: str) -> str:
 
 def _read_result(record: ClientRecord, response: RangeResponse, verb: str) -> str:
     revision = requested_revision(record) or (response.header.revision if response.header else 0)
-    if verb == "get object":
-        return f"resourceVersion {response.kvs[0].mod_revision}" if response.kvs else NOT_FOUND
+    # A user can also put an ordinary value under the key of an object.
+    if verb == "get object" and any(format_object_name(one.key, one.value) for one in response.kvs):
+        return f"resourceVersion {response.kvs[0].mod_revision}"
     if verb == "list":
         return f"{len(response.kvs)} found, resourceVersion {revision}"
     pairs = range_response_label(response)
@@ -163,15 +165,21 @@ def annotate_client(client: Client, world: World) -> Client:
     return client
 
 
-def _outcome_of_object_write(record: ClientRecord) -> tuple[ClientState, str] | None:
-    """What a transaction's branch means to kube-apiserver."""
+def _outcome_of_transaction(record: ClientRecord) -> tuple[ClientState, str] | None:
+    """What a transaction's branch means to its client, which may be kube-apiserver."""
     request = record.request.message if isinstance(record.request, V3Request) else None
     response = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
     if not isinstance(request, TxnRequest) or not isinstance(response, TxnResponse):
         return None
     write = parse_write(request)
     if write is None or response.header is None:
-        return None
+        reads = (one.response_range for one in response.responses if one.response_range)
+        found = option(
+            join_labels(range_response_label(read) or NOT_FOUND for read in reads), ": {}"
+        )
+        if response.succeeded:
+            return "ok", Label("OK", found)
+        return "failed", Label("comparison failed", found)
     if response.succeeded:
         return "ok", f"OK, version {response.header.revision}"
     if write.verb == "create":

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from learnetcd.stepping.labels import Label, join_labels, option
-from learnetcd.stepping.labels.requests import brief_label
+from learnetcd.stepping.labels.requests import brief_label, short_request_label
 from learnetcd.stepping.labels.responses import event_labels
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.clients import ClientRecord
@@ -85,13 +85,14 @@ def _which_request(report: Report, record: ClientRecord) -> str:
     if record.request_id == world.clients.last_id and not world.clients.pending and timeouts < 2:
         return ""
     request = request_summary(record, world)
+    name = short_request_label(record.request) if request.verb == "txn" else brief_label(request)
     latest = world.clients.get(world.clients.last_id)
     if latest and latest.request_id != record.request_id and latest.client == record.client:
         is_overtaken = 0 < latest.answered_in <= report.step.number
         is_ambiguous = is_overtaken or request_summary(latest, world) == request
         if is_ambiguous and record.outcome != "unknown":  # a note has no room for more words
-            return Label("to the earlier ", brief_label(request))
-    return Label("to ", brief_label(request))
+            return Label("to the earlier ", name)
+    return Label("to ", name)
 
 
 def _send(

@@ -87,6 +87,8 @@ def _report_role(report: Report, member: int, event: TraceEvent) -> None:
             report.add_change("gave-up", member)
         case elections.LeaderSteppedDown(old_term=old_term, term=term):
             report.add_change("stepped-down", member, term=term if term > old_term else 0)
+        case elections.TransferEnded():
+            report.add_change("aborted-transfer", member)
         case storage.MemberStarted():
             report.add_change("started", member)
 

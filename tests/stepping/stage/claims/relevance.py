@@ -14,7 +14,7 @@ class Concern(NamedTuple):
 
 
 SENDS = r"sends?\b|asks?\b|receives"
-READS = rf"{SENDS}|get|read|no key|responds|returns|serves|waits|list|There is no|transaction"
+READS = rf"{SENDS}|get|read|no key|responds|returns|serves|waits|list|There is no|transaction|txn"
 SUCCEEDS = "OK|writes?|acknowledges|respon|succeeds|delete"
 FAILS = "reject|cannot renew|no such lease|gets?|need|responds to"
 ANSWERED = "RequestAnswered LocalReadAnswered"
@@ -156,7 +156,7 @@ CONCERNS = [
     Concern("responds to a write only after", f"{SUCCEEDS}|creates the directory", ANSWERED),
     Concern("tombstone|No key matches", "delete|OK", ANSWERED),
     Concern("A plain put overwrites", "update is lost", ANSWERED),
-    Concern("runs one branch", f"transaction|resourceVersion|409|{SUCCEEDS}", ANSWERED),
+    Concern("runs one branch", f"transaction|txn|resourceVersion|409|{SUCCEEDS}", ANSWERED),
     Concern("Compaction removes the versions", "compact|history|OK"),
     Concern("request fails because|has no key|a condition|only create|latest events", FAILS),
     Concern("connection was refused", "is down", "Submit"),
