@@ -147,6 +147,8 @@ OWNERS = {
 }
 """Libraries that only some packages may import."""
 
+IMPORTERS = ("import_module", "import_at_startup", "__import__")
+
 
 class Import(NamedTuple):
     """One module that one of our modules imports."""
@@ -181,16 +183,12 @@ def imports(root: Path) -> Iterator[Import]:
 
 
 @cache
-def parse_source(text: str) -> ast.Module:
-    """A module's source as a tree. Several checks read the same, which never changes."""
-    return ast.parse(text)
-
-
-@cache
 def imports_of(path: str, text: str) -> list[Import]:
     """Every import of one module."""
     found = []
-    for statement in ast.walk(parse_source(text)):
+    # Expressions are most of a tree, and few modules import anything with a call.
+    walk = ast.walk if any(name in text for name in IMPORTERS) else statements_in
+    for statement in walk(ast.parse(text)):
         if isinstance(statement, ast.Import):
             found += [Import(path, statement.lineno, alias.name) for alias in statement.names]
         elif isinstance(statement, ast.ImportFrom):
@@ -203,12 +201,18 @@ def imports_of(path: str, text: str) -> list[Import]:
     return found
 
 
+def statements_in(node: ast.AST) -> Iterator[ast.AST]:
+    for field in ("body", "orelse", "finalbody", "handlers", "cases"):
+        for child in getattr(node, field, ()):
+            yield child
+            yield from statements_in(child)
+
+
 def imported_by_call(node: ast.AST) -> str:
     """The module that a call such as `import_module("a.b")` names, or "" for any other node."""
     match node:
         case ast.Call(func=function, args=[ast.Constant(value=str(name)), *_]):
-            importers = ("import_module", "import_at_startup", "__import__")
-            return name if ast.unparse(function).endswith(importers) else ""
+            return name if ast.unparse(function).endswith(IMPORTERS) else ""
     return ""
 
 
@@ -313,8 +317,7 @@ def reading_order(root: Path) -> list[str]:
 
 def next_module(root: Path, path: str) -> str | None:
     """Which page a page names as the next one."""
-    text = ast.get_docstring(parse_source((root / path).read_text(encoding="utf-8"))) or ""
-    found = re.search(r"Read next: `([\w.]*)`", text)
+    found = re.search(r"Read next: `([\w.]*)`", (root / path).read_text(encoding="utf-8"))
     return found[1].split(".")[-1] if found else None
 
 
@@ -340,7 +343,7 @@ def wrong_module_lists(root: Path) -> list[str]:
             or len(existing) < 2
         ):
             continue  # a page of its own, the list of folders, or nothing to list
-        text = ast.get_docstring(parse_source((root / path).read_text(encoding="utf-8"))) or ""
+        text = ast.get_docstring(ast.parse((root / path).read_text(encoding="utf-8"))) or ""
         named = re.findall(r"`(\w+)`", text.partition(", in reading order")[2])
         packages = {module.parent.name for module in (root / path).parent.glob("*/__init__.py")}
         if sorted(set(named) - packages) != sorted(existing) or len(named) != len(set(named)):
@@ -410,7 +413,7 @@ def test_each_module_of_the_tour_names_the_next():
 @pytest.mark.parametrize("group", ["", "etcd", "stepping", "views", "checks"])
 def test_the_docstring_of_a_group_maps_its_packages(group):
     folder = ROOT / "learnetcd" / group
-    docstring = ast.get_docstring(parse_source((folder / "__init__.py").read_text("utf-8")))
+    docstring = ast.get_docstring(ast.parse((folder / "__init__.py").read_text("utf-8")))
     mapped = re.findall(r"^ +(\w+)/ ", docstring, re.MULTILINE)
     assert sorted(mapped) == sorted(path.parent.name for path in folder.glob("*/__init__.py"))
 
