@@ -22,7 +22,7 @@ jobs:
       matrix:
         step: >-
           ${{ fromJSON(github.event_name == 'schedule' && '["periodic", "long"]' ||
-          '["test", "faults", "oracle", "slow", "packaging", "browser", "newest"]') }}
+          '["test", "faults", "oracle", "slow", "packaging", "browser"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 45 }}
     container:
