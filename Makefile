@@ -24,7 +24,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
 .PHONY: help tui lab class units test test-all tests quick-tests slow-tests lint types quick-types spelling javascript
 .PHONY: book site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
 .PHONY: advice-test fault-test colab-test webkit-test lowest-test wine-test platform-types platform-wheels
-.PHONY: stored stored-screens stored-course
+.PHONY: affected stored stored-screens stored-course
 .NOTPARALLEL:
 
 help:
@@ -104,6 +104,12 @@ slow-tests: $(VENV)/installed-dev
 
 tests: $(VENV)/installed-dev
 	$(PYTEST) $(ARGS)
+
+# The quick and slow tests that the changes since a commit can affect.
+SINCE = HEAD
+
+affected: $(VENV)/installed-dev
+	selected=$$($(BIN)/python -m tests.affected $(SINCE)) && $(PYTEST) --periodic=exclude $$selected $(ARGS)
 
 BASE_URL ?= https://example.org/etcd
 SOURCE_URL ?= https://example.org/source

@@ -1,0 +1,77 @@
+"""Print the test folders that a change can affect, for `make affected`.
+
+    python -m tests.affected HEAD~3
+
+The rule goes by folder: a change affects its own tests, and those of whatever is built on it.
+"""
+
+import subprocess
+import sys
+import tomllib
+from pathlib import PurePosixPath
+
+from tests.paths import ROOT
+
+TESTS = ROOT / "tests"
+SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["pytest"]
+SEPARATE = {TESTS / name for name in SETTINGS["ini_options"]["norecursedirs"]}
+"""These need a browser or the real etcd, and have targets of their own."""
+
+BOOK = {"book"}
+LECTURES = BOOK | {"lectures", "cli", "platforms", "stepping/scenarios", "test_*.py"}
+LESSONS = LECTURES | {"lessons", "checks/raft_lab"}
+TUI = LESSONS | {"tui", "truth"}
+VIEWS = TUI | {"views", "examples", "stepping/cluster", "stepping/stage", "stepping/tiny_cluster"}
+STEPPING = VIEWS | {"stepping", "checks", "recipes", "student_code"}
+EVERYTHING = {""}
+
+RULES = {
+    "book/": BOOK,
+    "lectures/": LECTURES,
+    "lessons/": LESSONS,
+    "notebooks/": {"lessons"},
+    "examples/": {"examples"},
+    "tui/": TUI,
+    "learnetcd/views/": VIEWS,
+    "learnetcd/stepping/stage/": VIEWS,
+    "learnetcd/stepping/": STEPPING,
+    "learnetcd/checks/": STEPPING,
+    "learnetcd/tiny/": STEPPING | {"tiny"},
+}
+"""The first prefix that matches decides."""
+
+
+def affected_by(path):
+    file = PurePosixPath(path)
+    if file.is_relative_to("tests") and file.match("test_*.py"):
+        return {str(file.relative_to("tests"))}
+    for prefix, tests in RULES.items():
+        if path.startswith(prefix):
+            return tests
+    if file.suffix == ".md" or file.is_relative_to("docs"):
+        return BOOK | tests_that_name(file.name)
+    return EVERYTHING
+
+
+def tests_that_name(page):
+    files = (file for file in TESTS.rglob("test_*.py") if page in file.read_text("utf-8"))
+    return {file.relative_to(TESTS).as_posix() for file in files}
+
+
+def select(changed):
+    patterns = {"test_architecture.py"}.union(*map(affected_by, changed))
+    found = {file for pattern in patterns for file in ROOT.glob(f"tests/{pattern}")}
+    outermost = [file for file in found if (found | SEPARATE).isdisjoint(file.parents)]
+    return sorted(file.relative_to(ROOT).as_posix() for file in outermost)
+
+
+def git(*arguments):
+    done = subprocess.run(["git", *arguments], stdout=subprocess.PIPE, text=True, check=False)
+    if done.returncode:
+        sys.exit("Cannot list the changes. SINCE must name a commit, as in SINCE=HEAD~3.")
+    return done.stdout.splitlines()
+
+
+if __name__ == "__main__":
+    edited = git("diff", "--name-only", "--no-renames", sys.argv[1], "--")
+    print(*select(edited + git("ls-files", "--others", "--exclude-standard")))
