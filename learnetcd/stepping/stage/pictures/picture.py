@@ -107,7 +107,8 @@ def describe_rows(board: Board) -> str:
 
 def _describe_row(board: Board, row: BoardRow) -> str:
     tiles = sorted(board.tiles, key=lambda tile: tile.first)
-    texts = [_describe_tile(board, tile) for tile in tiles if tile.row == row.id]
+    texts = [_spoken(board, text) for text in row.holds.texts] if row.holds else []
+    texts += [_describe_tile(board, tile) for tile in tiles if tile.row == row.id]
     texts += [mark.label for mark in board.markers if mark.row == row.id and mark.label]
     for line in row.texts:
         if line.style == "struck":

@@ -16,7 +16,6 @@ from learnetcd.etcd.raft.replication import collect_commit_facts
 from learnetcd.etcd.tracing import TraceEvent, member_name
 from learnetcd.etcd.tracing.membership import ReadIndexGiven
 from learnetcd.etcd.tracing.replication import EntryCommitted
-from learnetcd.stepping.labels import width_in_cells
 from learnetcd.stepping.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
@@ -34,15 +33,10 @@ from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.request_path import (
     ACK,
     APPLIED,
-    APPLY,
-    COMMIT,
     COMMITTED,
-    DISPATCH,
     HTTP,
     MISSING,
     RAFT,
-    RECEIVE,
-    REPLICATE,
     RESULT,
     SNAPSHOT,
     STORE,
@@ -65,10 +59,8 @@ from learnetcd.stepping.stage.reasons import disks, replication, safety
 from learnetcd.stepping.stage.reasons.requests import request_kind
 from learnetcd.stepping.stage.sentence import Actor, Noun, compose
 
-SHORT_RESULT = 7
-"""The characters of a result that fit in one column, at 80 columns."""
-
 NOT_INVOLVED = Text("not involved", "muted")
+SKIPPED = Text("skipped", "muted")
 
 
 def trace(context: BeatContext) -> RequestPath:
@@ -91,7 +83,7 @@ def _trace_request(path: RequestPath, record: ClientRecord) -> RequestPath:
         template = "{member} {absence}, so the connection for {request} is refused."
         return path.saying(compose(template, member=path.name, absence=absence, request=request))
     row = contents.client_row(path.context, record, contents.response_label(record)).id
-    path = path.then(HTTP, RECEIVE, "receive", after=[row])
+    path = path.then(HTTP, "receive", after=[row])
     noun = Noun(request, "entry", (path.head,))
     path = path.saying(compose("{member} receives {request}.", member=path.name, request=noun))
     is_answered = record.outcome in ("done", "refused")
@@ -103,7 +95,7 @@ def _trace_request(path: RequestPath, record: ClientRecord) -> RequestPath:
     elif uses_read_index(record):
         path = _trace_linearizable_read(path, record)
     elif not is_answered and path.world.alive(path.id):
-        path = path.then(RAFT, RECEIVE, "forward" if path.leader else "wait", is_done=False)
+        path = path.then(RAFT, "forward" if path.leader else "wait", is_done=False)
     if is_answered:
         return _respond(path, record, row).saying(_describe_response(path, record, row))
     if record.outcome == "unknown":
@@ -114,11 +106,9 @@ def _trace_request(path: RequestPath, record: ClientRecord) -> RequestPath:
 def _respond(path: RequestPath, record: ClientRecord, row: str) -> RequestPath:
     """Take the response to the client's row."""
     response = contents.response_label(record)
-    column = max(tile.first for tile in path.tiles) + 1
-    path = path.then(HTTP, column, "respond")
+    path = path.then(HTTP, "respond")
     tone: Tone = "bad" if is_stale_read(path.world, record) else response.tone
-    first = column - 1 if width_in_cells(response.text) > SHORT_RESULT else column
-    result = Tile(RESULT, row, first, column, response.text, tone, "outline")
+    result = Tile(RESULT, row, 0, 0, response.text, tone, "outline")
     return path.with_stage(PathStage(result, (path.head,)))
 
 
@@ -139,9 +129,9 @@ def _describe_response(path: RequestPath, record: ClientRecord, row: str) -> str
 
 def _trace_entry(path: RequestPath, record: ClientRecord, entry: Entry) -> RequestPath:
     if path.leader == path.id:
-        path = path.then(RAFT, DISPATCH, "append")
+        path = path.then(RAFT, "append")
     else:
-        path = path.then(RAFT, RECEIVE, "forward").then(member_name(path.leader), RECEIVE, "append")
+        path = path.then(RAFT, "forward").then(member_name(path.leader), "append")
     write = Noun(describe_entry(entry, path.world), "entry", (path.head,))
     template = "{leader} appends {write} to its log and replicates it."
     caption = compose(template, leader=member_name(path.leader), write=write)
@@ -156,18 +146,13 @@ def _trace_entry(path: RequestPath, record: ClientRecord, entry: Entry) -> Reque
         return _explain_missing_commit(path, entry, write)
     path = _explain_commit(_commit_at_leader(path, commit), entry, commit)
     if path.leader != path.id:
-        path = path.then(RAFT, COMMIT, "commit")
+        path = path.then(RAFT, "commit")
     if state < APPLIED:
         return path
-    path = path.then(STORE, APPLY, "apply")
+    path = path.then(STORE, "apply")
     if read_wal(path.world, path.id).snapshot.index >= entry.index:
-        return path.then(SNAPSHOT, APPLY, "save", is_branch=True)
+        return path.then(SNAPSHOT, "save", is_branch=True)
     return path
-
-
-def _leader_column(path: RequestPath, column: int) -> int:
-    """At a follower, the leader's work starts a column earlier, to leave one for its news."""
-    return column if path.leader == path.id else column - 1
 
 
 def _wal_row(path: RequestPath, member: int) -> str:
@@ -176,7 +161,6 @@ def _wal_row(path: RequestPath, member: int) -> str:
 
 def _replicate(path: RequestPath, entry: Entry) -> RequestPath:
     """Add the members' fsyncs, and the acknowledgments that are on their way."""
-    column = _leader_column(path, REPLICATE)
     is_committed = GroundTruth(path.world).commit_index >= entry.index
     acknowledging = () if is_committed else acknowledging_members(path.world, entry)
     for member in (path.id, *path.peers):
@@ -185,9 +169,9 @@ def _replicate(path: RequestPath, entry: Entry) -> RequestPath:
         is_remote_leader = member == path.leader and member != path.id
         if state == MISSING or is_remote_leader:
             continue
-        path = path.then(row, column, "fsync", is_done=state >= SYNCED, is_branch=True)
+        path = path.then(row, "fsync", is_done=state >= SYNCED, is_branch=True)
         if member in acknowledging:
-            ack = Tile(stage_id(row, ACK), row, column + 1, column + 1, ACK, "active", "dashed")
+            ack = Tile(stage_id(row, ACK), row, 0, 0, ACK, "active", "dashed")
             path = path.with_stage(PathStage(ack, is_branch=True))
     return path
 
@@ -200,8 +184,7 @@ def _commit_at_leader(
     fsyncs = {stage_id(_wal_row(path, member), "fsync") for member in quorum}
     counted = [tile.id for tile in path.tiles if tile.id in fsyncs and tile.style == "filled"]
     row = RAFT if path.leader == path.id else member_name(path.leader)
-    column = _leader_column(path, COMMIT)
-    return path.then(row, column, "commit", after=counted, is_branch=is_branch)
+    return path.then(row, "commit", after=counted, is_branch=is_branch)
 
 
 def _explain_commit(path: RequestPath, entry: Entry, commit: EntryCommitted | None) -> RequestPath:
@@ -274,7 +257,7 @@ def _describe_count(world: World, leader: int, entry: Entry) -> str:
     if not leads_in_term(world, leader, entry.term):
         return "not committed"
     facts = collect_commit_facts(world.member(leader).raft, entry.index)
-    return f"not committed: {len(facts.copies)} counted, {facts.needed} needed"
+    return f"copies: {len(facts.copies)} counted, {facts.needed} needed"
 
 
 def _is_replaced(world: World, member: int, entry: Entry) -> bool:
@@ -288,8 +271,8 @@ def _is_replaced(world: World, member: int, entry: Entry) -> bool:
 
 
 def _trace_local_read(path: RequestPath, record: ClientRecord, row: str) -> RequestPath:
-    path = path.noting(NOT_INVOLVED, RAFT, WAL, *map(member_name, path.peers))
-    path = _respond(path.then(STORE, APPLY, "read"), record, row)
+    path = path.noting(SKIPPED, RAFT, WAL).noting(NOT_INVOLVED, *map(member_name, path.peers))
+    path = _respond(path.then(STORE, "read"), record, row)
     return path.saying(f"{path.name} reads its own store, without Raft or the WAL.")
 
 
@@ -297,17 +280,17 @@ def _trace_linearizable_read(path: RequestPath, record: ClientRecord) -> Request
     member = path.world.machine(path.id).member
     is_answered = record.outcome in ("done", "refused")
     is_confirmed = is_answered or bool(member and record.request_id in member.fresh_reads)
-    path = path.noting(NOT_INVOLVED, WAL).then(RAFT, DISPATCH, "ask", is_done=is_confirmed)
+    path = path.noting(SKIPPED, WAL).then(RAFT, "ask", is_done=is_confirmed)
     peers = _confirming_peers(path, record, is_confirmed=is_confirmed)
     rows = [member_name(peer) for peer in peers]
     for row in rows:
-        path = path.then(row, REPLICATE, "confirm", is_done=is_confirmed, is_branch=True)
+        path = path.then(row, "confirm", is_done=is_confirmed, is_branch=True)
     if not is_confirmed:
         return path.saying(f"Before it reads, {path.name} asks which entries are committed.")
     replies = [stage_id(row, "confirm") for row in rows]
-    path = path.then(RAFT, COMMIT, "catch up", after=replies or None, is_done=is_answered)
+    path = path.then(RAFT, "catch up", after=replies or None, is_done=is_answered)
     if is_answered:
-        return path.then(STORE, APPLY, "read")
+        return path.then(STORE, "read")
     return path.saying(f"{path.name} waits until its store has every committed entry.")
 
 

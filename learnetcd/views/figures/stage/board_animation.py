@@ -21,7 +21,8 @@ from learnetcd.stepping.stage.board import group_new_arrows
 from learnetcd.views.figures.stage.board_labels import fit_boards
 from learnetcd.views.figures.stage.board_layout import lay_out_boards
 from learnetcd.views.figures.stage.board_routes import Route, route_arrows
-from learnetcd.views.figures.stage.board_sprites import TONES, Level, board_sprites, label_id
+from learnetcd.views.figures.stage.board_sprites import Level, board_sprites, label_id
+from learnetcd.views.figures.stage.colors import TONES
 from learnetcd.views.figures.stage.film import (
     FADE_MS,
     FLIGHT_MS,

@@ -29,6 +29,8 @@ def fit_boards(boards: Sequence[Board]) -> list[Board]:
 
 
 def _fit_board(board: Board, column_width: int, neighbors: Collection[str]) -> Board:
+    if board.is_map:  # its plan fits its labels
+        return board
     head_width = max(MIN_HEAD_WIDTH, column_width)
 
     def fit(text: str, width: int = NOTE_WIDTH) -> str:

@@ -31,6 +31,9 @@ BAND = LIGHT["follower-receded"]
 ON_LEADER = LIGHT["on-leader"].upper()
 """Spelled differently from `INK`, so that the dark theme does not replace it."""
 
+TONES = {"plain": INK, "muted": DIM, "good": COMMITTED, "active": ENTRY, "bad": FAULT}
+"""The colors of a board."""
+
 TERMS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
 """The backgrounds that tell an entry's term from its neighbor's."""
 

@@ -14,7 +14,7 @@ from learnetcd.stepping.stage.board import (
 )
 from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
 from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
-from learnetcd.stepping.stage.pictures.request_path import RAFT, stage_id
+from learnetcd.stepping.stage.pictures.request_path import ACK, RAFT, stage_id
 from learnetcd.stepping.stage.pictures.waits import QUEUE
 from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, FAULT, INK, WHITE
 from learnetcd.views.figures.stage.stage_layout import PixelBox
@@ -60,9 +60,12 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
             yield "beside a member: its log", Markup()
     elif board.request:
         yield "done", rectangle(sample, ENTRY)
-        yield "under way", rectangle(sample, WHITE, ENTRY)
+        if any((tile.tone, tile.style) == ("active", "outline") for tile in board.tiles):
+            yield "under way", rectangle(sample, WHITE, ENTRY)
         if any(tile.tone == "good" for tile in board.tiles):
             yield "done, and committed", rectangle(sample, COMMITTED)
+        yield "boxes with the same number happen in parallel", Markup()
+        yield "✓: a committed entry", Markup()
     elif board.axis == TIME_AXIS:
         yield "the key's current value", rectangle(sample, WHITE, COMMITTED)
         yield "a request under way", rectangle(sample, WHITE, ENTRY)
@@ -79,7 +82,7 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
         yield "a committed entry", rectangle(sample, COMMITTED)
         yield "the store's keys", rectangle(sample, WHITE, COMMITTED)
         yield "an empty row: no request is waiting there", Markup()
-    if any(tile.style == "dashed" for tile in board.tiles):
+    if any(tile.style == "dashed" and tile.id != stage_id(tile.row, ACK) for tile in board.tiles):
         yield "no longer stored", rectangle(sample, WHITE, DIM, stroke_dasharray="2 1.5")
     cursors = {one.row for one in board.lines if one.is_cursor}
     for row in (row for row in board.rows if row.id in cursors):

@@ -31,8 +31,8 @@ export function boardSchedule({ board, board_before: before }) {
   return { stored, effect, end: effect + CHANGE_MS };
 }
 
-/** @type {(before: BoardLayout, after: BoardLayout, times: BoardSchedule, time: number) => Shape[]} */
-export function boardShapes(before, after, { stored, effect }, time) {
+/** @type {(before: BoardLayout, after: BoardLayout, times: BoardSchedule, time: number, button: (member: number) => object) => Shape[]} */
+export function boardShapes(before, after, { stored, effect }, time, button) {
   const moved = progress(time, 0, MOVE_MS);
   /** When a block appears or takes on its new look. @type {(item: Block, isNew: boolean) => number} */
   const changesAt = ({ id, look }, isNew) => {
@@ -68,6 +68,8 @@ export function boardShapes(before, after, { stored, effect }, time) {
 
   /** @type {(pair: [Block | undefined, Block, boolean]) => Shape} */
   const blend = ([old, item, isGone]) => {
+    // What a part holds changes only when the request arrives there.
+    if (isGone && /^(word|held)/.test(item.look)) return blockShape(item, Number(time < stored));
     if (isGone) return blockShape(item, 1 - moved);
     const rider = riders.get(item.id);
     if (rider) {
@@ -79,9 +81,9 @@ export function boardShapes(before, after, { stored, effect }, time) {
     if (!old) return blockShape(item, changed, mix(0.7, 1, changed));
     const shown = changed > 0 ? item : old;
     const across = advanced(item.look);
-    const isText = /^(label|notes|pill)/.test(item.look);
+    const isText = /^(label|notes|pill|word|held)/.test(item.look);
     const box = {
-      x: mix(old.x, item.x, across),
+      x: /^(word|held)/.test(item.look) ? shown.x : mix(old.x, item.x, across),
       y: mix(old.y, item.y, moved),
       width: isText ? shown.width : mix(old.width, item.width, across),
       height: isText ? shown.height : mix(old.height, item.height, moved),
@@ -95,8 +97,13 @@ export function boardShapes(before, after, { stored, effect }, time) {
     const isNews = old.look !== item.look && item.look.includes("bad");
     return blockShape({ ...shown, ...box, ring }, 1, isNews ? 1 + 0.06 * Math.sin(Math.PI * changed) : 1);
   };
-  const areas = pairs(before.areas, after.areas).map(blend);
-  const blocks = pairs(before.blocks, after.blocks).map(blend);
+  /** @type {typeof blend} */
+  const draw = (pair) => {
+    const [drawn, { member }] = [blend(pair), pair[1]];
+    return member ? { ...drawn, attributes: { ...drawn.attributes, ...button(member) } } : drawn;
+  };
+  const areas = pairs(before.areas, after.areas).map(draw);
+  const blocks = pairs(before.blocks, after.blocks).map(draw);
   return [areas, strokes, blocks].map((shapes) => shape("g", {}, shapes.filter(isVisible)));
 }
 
@@ -131,7 +138,8 @@ function blockShape(item, opacity, scale = 1) {
   const lines = spans.flatMap((span, index) => {
     const y = (index - (spans.length - 1) / 2) * step;
     const ink = span.look.includes("refusal") && { class: "ink", d: `M${x + 4},${y}H${-x - 4}` };
-    return [ink && shape("path", ink), text(x, y, span.text, span.look)];
+    const squeezed = span.length ? { textLength: span.length, lengthAdjust: "spacingAndGlyphs" } : {};
+    return [ink && shape("path", ink), shape("text", { x, y, class: span.look, ...squeezed }, span.text)];
   });
   const attributes = {
     class: `part ${look}${indent === undefined ? "" : " flush"}`,
@@ -139,7 +147,7 @@ function blockShape(item, opacity, scale = 1) {
   };
   const shortened = new Set(spans.flatMap(({ whole }) => whole ?? []));
   return shape("g", { key: id, ...attributes, transform: place(item, scale), opacity }, [
-    rectangle(width, height, Math.min(look.startsWith("pill") ? 10 : 7, width / 2)),
+    rectangle(width, height, Math.min(/^(pill|step)/.test(look) ? 10 : /^held/.test(look) ? 3 : 7, width / 2)),
     look.startsWith("hatched") && hatching(width, height - AXIS),
     look.includes("crossed") && cross({ x: 0, y: 0 }, 4),
     ...lines,

@@ -102,7 +102,7 @@ function cardsOf(board, limit) {
   const cards = new Map();
   const maxLines = board.rows.length > CROWDED_ROWS ? 1 : 2;
   let width = 136;
-  for (const { id, label, card } of board.rows) {
+  for (const { id, label, card, member } of board.rows) {
     if (!card) continue;
     const padding = 20 + (card.ring ? RING : 0);
     const spans = [
@@ -112,7 +112,7 @@ function cardsOf(board, limit) {
     const height = Math.max(spans.length * LINE + 12, card.ring ? RING + 6 : 44);
     width = Math.max(width, widest(spans) + padding);
     const head = block(`head ${id}`, `card ${card.tone}`, spans);
-    cards.set(id, { ...head, element: id, height, indent: 10, ring: card.ring });
+    cards.set(id, { ...head, element: id, member, height, indent: 10, ring: card.ring });
   }
   for (const card of cards.values()) card.width = width;
   return cards;
