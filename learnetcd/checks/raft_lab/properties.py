@@ -155,18 +155,19 @@ class Properties:
         first = self._first_copies.get(key)
         if first is None:
             self._first_copies[key] = _FirstCopy(entry.command, previous_term, name)
-        elif entry.command != first.command:
+            return
+        other = "it previously" if first.holder == name else first.holder
+        if entry.command != first.command:
             command = first.command or "a no-op"
             raise PropertyError(
                 "Log Matching",
-                f"{name} has {describe(entry)} where {first.holder} had {command} with the same "
-                "term.",
+                f"{name} has {describe(entry)} where {other} had {command} with the same term.",
             )
-        elif previous_term != first.previous_term:
+        if previous_term != first.previous_term:
             raise PropertyError(
                 "Log Matching",
                 f"{name} has {describe(entry)} after an entry of term {previous_term}, but "
-                f"{first.holder} had it after one of term {first.previous_term}.",
+                f"{other} had that entry after one of term {first.previous_term}.",
             )
 
     def _check_election(self, member: Member) -> None:
