@@ -38,6 +38,11 @@ EXTRA_PACKAGES = {
 }
 """The additional packages that a cluster widget needs, with their dependencies."""
 KERNEL = "@jupyterlite/pyodide-kernel-extension:kernel"
+WORKSPACE = {
+    "data": {"layout-restorer:data": {"left": {"collapsed": True, "visible": True}}},
+    "metadata": {"id": "default"},
+}
+"""The first layout. It closes the file list, which would take most of a phone's width."""
 NEEDS_INSTALLATION = "*This code cannot run in a browser. To run it, use `learnetcd lab`.*"
 ONLY_OUTPUT = "*This shows the chapter's original settings. To redraw it, use `learnetcd lab`.*"
 STORED_OUTPUT = "*With the chapter's original settings, it shows:*"
@@ -65,6 +70,7 @@ def install_jupyterlite(folder: Path, python: str, notebooks: dict[str, str]) ->
         work = Path(name)
         (work / "jupyter-lite.json").write_text(json.dumps(settings), encoding="utf-8")
         write_notebooks(work / "notebooks", notebooks)
+        write(work / "workspaces" / "default.jupyterlab-workspace", json.dumps(WORKSPACE))
         args = ["build", "--lite-dir", str(work), "--output-dir", str(folder.resolve())]
         args += ["--contents", str(work / "notebooks"), "--no-sourcemaps", "--apps", "lab"]
         result = run_program([sys.executable, "-m", "jupyterlite_core", *args], work)

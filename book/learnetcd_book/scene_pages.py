@@ -48,7 +48,8 @@ run in a browser.
 
 ```{raw} html
 <div class="own-files"></div>
-<p>Each chapter is also a <a href="lab/lab/index.html">notebook</a> that runs in your browser.</p>
+<p>Each chapter is also a <a href="lab/lab/index.html?path=00_contents.ipynb">notebook</a>
+that runs in your browser.</p>
 ```
 """
 

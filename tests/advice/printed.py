@@ -3,7 +3,7 @@
 import re
 
 from learnetcd_lessons.content.chapter import chapter_by_number
-from learnetcd_lessons.content.unnumbered import ERRORS
+from learnetcd_lessons.content.unnumbered import PAGES
 
 BLOCK = re.compile(r"^```bash\n(.*?)^```", re.M | re.S)
 LISTING = re.compile(r"(?:^    .*\n)+", re.M)
@@ -11,8 +11,8 @@ SPAN = re.compile(r"(?<!`)`([^`]+)`(?!`)")
 
 
 def text_of(page: int | str) -> str:
-    """A chapter's text, or that of the page of error messages."""
-    return ERRORS.text() if page == ERRORS.name else chapter_by_number(int(page)).text("lesson.md")
+    """A chapter's text, or that of an unnumbered page."""
+    return PAGES[page].text() if page in PAGES else chapter_by_number(int(page)).text("lesson.md")
 
 
 def section(page: int | str, heading: str) -> str:

@@ -1,4 +1,4 @@
-"""`learnetcd lab` opens chapter 1 in a real JupyterLab."""
+"""`learnetcd lab` opens "etcd in one hour" in a real JupyterLab."""
 
 import os
 import signal
@@ -8,13 +8,13 @@ from pathlib import Path
 
 from playwright.sync_api import Page, expect
 
-from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.unnumbered import HOUR
 from tests.lab.conftest import free_port
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
 from tests.waiting import TIMEOUT_S, wait_until
 
 
-def test_the_first_page_is_the_notebook_of_chapter_1(tmp_path: Path, page: Page):
+def test_the_first_page_is_the_tour(tmp_path: Path, page: Page):
     port = free_port()
     command = ["lab", str(tmp_path / "raft"), "--no-browser", "--port", str(port)]
     server = subprocess.Popen(
@@ -29,7 +29,7 @@ def test_the_first_page_is_the_notebook_of_chapter_1(tmp_path: Path, page: Page)
         page.set_viewport_size({"width": 1280, "height": 720})
         page.goto(f"http://127.0.0.1:{port}/?token=let-me-in")
         heading = page.locator(".jp-Notebook h1").first
-        expect(heading).to_contain_text(chapter_by_number(1).title, timeout=TIMEOUT_S * 1000)
+        expect(heading).to_contain_text(HOUR.title, timeout=TIMEOUT_S * 1000)
         picture = page.locator(".jp-OutputArea .jp-RenderedSVG img").first
         expect(picture).to_be_attached()  # Jupyter shows it only if it trusts the notebook
         page.wait_for_function("image => image.naturalWidth > 0", arg=picture.element_handle())

@@ -23,6 +23,7 @@ SLOW_REQUEST_LOG_LINE = (
 )
 
 SECTIONS = {
+    "install etcd": (13, "Deploying"),
     "odd number": (4, "odd"),
     "quorum loss": (4, "Losing the quorum"),
     "space exceeded": (19, "NOSPACE"),

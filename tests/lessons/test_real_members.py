@@ -49,7 +49,7 @@ def shell():
 WITH_CELLS = [chapter.number for chapter in chapters() if any(terminal_cells(chapter))]
 
 
-@pytest.mark.parametrize("number", WITH_CELLS if IS_LONG else [6])
+@pytest.mark.parametrize("number", ["hour", *WITH_CELLS] if IS_LONG else ["hour", 6])
 def test_the_cells_print_what_the_chapter_says(number, open_lesson, capsys):
     lesson = open_lesson(number)
     for block, code in terminal_cells(lesson.chapter):
@@ -93,6 +93,11 @@ def test_the_shell_keeps_its_variables_and_directory_and_takes_input(shell):
     list(shell.run("name='a b'\nmkdir inner\ncd inner\nunset ETCDCTL_ENDPOINTS"))
     *_, output = shell.run('$ echo "$name" ${PWD##*/} $ETCDCTL_ENDPOINTS $(cat)\n> typed')
     assert output == "a b inner http://127.0.0.1:2379 typed"
+
+
+def test_ctrl_c_ends_a_command_once_it_has_printed(shell):
+    lines = shell.run("echo 'an event'; sleep 999\n^C\necho later")
+    assert [*lines][1:] == ["an event", "$ ^C", "$ echo later", "later"]
 
 
 def test_a_printed_id_replaces_the_one_in_the_chapter(shell):

@@ -69,7 +69,7 @@ def section_entries(chapter: Chapter, page: str = "") -> Iterator[Entry]:
             title = name if number else chapter.title
             messages = tuple(table_messages(body))
             yield Entry(
-                "tutorial" if page and unnumbered.PAGES[page].after else "section",
+                "tutorial" if unnumbered.PAGES.get(page) in unnumbered.IN_SEQUENCE else "section",
                 name,
                 title,
                 plain(body),

@@ -15,7 +15,7 @@ from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.programs import LAB_FOLDER, OWN_FOLDER
 from learnetcd_lessons.content.course import LAB_CHAPTER, listed_routes
-from learnetcd_lessons.content.unnumbered import PAGES, V2, UnnumberedPage
+from learnetcd_lessons.content.unnumbered import HOUR, PAGES, V2, UnnumberedPage
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal.sections import find_section, open_section
@@ -26,13 +26,17 @@ MAX_RESULTS = 20
 
 
 def lessons() -> tuple[Lesson, ...]:
-    """All chapters by part, and the appendix on the v2 API."""
+    """The tour, all chapters by part, and the appendix on the v2 API."""
     numbered = (
         _menu_entry(str(chapter.number), chapter, route.heading)
         for route in listed_routes()
         for chapter in route.chapters()
     )
-    return (*numbered, _menu_entry(V2.name, V2, "Appendix"))
+    return (
+        _menu_entry(HOUR.name, HOUR, "Start here"),
+        *numbered,
+        _menu_entry(V2.name, V2, "Appendix"),
+    )
 
 
 def _menu_entry(number: str, page: Chapter | UnnumberedPage, part: str) -> Lesson:

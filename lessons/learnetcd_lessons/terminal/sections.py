@@ -12,14 +12,14 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.content.unnumbered import ERRORS, V2, UnnumberedPage
+from learnetcd_lessons.content.unnumbered import ERRORS, HOUR, V2, UnnumberedPage
 from learnetcd_lessons.search.entries import plain, split_sections
 from learnetcd_lessons.terminal.pages import guide, played, unnumbered_guide
 from learnetcd_tui.guide import Guide, GuidePage
 
-V2_SCENE = "ttl"
+OPENING_SCENES = {HOUR: "forwarding", V2: "ttl"}
 DEFAULT_SCENE = "one-write"
-"""The scenes on which the appendix and the other unnumbered pages open."""
+"""The scenes on which the unnumbered pages open."""
 OTHER_SCENE = "(This page has no scene. The picture shows another part of the chapter.)"
 
 
@@ -84,7 +84,7 @@ def open_section(
         scene = chapter.scene(chapter.referenced_scenes()[0])
     else:
         pages = unnumbered_guide(chapter, lessons_dir).pages
-        scene = load_scene(V2_SCENE if chapter is V2 else DEFAULT_SCENE)
+        scene = load_scene(OPENING_SCENES.get(chapter, DEFAULT_SCENE))
     position = find_page(pages, headings(chapter), heading)
     openers = [page.open_session for page in pages[: position + 1] if page.open_session]
     page = pages[position]

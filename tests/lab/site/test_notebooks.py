@@ -25,6 +25,13 @@ def test_a_notebook_runs_without_a_server(site: str, page: Page):
     assert external_requests() == []
 
 
+def test_on_a_phone_the_notebook_has_most_of_the_width(site: str, page: Page):
+    page.set_viewport_size({"width": 390, "height": 800})
+    page.goto(f"{site}/lab/lab/index.html?path={CLUSTER_NOTEBOOK}")
+    expect(page.locator(".jp-CodeCell").first).to_be_visible(timeout=PYTHON_MS)
+    assert page.locator(".jp-NotebookPanel").bounding_box()["width"] > 300
+
+
 def test_a_notebook_without_a_server_continues_after_a_reload(site: str, page: Page):
     page.goto(f"{site}/lab/lab/index.html?path={COURSE_NOTEBOOK}")
     expect(page.get_by_text("Python (Pyodide) | Idle")).to_be_visible(timeout=3 * PYTHON_MS)

@@ -1,0 +1,102 @@
+"""What a newcomer meets first: the README, "etcd in one hour" and chapter 1."""
+
+import ast
+import json
+import re
+
+import pytest
+
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.widgets.stage_script import build_poster
+from learnetcd_lessons.content import claims
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.content.course import MAIN_ROUTE
+from learnetcd_lessons.content.lesson import PAGE_LINK, ScenePart
+from learnetcd_lessons.content.unnumbered import CLAIMS, HOUR, all_notebooks, folders_with_cells
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter import contents, lab, notebook
+from learnetcd_lessons.jupyter.cells import Lesson
+from learnetcd_lessons.jupyter.layout import LINK_TARGET, file_name
+from learnetcd_lessons.search.entries import course_index, split_sections
+from learnetcd_lessons.terminal.output import run_chapter, stored_outputs
+from tests.paths import ROOT
+
+README = (ROOT / "README.md").read_text("utf-8")
+
+
+def test_the_tour_is_the_first_link_to_the_course(lesson_folder):
+    for text in (README, contents.index_page(), contents.course_contents(Progress(lesson_folder))):
+        assert LINK_TARGET.search(text)["name"] == HOUR.file_name
+    assert lab.first_notebook_url(lesson_folder).endswith(HOUR.file_name)
+
+
+def test_each_section_of_the_tour_leads_to_a_chapter():
+    for heading, text in split_sections(HOUR.text()):
+        targets = {target for _, target in PAGE_LINK.findall(text)}
+        assert targets & set(map(file_name, chapters())), heading
+        assert targets <= set(map(file_name, all_notebooks())), heading
+
+
+def test_the_tours_experiment_finds_that_a_minority_may_fail():
+    table, *_ = run_chapter(HOUR.subfolder()).values()
+    rows = [[*map(int, line.split())] for line in table.text.splitlines()[1:]]
+    assert rows == [[size, size // 2 + 1, (size - 1) // 2] for size in range(1, 6)]
+
+
+def test_the_notebook_of_claims_opens_their_scenes():
+    cells = json.loads(notebook.page_text(CLAIMS))["cells"]
+    opening, *scenes = ("".join(cell["source"]) for cell in cells if cell["cell_type"] == "code")
+    assert len(scenes) == sum(isinstance(part, ScenePart) for part in claims.parts())
+    names = {}
+    exec(opening, names)
+    assert eval(scenes[0], names).members
+
+
+@pytest.mark.parametrize("query", ["what is etcd", "overview", "cheat sheet"])
+def test_a_newcomers_search_finds_the_tour(query):
+    assert course_index().search(query)[0].page == HOUR.name
+
+
+def test_chapter_1_names_no_version_until_it_explains_them():
+    before, _ = chapter_by_number(1).text("lesson.md").split("## Ask your own question")
+    assert not re.search(r"\b3\.\d", before)
+    lesson = Lesson(1, hooks=True)
+    for cluster in (lesson.scene("failover"), lesson.open("first_failover")):
+        assert Stage(cluster._runner.session).view().rules == ""
+
+
+def test_no_chapter_shows_a_raw_request_or_watch_expression():
+    for chapter in folders_with_cells():
+        assert not any("<Request" in output.text for output in stored_outputs(chapter).values())
+        for path in chapter.directory.glob("*/*.txt"):
+            assert "\nwatch:" not in path.read_text("utf-8"), path
+
+
+@pytest.mark.parametrize("page", ["README.md", "docs/lessons.md"])
+def test_the_manual_has_the_courses_own_estimate(page):
+    (hours,) = re.findall(r"about (\S+) hours", (ROOT / page).read_text("utf-8"))
+    assert f"{hours} h" == MAIN_ROUTE.time
+
+
+def count_code_lines(source):
+    lines = dict(enumerate(map(str.strip, source.splitlines()), 1))
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant):
+            lines |= dict.fromkeys(range(node.lineno, node.end_lineno + 1), "")
+    return sum(1 for line in lines.values() if line and not line.startswith("#"))
+
+
+def test_the_readme_has_the_size_of_the_tiny_edition():
+    count = sum(
+        count_code_lines(path.read_text("utf-8")) for path in ROOT.glob("learnetcd/tiny/*.py")
+    )
+    assert int(re.search(r"about (\d+) lines", README)[1]) == pytest.approx(count, rel=0.1)
+
+
+def test_the_first_scene_opens_at_its_start_but_is_saved_at_its_point():
+    player = Lesson(1, hooks=True).scene("failover")._display_()
+    assert (player.shown["stage"]["poster"], player.shown["stage"]["number"]) == (None, 0)
+    caption = build_poster(player.bridge.stage.stage)["beat"]["caption"]
+    assert caption in "".join(player.still())
+    player.runner.session.seek(player.view().step + 1)
+    assert caption not in "".join(player.still())
