@@ -32,7 +32,8 @@ def test_help_fits_on_an_80_by_24_screen_with_the_prompt(command: str, capsys):
 def test_the_main_uses_come_first_and_maintainers_tools_later(capsys):
     listed = listed_commands(output_of("--help", capsys))
     assert listed[:3] == ["tui", "lesson", "class"]
-    assert {"check", "bench", "ctl"}.isdisjoint(listed)
+    assert {"check", "bench"}.isdisjoint(listed)
+    assert "ctl" in listed
 
 
 @pytest.mark.parametrize("command", PARSERS)

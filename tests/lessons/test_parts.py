@@ -38,8 +38,9 @@ def test_each_list_has_the_chapters_in_order_below_their_parts(form):
 def test_the_sidebar_has_each_part_with_its_pages_in_order():
     text = indexes.parts_menu()
     assert re.findall(":caption: (.*)", text) == [route.heading for route in course.ROUTES]
-    slugs = re.findall(r"^\d\w+$", text, re.M)
+    slugs = re.findall(r"^(?:Build it: .* <)?(\d\w+)>?$", text, re.M)
     tutorials = [page for page in PAGES.values() if page.after]
+    assert text.count("Build it") == len(tutorials)
     assert slugs == sorted(page.slug for page in (*chapters(), *tutorials))
 
 

@@ -27,10 +27,9 @@ _AddCommand = Callable[[str, str, Handler], Callable[..., object]]
 
 DESCRIPTION = """\
 start here:
-  learnetcd lesson hour        tour etcd in one hour
   learnetcd lesson             list the chapters and your progress
   learnetcd lesson start raft  create the folder `raft` for your work
-  learnetcd lesson 1           read chapter 1 next to a cluster"""
+  learnetcd lesson hour        read "etcd in one hour"; a number opens a chapter"""
 
 SECTIONS = {
     "exercises": ("check", "hint", "solution"),
