@@ -16,7 +16,7 @@ from learnetcd_lessons.maps.todays_etcd import ETCD_PARTS, READ, draw_read, draw
 from learnetcd_lessons.terminal.pages import played
 
 
-def test_the_parts_are_in_the_order_of_insides_rows():
+def test_the_parts_are_in_the_order_of_insides():
     assert sorted(PLACES, key=lambda name: PLACES[name].top) == list(PARTS)
 
 

@@ -1,42 +1,42 @@
-"""The map of chapter 2 and the tutorial: a member's five parts."""
+"""The map of chapter 2 and the tutorial: Inside, at the end of a write."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
-from learnetcd.stepping.stage.pictures.request_path import PARTS, SNAPSHOT, STORE
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.member_map.formats import TALL
+from learnetcd.stepping.stage.member_map.plan import plan_image
+from learnetcd.stepping.stage.pictures.member import MEMBER
+from learnetcd.stepping.stage.pictures.request_path import PARTS
 from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.stage.colors import COMMITTED, DIM, WHITE
-from learnetcd.views.figures.svg import Markup
-from learnetcd_lessons.maps import member
-from learnetcd_lessons.maps.member import APPLY_Y, PLACES, RAFT_Y, UP_X, WRITE, Part
-from learnetcd_lessons.maps.shapes import THIN, Box, arrow, background_arrow, figure, note, panel
+from learnetcd.views.figures.stage.board_layout import ON_PAPER, lay_out_map
+from learnetcd.views.figures.stage.board_sprites import board_sprites
+from learnetcd.views.figures.stage.colors import DIM
+from learnetcd.views.figures.stage.stage_sprites import text
+from learnetcd.views.figures.stage.stage_still import assemble
+from learnetcd.views.figures.svg import element
+from learnetcd_lessons.maps.member import PLACES, WRITE, Part, describe_part, describe_steps
+from learnetcd_lessons.maps.shapes import MARGIN, figure
 
 TITLE = "A member's five parts. A write goes down to the disks, and back up through the store."
-FIVE_PARTS = [Part(name, job, PLACES[name]) for name, job in PARTS.items()]
-KEYS_X = PLACES[SNAPSHOT].x
-KEY_DX = 70
+MAJORITY = ("Step 4 waits until", "a majority has", "finished step 3.")
+ZOOM = 1.1
 
 
 def draw_five_parts() -> Figure:
     """The five parts of a leader, and a write's path through them."""
-    sentences = [*map(member.describe_part, FIVE_PARTS), *member.describe_steps(WRITE)]
-    return figure(TITLE, sentences, _shapes())
-
-
-def _shapes() -> Iterator[Markup]:
-    yield from member.outline("a write at the leader", "peers")
-    for part in FIVE_PARTS:
-        yield from member.draw_part(part)
-    yield from _key("color=red", APPLY_Y - 76, DIM)
-    yield from _key("msg=hello", APPLY_Y - 38, DIM)
-    yield from _key("x=1", APPLY_Y, COMMITTED)
-    yield arrow(COMMITTED, (UP_X, APPLY_Y), (KEYS_X - KEY_DX, APPLY_Y), width=THIN)
-    yield background_arrow((KEYS_X, PLACES[STORE].bottom), (KEYS_X, PLACES[SNAPSHOT].top))
-    yield note(KEYS_X + 12, RAFT_Y, "occasionally")
-    yield from member.write_path(APPLY_Y)
-
-
-def _key(label: str, y: float, ink: str) -> Iterator[Markup]:
-    yield panel(Box(KEYS_X - KEY_DX, y - 16, KEYS_X + KEY_DX, y + 16), WHITE, ink, radius=6)
-    yield note(KEYS_X, y, label, ink, "middle")
+    session = Session.open(None, api="v3")
+    for command in ("elect S1", "settle", "put S1 x=1", "settle"):
+        session.act(command)
+    board = Stage(session).show(MEMBER.name).beat.board
+    assert board is not None
+    plan = plan_image(board, TALL)  # an image cannot adapt to a phone, so it must be narrow
+    sprites = board_sprites(board, lay_out_map(plan, plan.width, ON_PAPER), None)
+    note = (
+        text(MARGIN, TALL.disk_line + TALL.line_height * row, line, DIM, text_anchor="start")
+        for row, line in enumerate(MAJORITY)
+    )
+    drawing = element("g", assemble(sprites.values()), *note, font_size=13, text_anchor="middle")
+    parts = (describe_part(Part(name, job, PLACES[name])) for name, job in PARTS.items())
+    size = (plan.width + 2 * MARGIN, plan.height + 2 * MARGIN)
+    return figure(TITLE, [*parts, *describe_steps(WRITE)], [drawing], size, ZOOM)

@@ -1,7 +1,7 @@
-"""What all maps of a member share: its outline, the places of its parts, and a write's path.
+"""What chapter 24's maps share: a member's outline, the places of its parts, and a write's path.
 
-They agree with the Inside picture. The parts are in the order of its rows, and the steps have the
-names and the colors of its boxes.
+They enlarge the Inside picture. The parts are in the same places, and the steps have the names
+and the colors of its boxes.
 """
 
 from __future__ import annotations

@@ -107,9 +107,16 @@ def _toward(start: Point, end: Point, length: float) -> Point:
     return start[0] + (end[0] - start[0]) * share, start[1] + (end[1] - start[1]) * share
 
 
-def figure(title: str, sentences: Sequence[str], shapes: Iterable[Markup]) -> Figure:
+def figure(
+    title: str,
+    sentences: Sequence[str],
+    shapes: Iterable[Markup],
+    size: Point = (WIDTH, HEIGHT),
+    zoom: float = PIXELS_PER_UNIT,
+) -> Figure:
     """A map. The sentences replace it in a terminal, and for a screen reader."""
-    paper = panel(Box(0, 0, WIDTH, HEIGHT), WHITE, radius=0)
+    width, height = size
+    paper = panel(Box(0, 0, width, height), WHITE, radius=0)
     content = element("g", *shapes, transform=f"translate({MARGIN},{MARGIN})", stroke_width=1.2)
     drawing = element("g", paper, content, class_="member-map")
     svg = element(
@@ -119,9 +126,9 @@ def figure(title: str, sentences: Sequence[str], shapes: Iterable[Markup]) -> Fi
         dark_theme(drawing, "member-map", PART_FILL),
         drawing,
         xmlns="http://www.w3.org/2000/svg",
-        viewBox=f"0 0 {WIDTH} {HEIGHT}",
-        width=WIDTH * PIXELS_PER_UNIT,
-        height=HEIGHT * PIXELS_PER_UNIT,
+        viewBox=f"0 0 {width} {height}",
+        width=width * zoom,
+        height=height * zoom,
         font_family=SANS,
         role="img",
     )

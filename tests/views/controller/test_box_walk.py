@@ -57,7 +57,8 @@ def lit(controller):
 
 def texts(controller):
     rows = controller.boxes.view().beat.board.rows
-    return {row.label for row in rows} | {text.text for row in rows for text in row.texts}
+    held = {f"{row.id}: {text}" for row in rows if row.holds for text in row.holds.texts}
+    return held | {text.text for row in rows for text in row.texts}
 
 
 def function(controller):
@@ -72,8 +73,8 @@ def test_each_press_adds_one_box_with_its_data_its_part_and_its_function():
         ("entry 2: x=1", "Raft", "append_as_leader"),
         ("entry 2 is on disk", "WAL", "save"),
         ("in flight", "WAL", "save"),
-        ("not committed: 1 counted, 2 needed", "WAL", "save"),
-        ("2 of 3 counted", "Raft", "advance_commit"),
+        ("copies: 1 counted, 2 needed", "WAL", "save"),
+        ("2 of 3 copies counted", "Raft", "advance_commit"),
         ("store: x=1", "store", "put"),
         ("snapshot: due now", "HTTP server", "respond_if_waiting"),
         ("snapshot: x=1", "snapshot", "take_if_due"),
@@ -90,6 +91,60 @@ def test_each_press_adds_one_box_with_its_data_its_part_and_its_function():
         assert function(controller).endswith(name)
         assert max(len(beat.caption), len(controller.boxes.aside)) <= 78
     assert seen == [*WRITE, "snapshot save"]
+
+
+def held(controller, part):
+    rows = controller.boxes.view().beat.board.rows
+    return next([item.text for item in row.holds.items] for row in rows if row.id == part)
+
+
+def test_a_part_changes_only_when_the_write_reaches_it():
+    controller = walking()
+    for number, _ in enumerate(boxes(controller)):
+        passed = WRITE[: number + 1]
+        assert bool(held(controller, "HTTP server")) == ("HTTP server respond" not in passed)
+        assert (len(held(controller, "Raft")) == 2) == ("Raft append" in passed)
+        assert ("2: x=1 ✓" in held(controller, "Raft")) == ("Raft commit" in passed)
+        assert bool(held(controller, "store")) == ("store apply" in passed)
+
+
+def after_a_write(*commands):
+    """A user who has watched a whole write in Cluster, and then opens Inside; and that step."""
+    controller = Controller(Session(new_cluster()))
+    controller.boxes.is_enabled = True
+    for command in ("elect S2", "settle", "put S2 x=1", "settle", *commands):
+        controller.session.act(command)
+    present = controller.session.view().step
+    key_defaults.show_picture(controller, "member")
+    return controller, present
+
+
+def test_a_finished_write_is_replayed_once_from_its_first_box():
+    controller, _ = after_a_write()
+    assert list(boxes(controller)) == WRITE
+    controller.session.seek(controller.session.view().length)
+    for picture in ("raft", "member"):
+        key_defaults.show_picture(controller, picture)
+    assert not controller.session.steps_ahead
+
+
+def test_passing_through_inside_does_not_rewind_the_other_pictures():
+    controller, present = after_a_write()
+    key_defaults.show_picture(controller, "logs")
+    assert controller.session.view().step == present
+
+
+def test_an_action_before_the_replay_has_moved_keeps_the_finished_write():
+    controller, _ = after_a_write()
+    controller.do("put", "y=2")
+    assert held(controller, "store") == ["x=1"]
+    assert len(controller.session.branches()) == 1
+
+
+@pytest.mark.parametrize("news", ["crash S3", "cut 1|23", "elect S1"])
+def test_a_replay_does_not_hide_later_news(news):
+    controller, present = after_a_write(news)
+    assert controller.session.view().step == present
 
 
 def test_back_retraces_the_same_pictures():
@@ -161,7 +216,7 @@ def test_a_write_without_a_majority_stops_at_its_wal():
     controller = walking(before=("crash S1", "crash S3"))
     press_next(controller, 2)
     assert "cannot commit" in controller.boxes.aside
-    assert "not committed: 1 counted, 2 needed" in texts(controller)
+    assert "copies: 1 counted, 2 needed" in texts(controller)
     assert list(boxes(controller)) == ["WAL fsync"]
 
 

@@ -95,7 +95,7 @@ WIDE = Format(
 
 TALL = Format(
     client=Band(top=4, title=19, texts=(37,), tile=27, bottom=50),
-    member=Band(top=58, title=71, texts=(440,), tile=0, bottom=453),
+    member=Band(top=58, title=71, texts=(460,), tile=0, bottom=473),
     server=Band(top=83, title=97, texts=(114,), tile=135, items=135, bottom=152),
     shortcut=158,
     store=Band(top=164, title=178, texts=(195,), tile=216, items=216, bottom=233),
@@ -103,9 +103,9 @@ TALL = Format(
     memory_label=349,
     disk_line=359,
     disk_label=369,
-    disk=Band(top=380, title=393, texts=(), tile=404, items=414, bottom=428),
+    disk=Band(top=380, title=393, texts=(410,), tile=414, items=431, bottom=448),
     far_peer=Band(top=58, title=72, texts=(90, 106, 122), tile=146, reply=173, bottom=189),
     near_peer=Band(top=207, title=221, texts=(239, 255, 271), tile=295, reply=322, bottom=338),
     line_height=16,
 )
-"""For a phone."""
+"""For a phone, and for the map that illustrates a text."""

@@ -49,6 +49,8 @@ class Widths(NamedTuple):
     """The sizes that depend on the map's width."""
 
     peer: int
+    gap: int
+    """Between the peers and the member. The far peer's arrows run there."""
     tile: int
     snapshot: int
     margin: int
@@ -64,12 +66,12 @@ def verb_of(tile: Tile) -> str:
 
 def _widths(columns: int, *, is_image: bool) -> Widths:
     if columns < NORMAL_COLUMNS:
-        return Widths(peer=16, tile=9, snapshot=16, margin=1, padding=1)
+        return Widths(peer=16, gap=2, tile=9, snapshot=16, margin=1, padding=1)
     if is_image:
-        return Widths(peer=20, tile=10, snapshot=20, margin=1, padding=1)
+        return Widths(peer=19, gap=3, tile=10, snapshot=20, margin=1, padding=1)
     if columns < ROOMY_COLUMNS:
-        return Widths(peer=20, tile=11, snapshot=15, margin=2, padding=1)
-    return Widths(peer=26, tile=13, snapshot=28, margin=2, padding=2)
+        return Widths(peer=20, gap=2, tile=11, snapshot=16, margin=2, padding=1)
+    return Widths(peer=26, gap=4, tile=13, snapshot=28, margin=2, padding=2)
 
 
 class Places:
@@ -84,8 +86,7 @@ class Places:
         self.peers = [row for row in board.rows if row.card and row.member]
 
         self._widths = widths = _widths(columns, is_image=form.is_image)
-        # Two columns between the peers and the member are for the far peer's arrows.
-        left = widths.peer + widths.padding + 1 if self.peers else 0
+        left = widths.peer + widths.gap if self.peers else 0
         self.member = Area(left, form.member.top, columns - 1, form.member.bottom)
         self._inner = Area(left + widths.margin, 0, columns - 1 - widths.margin, 0)
         left = self._inner.left + widths.padding
@@ -207,5 +208,5 @@ class Places:
             return [(end.right - 1, start.top), (end.right - 1, end.top)]
         if start.top == end.top:
             return [(start.left, start.top), (end.right, end.top)]
-        x = self._widths.peer + 1
+        x = self._widths.peer + min(2, self._widths.gap - 1)
         return [(start.left, start.top), (x, start.top), (x, end.top), (end.right, end.top)]

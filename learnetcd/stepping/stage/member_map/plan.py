@@ -13,7 +13,7 @@ from learnetcd.stepping.stage.member_map.formats import TALL, WIDE, Format
 from learnetcd.stepping.stage.member_map.places import Area, Places, Point, verb_of
 from learnetcd.stepping.stage.member_map.words import Typesetter, Word
 
-IMAGE_COLUMNS = {WIDE: 80, TALL: 58}
+IMAGE_COLUMNS = {WIDE: 80, TALL: 60}
 
 # In pixels.
 COLUMN = 7.8
@@ -94,20 +94,16 @@ def _frame(places: Places, row: BoardRow) -> MapFrame:
 
 
 def _tiles(places: Places) -> Iterator[MapTile]:
-    """Tiles that happen in parallel share a number, and those off the request's path have none."""
-    numbers: dict[str, int] = {}
+    """Number the tiles, except those that are off the request's path."""
     for tile in places.board.tiles:
         area = places.tiles[tile.id]
         verb = verb_of(tile)
-        step = verb if verb in ("fsync", "confirm") else tile.id
-        if verb not in ("ack", "save"):
-            numbers.setdefault(step, len(numbers) + 1)
         if tile.text != verb:  # a response, or a lost entry
             text = fit_label(tile.text, area.width - 2, places.board.labels)
-        elif step not in numbers:
+        elif verb in ("ack", "save"):
             text = tile.text
         else:
-            text = f"{numbers[step]} {tile.text}"
+            text = f"{tile.first + 1} {tile.text}"
         yield MapTile(tile.id, area, text)
 
 

@@ -108,7 +108,8 @@ def _respond(path: RequestPath, record: ClientRecord, row: str) -> RequestPath:
     response = contents.response_label(record)
     path = path.then(HTTP, "respond")
     tone: Tone = "bad" if is_stale_read(path.world, record) else response.tone
-    result = Tile(RESULT, row, 0, 0, response.text, tone, "outline")
+    column = path.tiles[-1].first
+    result = Tile(RESULT, row, column, column, response.text, tone, "outline")
     return path.with_stage(PathStage(result, (path.head,)))
 
 
@@ -171,7 +172,8 @@ def _replicate(path: RequestPath, entry: Entry) -> RequestPath:
             continue
         path = path.then(row, "fsync", is_done=state >= SYNCED, is_branch=True)
         if member in acknowledging:
-            ack = Tile(stage_id(row, ACK), row, 0, 0, ACK, "active", "dashed")
+            column = path.tiles[-1].first + 1
+            ack = Tile(stage_id(row, ACK), row, column, column, ACK, "active", "dashed")
             path = path.with_stage(PathStage(ack, is_branch=True))
     return path
 

@@ -81,7 +81,7 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
         yield "a response", line((-5, 0), (5, 0), COMMITTED, 1.5)
         yield "a committed entry", rectangle(sample, COMMITTED)
         yield "the store's keys", rectangle(sample, WHITE, COMMITTED)
-        yield "an empty row: no request is waiting there", Markup()
+        yield "a part at which nothing waits is left out", Markup()
     if any(tile.style == "dashed" and tile.id != stage_id(tile.row, ACK) for tile in board.tiles):
         yield "no longer stored", rectangle(sample, WHITE, DIM, stroke_dasharray="2 1.5")
     cursors = {one.row for one in board.lines if one.is_cursor}
