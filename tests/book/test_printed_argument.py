@@ -184,7 +184,7 @@ def test_a_chapter_describes_the_fields_of_a_class_once():
 
 def test_a_chapters_closing_block_begins_with_its_summary_and_has_no_figure():
     for slug in FOLDERS:
-        body, closing = files()[f"{slug}.typ"].split("#closing(")
+        body, _, closing = files()[f"{slug}.typ"].partition("#closing(")
         assert '[#"Summary"]' not in body, slug
         assert not re.search("#(?:numbered-)?figure", closing), slug
 
@@ -204,7 +204,7 @@ def test_no_answer_says_because_twice():
 
 
 def test_the_reference_to_an_answer_is_between_its_question_and_the_cell():
-    pattern = r'client be told\?"\]\)\s+#aside-above.*\s+#output-figure\(\[#listing\("jepsen'
+    pattern = r'client be told\?"\]\)\s+#aside-above.*\s+#listing\("jepsen'
     assert re.search(pattern, "".join(files().values()))
 
 

@@ -100,30 +100,35 @@ def test_text_fills_the_page_of_a_floating_figure_if_the_next_figure_does_not_fi
 
 
 def test_a_figure_does_not_float_into_the_closing_sections(typeset):
-    reader, _ = typeset(filler("before", 500) + figure("alpha", 300) + "#closing[Summary]")
+    reader, _ = typeset(filler("before", 500) + figure("alpha", 300) + "#closing[Summary][]")
     assert order(reader, "alpha", "Summary") == [[], ["alpha", "Summary"]]
 
 
-def test_the_closing_sections_stay_together(typeset):
-    closing = markup.call("closing", filler("Summary", 150) + filler("reading", 100))
-    reader, _ = typeset(filler("before", 500) + closing)
-    assert order(reader, "Summary", "reading") == [[], ["Summary", "reading"]]
+def test_a_chapters_last_page_has_more_than_a_few_lines(typeset):
+    closing = markup.call("closing", filler("Summary", 80), filler("terms", 80) + "reading")
+    reader, _ = typeset(filler("before", 520) + closing)
+    assert order(reader, "Summary", "terms", "reading") == [["Summary"], ["terms", "reading"]]
 
 
 @pytest.mark.parametrize(
     "block",
     [
         f"#exercise([], [], [], [{filler('first', 100)}{filler('last', 200)}], [])",
-        f"#exercise([], [], [], [{filler('first', 100)}{filler('last', 280)}], [])",
         markup.listing("first\n" + "line\n" * 25 + "last"),
         markup.blocks("|head|\n|-|\n|first|\n" + "|row|\n" * 15 + "|last|"),
+        markup.blocks("|head|\n|-|\n|first|\n" + f"|{'word ' * 150}|\n" * 3 + "|last|"),
     ],
-    ids=["short exercise", "long exercise", "listing", "table"],
+    ids=["exercise", "listing", "many rows", "tall rows"],
 )
-def test_a_floating_figure_does_not_land_inside(typeset, block):
-    reader, floating = typeset(filler("before", 500) + figure("alpha", 220) + block)
-    assert floating == ["alpha"]
-    assert order(reader, "alpha", "first", "last") == [[], ["alpha", "first", "last"]]
+def test_a_long_block_flows_around_a_floating_figure(typeset, block):
+    reader, _ = typeset(filler("before", 500) + figure("alpha", 220) + block)
+    assert order(reader, "alpha", "first", "last") == [["first"], ["alpha", "last"]]
+
+
+def test_a_transcript_breaks_between_its_commands(typeset):
+    text = "$ first\n" + "OK\n" * 3 + "$ txn\n" + "line\n" * 12 + "last"
+    reader, _ = typeset(filler("before", PAGE_HEIGHT - 110) + markup.listing(text, "console"))
+    assert order(reader, "first", "txn", "last") == [["first"], ["txn", "last"]]
 
 
 def test_a_short_list_stays_on_one_page(typeset):
@@ -151,24 +156,22 @@ def test_a_figure_without_a_lead_in_gets_a_pointer_if_it_floats(typeset, text_he
     assert ("Figure 1.1 is on page 2" in text) == has_pointer
 
 
-def test_a_listings_picture_stays_with_it_and_has_a_number_and_one_caption(typeset):
+def test_a_listings_picture_has_a_number_and_one_caption(typeset):
     cluster = Cluster(3)
     cluster.put("x", "1")
     picture = cluster.draw("stage")
-    reader, _ = typeset(
-        filler("before", 600) + figures.output_figure(markup.listing("draw()"), picture)
-    )
-    text, caption = ("".join(one.split()) for one in (reader.pages[1].extract_text(), picture.text))
+    reader, _ = typeset(figures.diagram(picture, '"a"'))
+    text, caption = ("".join(one.split()) for one in (reader.pages[0].extract_text(), picture.text))
     text = text.replace("\N{RIGHT SINGLE QUOTATION MARK}", "'")
-    assert ("draw()" in text, text.count(caption)) == (True, 1)
+    assert text.count(caption) == 1
     assert f"Figure1.1.{caption}" in text
 
 
 def test_the_caption_of_a_run_is_also_true_on_the_page_after_its_code():
     cluster = Cluster(3)
     cluster.put("x", "1")
-    printed = figures.output_figure(markup.listing("draw()"), cluster.draw("space-time"))
-    assert "The run of the preceding code." in printed
+    printed = figures.diagram(cluster.draw("space-time"), '"a"')
+    assert "The run as a sequence diagram." in printed
 
 
 def test_two_diagrams_in_a_row_share_a_page_and_have_a_number_each(typeset):
@@ -208,7 +211,7 @@ def test_an_exercise_does_not_overflow_the_room_below_a_floating_figure(typeset)
     questions = "".join(f"#prediction(1, [{name}], [{lines}])" for name in names)
     exercise = f"#exercise([Exercise], [], [], [{questions}], [])"
     reader, _ = typeset(filler("before", 500) + figure("alpha", PAGE_HEIGHT - 110) + exercise)
-    assert order(reader, "alpha", *names) == [[], ["alpha"], names]
+    assert order(reader, "alpha", *names) == [names[:1], ["alpha"], names[1:]]
 
 
 @pytest.mark.parametrize(
@@ -227,7 +230,8 @@ def test_the_paragraph_before_a_figure_refers_to_it(text, ending):
     assert f"{ending}\n\n#numbered-figure" in figures.with_references(body)
 
 
-def test_a_long_scene_is_continued_on_a_second_page_and_each_step_is_described(typeset):
+def test_a_long_scene_is_continued_on_a_second_page_and_each_step_is_described(typeset, monkeypatch):
+    monkeypatch.setattr(figures, "SELECTED_STEPS", {})
     reader, _ = typeset(
         figures.scene_figure(chapter_by_number(20), ScenePart("registry-full"), '"a"')
     )

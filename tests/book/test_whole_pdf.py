@@ -49,6 +49,10 @@ def test_the_pdf_has_each_part_before_its_chapters_and_the_index_last(pdf):
     assert found[-2:] == ["Bibliography", "Index"]
 
 
+def test_the_pdf_has_each_figure_on_one_page(pdf):
+    assert re.findall(r"Figure[\w.]+,continued", text_of(pdf.pages)) == []
+
+
 def test_the_pdf_index_lists_pages_that_mention_an_entry(pdf):
     index = text_of(pdf.pages[bookmarks(pdf)["Index"] :])
     for entry, words in {

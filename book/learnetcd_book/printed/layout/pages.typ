@@ -45,6 +45,8 @@
   show raw.where(block: false): set text(size: 1.03em)
   // A reader could not tell whether a line break within a flag stands for a space.
   show raw.where(block: false): it => { show regex("--[\w-]+(=\w*)?"): box; it }
+  // Justification would stretch the spaces. This is the width of one in that font.
+  show raw.where(block: false): it => { show " ": h(0.6em, weak: true); it }
   show footnote.entry: set text(size: 8pt)
   show footnote.entry: set par(justify: false)
   show heading: set par(justify: false)

@@ -8,5 +8,10 @@
 #let figure-number = counter("figure")
 #let chapter-number = state("chapter", none)
 
+#let text-width() = page.width - margins.inside - margins.outside
+#let text-height() = page.height - 2 * margins.y
+// A taller block may break, because moving it to the next page would leave a hole.
+#let is-short(body) = measure(body, width: text-width()).height <= text-height() / 5
+
 #let small-caps(body) = text(tracking: 0.04em, smallcaps(body))
 #let note(body) = text(size: 9pt, fill: dim, body)

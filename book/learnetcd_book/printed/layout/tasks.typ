@@ -1,7 +1,7 @@
 // Quizzes, exercises and their answers.
 
 #import "style.typ": *
-#import "figures.typ": uninterrupted, unsqueezable
+#import "figures.typ": whole-if-short, unsqueezable
 #import "text.typ": page-of
 
 #let options(..items) = enum(
@@ -29,7 +29,7 @@
 
 #let task-label(label) = text(fill: accent, weight: "bold", label)
 #let quiz(label, reference, body) = task(task-label(label), reference, body, breakable: false)
-#let exercise(label, name, reference, body, command) = uninterrupted(task(
+#let exercise(label, name, reference, body, command) = whole-if-short(task(
   task-label(label) + h(0.8em) + strong(name), reference,
   unsqueezable(body) + block(above: 0.8em, note(command)),
 ))

@@ -37,10 +37,23 @@
   body
 })
 
-// A page does not end just after a comment or a line that opens a block, nor near a listing's ends.
+#let prompt = regex("^([A-Za-z][\\w-]*)?\\$ ")
+#let max-command-lines = 16
+
+// Whether the next line belongs to the same command of a transcript, and that command is short.
+#let continues-command(line, lines) = {
+  let is-command = each => each.text.starts-with(prompt)
+  let before = lines.slice(0, line.number).rev().position(is-command)
+  let after = lines.slice(line.number).position(is-command)
+  if after == none { after = line.count - line.number }
+  before != none and after > 0 and before + after < max-command-lines
+}
+
+// A page does not end inside a command, after a comment or a line that opens a block, or near a
+// listing's ends.
 #let code-lines(it) = for line in it.lines {
   let is-near-an-end = line.number < 3 or line.count - line.number < 3
-  let leads-on = line.text.contains(regex("^\\s*[#@$]|[:\\\\]$"))
+  let leads-on = line.text.contains(regex("^\\s*[#@$]|[:\\\\]$")) or continues-command(line, it.lines)
   block(
     spacing: 0.62em, breakable: false, sticky: line.number < line.count and (is-near-an-end or leads-on),
     if line.text.trim() == "" { hide[x] } else if line.text.len() > 90 { wrapped(line) } else { line },
@@ -52,11 +65,10 @@
   let lines = code.split("\n")
   let columns = calc.max(100, ..lines.filter(line => line.starts-with("+--")).map(str.len))
   let is-long = lines.len() > 12
-  if is-long { place.flush() } // or a floating figure could land inside it
   set par(justify: false, leading: 0.5em)
   show raw: set text(size: code-size * 100 / calc.min(columns, 125))
   show raw: code-lines
-  show raw.line: line => if language == "console" and line.text.starts-with(regex("([A-Za-z][\\w-]*)?\\$ |> ")) { strong(line) } else { line }
+  show raw.line: line => if language == "console" and (prompt, "> ").any(start => line.text.starts-with(start)) { strong(line) } else { line }
   block(
     width: 100%, inset: (y: 6pt), outset: (x: 4pt), breakable: is-long, spacing: 0.9em,
     ..if language == "output" { (stroke: hairline) } else { (fill: luma(244)) },
@@ -72,21 +84,20 @@
   set text(size: 9.5pt)
   set par(justify: false)
   set table.cell(breakable: false)
-  let room = page.width - margins.inside - margins.outside
+  let room = text-width()
   let widths = range(count).map(column => calc.max(..cells.pos().chunks(count).map(
     row => measure(text(size: 9.5pt, row.at(column))).width + 12pt,
   )))
   // Typst would give all wrapping columns the same width, however much they have to say.
   let wraps = widths.sum() > room
   let columns = widths.map(width => if wraps and width > room / 5 { calc.sqrt(width.pt()) * 1fr } else { auto })
-  let is-long = rest.len() > 8 * count
-  if is-long { place.flush() } // or a floating figure could land inside it
-  block(width: 100%, above: 1.4em, below: 1.4em, breakable: is-long, align(center, table(
+  let body = text(size: 9.5pt, table(
     columns: columns, align: left, inset: (x: 6pt, y: 3.5pt),
     stroke: (_, row) => if wraps and row > 1 { (top: 0.3pt + luma(205)) },
     table.hline(stroke: 0.7pt), table.header(..head.map(strong)), table.hline(stroke: 0.4pt),
     ..rest, table.hline(stroke: 0.7pt),
-  )))
+  ))
+  block(width: 100%, spacing: 1.4em, breakable: not is-short(body), align(center, body))
 }
 
 #let one-per-line(..items) = for item in items.pos() { par(hanging-indent: 1em, spacing: 0.65em, item) }
