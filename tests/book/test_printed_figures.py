@@ -230,7 +230,7 @@ def test_the_paragraph_before_a_figure_refers_to_it(text, ending):
     assert f"{ending}\n\n#numbered-figure" in figures.with_references(body)
 
 
-def test_a_long_scene_is_continued_on_a_second_page_and_each_step_is_described(typeset, monkeypatch):
+def test_a_long_scene_is_continued_and_each_step_is_described(typeset, monkeypatch):
     monkeypatch.setattr(figures, "SELECTED_STEPS", {})
     reader, _ = typeset(
         figures.scene_figure(chapter_by_number(20), ScenePart("registry-full"), '"a"')
