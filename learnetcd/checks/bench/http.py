@@ -29,7 +29,7 @@ from learnetcd.checks.bench.servers import (
     running_server,
 )
 from learnetcd.checks.bench.v3_keys import measure_many_v3_keys
-from learnetcd.checks.bench.watchers import measure_watchers, write
+from learnetcd.checks.bench.watchers import measure_disconnection, measure_watchers, write
 from learnetcd.errors import UserError
 from learnetcd.etcd.member import bootstrap, identity
 from learnetcd.etcd.member.cluster import ClusterMember
@@ -89,6 +89,7 @@ def parts(folder: Path, writes: int, v3_keys: int) -> Iterator[Part]:
         running_server("etcd", folder / "its2") as etcd,
     ):
         yield "Watchers", partial(measure_watchers, ours, etcd)
+        yield "Watchers leave", partial(measure_disconnection, ours, etcd)
         yield "Lock", partial(measure_lock, ours, etcd)
     yield "Long log", partial(measure_long_log_startup, folder)
     yield "v3 keys", partial(measure_many_v3_keys, folder, v3_keys)

@@ -243,6 +243,10 @@ class Http2:
 
     # -- sending ------------------------------------------------------------------------------
 
+    def has_stream(self, stream_id: int) -> bool:
+        """Whether a stream has neither ended nor been reset."""
+        return stream_id in self._streams
+
     def send_headers(self, stream_id: int, headers: Headers) -> None:
         """Send the headers of a response. Without this, `send_data` sends those of gRPC."""
         self._streams[stream_id].has_headers = True

@@ -40,6 +40,13 @@ def test_notified_watchers_are_counted(ours: Server, monkeypatch: pytest.MonkeyP
         assert (notified.value, notified.missed_goal) == ("200", "")
 
 
+def test_puts_are_measured_while_watchers_leave(ours: Server, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(watchers, "WATCHERS", 200)
+    figure = watchers.measure_disconnection(ours, ours)
+    assert figure.value.endswith(" s")
+    assert "etcd" in figure.details
+
+
 def test_lock_handovers_are_measured(ours: Server, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(lock, "ROUNDS", 2)
     monkeypatch.setattr(lock, "ROUND_S", 1.0)

@@ -35,6 +35,7 @@ from learnetcd.etcd.server.http.responder import Stream
 from learnetcd.etcd.server.http.task_poller import TaskPoller
 from learnetcd.etcd.server.http.task_pool import TaskPool
 from learnetcd.etcd.server.member_driver import MemberDriver
+from learnetcd.etcd.server.pacing import CancellationQueue
 from learnetcd.util.platforms import IS_WINDOWS
 
 BACKLOG = 4096
@@ -131,6 +132,7 @@ class HttpServer:
             TaskPoller(lambda: self.nursery) if IS_WINDOWS else Poller()
         )
         self.slow_workers = trio.CapacityLimiter(SLOW_WORKERS)
+        self.cancellations = CancellationQueue()
         self.nursery: trio.Nursery
         self.tasks: TaskPool
         """Runs the gRPC handlers."""
@@ -144,6 +146,7 @@ class HttpServer:
                 for listener in listeners:
                     self.nursery.start_soon(self._accept, listener)
                 self.nursery.start_soon(self.poller.run)
+                self.nursery.start_soon(self.cancellations.run)
                 self.nursery.start_soon(self._close_idle_connections)
         finally:
             for connection in list(self.connections):

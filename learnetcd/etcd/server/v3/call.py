@@ -56,6 +56,13 @@ class Call(ABC):
         self.ended_by = status
         self.scope.cancel()
 
+    def end_soon(self, status: Status | None = None) -> None:
+        """Like `end`, for a cause that may end thousands of calls. A stream may wait its turn.
+
+        Any other call ends at once, so that a client that has left is not granted a lock.
+        """
+        self.end(status)
+
     async def request(self) -> Message:
         """Wait for the call's single request."""
         request = await self.next_request()

@@ -149,7 +149,14 @@ class JsonCall(Call):
 
     def on_end(self, connection: Responder) -> None:
         """The response is complete, or the client has left."""
-        self.scope.cancel()
+        self.end_soon()
+
+    def end_soon(self, status: Status | None = None) -> None:
+        """End a stream when it is its turn, and any other call at once."""
+        if self._method.streaming:
+            self._server.cancellations.add(lambda: self.end(status))
+        else:
+            self.end(status)
 
     async def _respond(self) -> None:
         if self.explainer is not None:

@@ -70,6 +70,18 @@ class GrpcCall(Call):
         """The common name of the client's certificate, if it presented a valid one."""
         return self._connection.certificate_name
 
+    def end_soon(self, status: Status | None = None) -> None:
+        """End a stream when it is its turn, and any other call at once."""
+
+        def end_unless_finished() -> None:
+            if self.stream_id in self._connection.calls:  # or else another call has its scope
+                self.end(status)
+
+        if self.method.streaming:
+            self._connection.cancellations.add(end_unless_finished)
+        else:
+            self.end(status)
+
     # -- requests -----------------------------------------------------------------------------
 
     async def next_request(self) -> Message | None:

@@ -81,6 +81,7 @@ class GrpcConnection:
         self._server = server
         self.certificate_name = certificate_name
         self.workers = server.slow_workers
+        self.cancellations = server.cancellations
         self._http2 = Http2()
         self.calls: dict[int, GrpcCall] = {}
         """Keyed by stream ID."""
@@ -148,7 +149,7 @@ class GrpcConnection:
             case DataReceived():
                 self._requests[event.stream_id].receive(event)
             case StreamReset() if event.stream_id in self.calls:
-                self.calls[event.stream_id].end()
+                self.calls[event.stream_id].end_soon()
             case StreamReset():
                 self._requests[event.stream_id].close()
             case WindowChanged():
@@ -278,7 +279,10 @@ class GrpcConnection:
         at = 0
         try:
             while at < len(data):
-                await trio.lowlevel.checkpoint_if_cancelled()  # a call that was reset has no stream
+                await trio.lowlevel.checkpoint_if_cancelled()
+                if self.is_closing or not self._http2.has_stream(stream_id):
+                    self._window_waiters.wake_next()
+                    await trio.sleep_forever()  # the client has left, and `end_soon` cancels us
                 if self.transport.unsent_bytes:
                     await self.transport.drain()
                     continue
@@ -353,7 +357,7 @@ class GrpcConnection:
 
     def _abandon_streams(self) -> None:
         for call in self.calls.values():
-            call.end()
+            call.end_soon()
         for request in self._requests.values():
             request.close()
 

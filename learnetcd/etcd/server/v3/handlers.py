@@ -202,7 +202,7 @@ class V3Api:
             await driver.wait_until(partial(has_leader_or_timed_out, until_ms))
             if driver.member.raft.leader == NO_MEMBER:
                 for call in self._streams_requiring_leader:
-                    call.end(NO_LEADER)
+                    call.end_soon(NO_LEADER)
                 await driver.wait_until(lambda member: member.raft.leader != NO_MEMBER)
 
     # -- calls --------------------------------------------------------------------------------

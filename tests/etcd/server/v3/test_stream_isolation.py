@@ -182,6 +182,44 @@ def test_a_burst_of_requests_takes_turns_with_other_tasks(streams, requests):
     test()
 
 
+@pytest.mark.parametrize("departure", ["disconnect", "reset"])
+def test_streams_that_leave_together_end_a_few_at_a_time(departure):
+    @run
+    async def test(server):
+        calls = set()
+        endings = []
+        has_event = trio.Event()
+
+        async def watch(call):
+            calls.add(call)
+            try:
+                await has_event.wait()
+                await call.send(WatchResponse())  # its client has left by now
+                await trio.sleep_forever()
+            except BaseException as error:
+                endings.append(type(error))
+                has_event.set()
+                raise
+
+        server.service.handlers[WATCH] = watch
+        client = await server.connect()
+        streams = [await client.call(WATCH, ends=False) for _ in range(200)]
+        await eventually(lambda: len(calls) == len(streams))
+        if departure == "reset":
+            for stream in streams:
+                client.h2.reset_stream(stream)
+            await client.flush()
+        else:
+            await client.stream.aclose()
+        with trio.fail_after(TIMEOUT_S):
+            while (before := len(endings)) < len(streams):
+                await trio.lowlevel.checkpoint()
+                assert len(endings) - before <= len(streams) // 2
+        assert set(endings) == {trio.Cancelled}
+
+    test()
+
+
 @run
 async def test_a_response_that_is_not_read_does_not_delay_others(server):
     client = await server.connect()
