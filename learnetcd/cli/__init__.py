@@ -5,7 +5,7 @@
 
 Modules, in reading order: `entry_point`, `parser`, `streams` (shared by all commands); `simulate`,
 `data_files`, `serve`, `tiny`, `ctl`, `check`, `check_cluster`, `check_tiny`, `bench`, `exercise`,
-`differences` (one per command).
+`differences` (one per command); `check_tiny_lab` (the Raft lab's tests, on a tiny copy).
 """
 
 from learnetcd.cli.entry_point import main

@@ -11,6 +11,7 @@ from textwrap import fill, indent
 
 from learnetcd.checks.tiny import editions, harness
 from learnetcd.checks.tiny.breakpoints import Breakpoints
+from learnetcd.cli import check_tiny_lab
 from learnetcd.errors import UserError
 from learnetcd.stepping.tiny_cluster import failover
 from learnetcd.stepping.tiny_cluster.scenarios.catalog import (
@@ -21,7 +22,7 @@ from learnetcd.stepping.tiny_cluster.scenarios.catalog import (
 )
 from learnetcd.stepping.tiny_cluster.scenarios.trial import try_scenario
 from learnetcd.stepping.tiny_cluster.sources import read_sources
-from learnetcd.util.debuggers import is_from_debugger
+from learnetcd.util.debuggers import handling_breakpoints, is_from_debugger
 from learnetcd.util.text import count, join_with_and
 from learnetcd.views.widgets.stage_page import render_beats_page
 
@@ -52,11 +53,13 @@ def check(args: Namespace, breakpoints: Breakpoints) -> int:
         if args.seed is not None:
             return replay(edition, args.seed)
         # The planted bugs are for the search.
-        later = ["the random runs"]
+        later = ["the random runs", "the Raft lab's tests"]
         outcomes = {} if args.bug else run_scenarios(folder, SCENARIOS, breakpoints, later)
         if "failed" in outcomes.values():
             return 1
         code = search(edition, args.seeds, breakpoints)
+        if code == 0 and not args.bug:
+            code = check_single_member(edition) or check_tiny_lab.check(edition.raft)
         if skipped := [name for name, outcome in outcomes.items() if outcome == "skipped"]:
             print(f"Skipped, and therefore not tested: {join_with_and(skipped)}.")
         return code
@@ -127,6 +130,16 @@ def search(edition: editions.Edition, seeds: int, breakpoints: Breakpoints) -> i
             return 1
     print(f"{count(seeds, 'run')} with lost messages, partitions and crashes: no violation.")
     return 0
+
+
+def check_single_member(edition: editions.Edition) -> int:
+    """Check that a leader waits for its own disk."""
+    with handling_breakpoints(lambda _frame: None):
+        if not harness.responds_before_its_fsync(edition):
+            return 0
+    print("In a cluster of one member, a client gets its OK before the write is on the disk.")
+    print("A leader may rely on its own replica only once it is synced.")
+    return 1
 
 
 def replay(edition: editions.Edition, seed: int) -> int:

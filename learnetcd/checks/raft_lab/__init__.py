@@ -8,7 +8,7 @@ A run is a list of events: this member times out, that message arrives. The test
 `member.py` calls, so any correct design passes. Because a run needs no clock and no tasks, a
 failing one can be replayed with fewer and fewer events, until it is short enough to watch.
 
-Modules, in reading order: `rules`, `guard`, `member`, `properties`, `cluster`, `progress`,
-`driver`, `stages`, `runner`, `history`, `evidence`, `stalls`, `advice`, `film`,
+Modules, in reading order: `rules`, `guard`, `member`, `properties`, `heartbeats`, `cluster`,
+`progress`, `driver`, `stages`, `runner`, `history`, `evidence`, `stalls`, `advice`, `film`,
 `report`, `servers`. The stage on retries has a package of its own, `retries`.
 """

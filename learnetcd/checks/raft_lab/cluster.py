@@ -10,6 +10,7 @@ from random import Random
 from typing import Literal, NamedTuple
 
 from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.checks.raft_lab.heartbeats import empty_copies
 from learnetcd.checks.raft_lab.member import INTERFACE, Member, detach
 from learnetcd.checks.raft_lab.properties import Properties, State, state_of
 from learnetcd.checks.raft_lab.rules import PropertyError
@@ -78,6 +79,7 @@ class Setup(NamedTuple):
     prefix: str = "m"
     checks_completeness: bool = True
     """Without this check, a stale leader stays until it overwrites a committed entry."""
+    adds_empty_heartbeats: bool = False
 
 
 class Cluster:
@@ -175,6 +177,8 @@ class Cluster:
             return
         if records:
             member.check_disk_shrank()
+        if method == "tick" and self.setup.adds_empty_heartbeats:
+            messages = [*messages, *empty_copies(messages, self.messages.values())]
         self._send(member, step, messages)
         if messages:
             self._promised[member.name] = state_of(member)

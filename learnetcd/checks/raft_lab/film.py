@@ -133,6 +133,8 @@ class Camera:
         self.has_restarts = any(event.is_crash for event in failure.events)
         opening = f"The test “{failure.test.name}” runs your code."
         why = "Only the events that the failure needs are left. All other messages are lost."
+        if failure.setup.adds_empty_heartbeats:
+            why += " This test adds an empty copy of each heartbeat that has entries."
         self.shots = [Shot("start", opening, self._frame(), why)]
         self.calls: list[code_view.Call] = []
         """The student's functions that the latest step has run, as recorded by `trace`."""

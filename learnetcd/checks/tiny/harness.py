@@ -78,6 +78,28 @@ def run(edition: Edition, seed: int) -> Run:
     return result
 
 
+def responds_before_its_fsync(edition: Edition) -> bool:
+    """Write at a single member. With peers, the wait for their replies would hide that mistake."""
+
+    async def scenario(cluster: Cluster) -> bool:
+        name = NAMES[0]
+        disk = cluster.disks[name]
+        random = cluster.random(name)
+        member = edition.member.Member(name, [], disk, lambda _: None, lambda *_: None, random)
+        cluster.members[name] = member
+        cluster.nursery.start_soon(member.run)
+        await cluster.wait_until(cluster.leader)
+        await trio.sleep(1)  # until its no-op is saved
+        last_index = disk.log.last.index
+        response = await cluster.request(name, "PUT", KEYS[0], "1")
+        return response is not None and disk.log.last.index == last_index
+
+    try:
+        return simulate(edition, 1, scenario)
+    except Exception:  # a copy does not have to work without peers
+        return False
+
+
 async def inject_faults(cluster: Cluster) -> None:
     """Crash and partition members, most often the leader, over a lossy network."""
     random = cluster.random("faults")

@@ -17,6 +17,8 @@ class Invariants:
         self.cluster = cluster
         self.leaders: dict[int, str] = {}
         self.applied: dict[int, Entry] = {}
+        self.acknowledged_terms = dict.fromkeys(NAMES, 0)
+        """The latest term in which each member has replied to a leader."""
 
     def __call__(self, step: Step) -> None:
         """Check one step."""
@@ -24,6 +26,19 @@ class Invariants:
             self.check_election(step.name)
         elif step.verb == "applies" and isinstance(step.subject, self.cluster.edition.raft.Entry):
             self.check_apply(step.name, step.subject)
+        elif step.verb == "sends" and type(step.subject.body).__name__ == "AppendEntriesReply":
+            self.acknowledged_terms[step.name] = step.subject.term
+        elif step.verb == "starts":
+            self.check_restart(step.name)
+
+    def check_restart(self, name: str) -> None:
+        """A member never returns to a term before that of a leader to which it has replied."""
+        term = self.cluster.members[name].raft.term
+        if term < self.acknowledged_terms[name]:
+            raise ViolationError(
+                f"Durability: {name} replied to a leader in term {self.acknowledged_terms[name]}, "
+                f"but restarted in term {term}. A deposed leader could now overwrite its entries."
+            )
 
     def check_election(self, name: str) -> None:
         """A term has at most one leader."""

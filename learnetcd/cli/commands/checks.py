@@ -381,7 +381,7 @@ With --etcd, some members run etcd; disk faults affect only the others.
 Runs three members of the tiny edition (learnetcd/tiny) with a simulated clock, network and
 disk. Fixed scenarios test the whole program, including its WAL. Then random runs lose messages
 and crash members. It checks Raft's safety properties after each step, and that the clients'
-history is linearizable. Exits with status 1 if a check fails.
+history is linearizable. The Raft lab's tests run last. Exits with status 1 if a check fails.
 """,
         examples="""\
   learnetcd check tiny                       about twenty seconds

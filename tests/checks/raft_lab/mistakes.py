@@ -201,6 +201,10 @@ REPLICATION = {
         {"AppendEntriesReply(True, index)": "AppendEntriesReply(True, self.log.last.index)"}
         | NO_NO_OP,
     ),
+    "acknowledges its whole log, and its heartbeats carry entries": (
+        rules.ACKNOWLEDGE,
+        {"AppendEntriesReply(True, index)": "AppendEntriesReply(True, self.log.last.index)"},
+    ),
     "commits an earlier term by counting": (
         rules.OWN_TERM,
         {" and self.log.term_at(index) == self.term:": ":"},

@@ -5,7 +5,8 @@ import shutil
 import pytest
 
 from learnetcd.checks.tiny import editions, harness
-from learnetcd.cli import check_tiny, main
+from learnetcd.cli import check_tiny, check_tiny_lab, main
+from tests.stepping.tiny_cluster.copies import copy_with
 
 
 def test_tiny_edition_survives_fault_runs_that_cover_every_message_type():
@@ -63,3 +64,10 @@ def test_one_seed_prints_every_step(capsys):
 def test_a_folder_that_is_not_a_copy_is_rejected(tmp_path, capsys):
     assert main(["check", "tiny", str(tmp_path)]) == 2
     assert "has no raft.py" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("line", ["self.wal.note()", "return"])
+def test_a_raft_that_depends_on_its_member_does_not_fail_the_labs_tests(tmp_path, line):
+    tick = '"""Advance the clock by one heartbeat interval."""'
+    raft = editions.load(copy_with(tmp_path, "raft.py", {tick: line})).raft
+    assert check_tiny_lab.check(raft) == 0

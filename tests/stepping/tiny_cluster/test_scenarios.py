@@ -50,6 +50,7 @@ MISTAKES = {
     "overwriting": ("snapshot-crash", "wal.py", {'self.path.with_suffix(".tmp")': "self.path"}),
     "an unsynced snapshot": ("snapshot-crash", "wal.py", {WRITE_NEW: UNSYNCED_SNAPSHOT}),
     "an unsynced vote": ("vote", "wal.py", {THREAD: UNSYNCED_VOTE}),
+    "an unsaved term": ("term", "raft.py", {"save(HardState(message": "load(HardState(message"}),
     "a reversed comparison of logs": ("outdated-log", "raft.py", {") >= (last": ") <= (last"}),
     "no comparison of logs": ("outdated-log", "raft.py", {" and up_to_date": ""}),
     "a local read": ("deposed-leader", "member.py", {'request_id = f"': LOCAL_READ}),

@@ -38,12 +38,19 @@ class LabTest:
     sizes: tuple[int, ...]
     seeds: int
     has_log: bool
+    adds_empty_heartbeats: bool = False
 
     def setup(self, seed: int) -> Setup:
         """The cluster for a seed. Small batches make partly replicated logs common."""
         turn, size_index = divmod(seed, len(self.sizes))
         batch_size = BATCH_SIZES[turn % len(BATCH_SIZES)]
-        return Setup(self.sizes[size_index], seed, self.has_log, batch_size)
+        return Setup(
+            self.sizes[size_index],
+            seed,
+            self.has_log,
+            batch_size,
+            adds_empty_heartbeats=self.adds_empty_heartbeats,
+        )
 
     def goal_for(self, seed: int) -> Goal:
         """Without a goal of its own, a test tries the whole cluster and then each bare majority."""
@@ -64,12 +71,22 @@ class Stage:
     tests: list[LabTest] = field(default_factory=list)
 
     def test(
-        self, name: str, goal: Goal | None = None, sizes: tuple[int, ...] = (3,), seeds: int = 2
+        self,
+        name: str,
+        goal: Goal | None = None,
+        sizes: tuple[int, ...] = (3,),
+        seeds: int = 2,
+        *,
+        adds_empty_heartbeats: bool = False,
     ) -> Callable[[Script], Script]:
         """Return a decorator that adds a script as the next test."""
 
         def register(script: Script) -> Script:
-            self.tests.append(LabTest(name, script, goal or Goal(), sizes, seeds, self.has_log))
+            self.tests.append(
+                LabTest(
+                    name, script, goal or Goal(), sizes, seeds, self.has_log, adds_empty_heartbeats
+                )
+            )
             return script
 
         return register

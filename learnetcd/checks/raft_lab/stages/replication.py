@@ -255,3 +255,40 @@ def _random_replication(run: Driver) -> None:
 
 
 STAGE.test("a command commits despite old heartbeats", OLD_HEARTBEATS, sizes=(5,))(second_leader)
+
+
+@STAGE.test("a heartbeat also arrives without its entries", seeds=6, adds_empty_heartbeats=True)
+def _empty_heartbeat(run: Driver) -> None:
+    """m1 has extra entries. It must not acknowledge them, commit them, or take them for a match."""
+    first_leader(run)
+    run.replicate("m1", "m2", "m3", commands=1)
+    run.time_out("m1")
+    run.propose("m1", 2)
+    run.elect("m2", "m3")
+    leader = "m2"
+    variant = variant_of(run, 3)
+    if variant >= 1:  # the leader has committed another entry in their place
+        run.replicate("m2", "m3", commands=1)
+    if variant == 2:  # and the heartbeat follows that entry
+        leader = "m3"
+        run.elect("m3", "m2")
+    run.time_out(leader)
+    run.deliver_latest(leader, "m1")
+    run.deliver_latest("m1", leader)
+
+
+@STAGE.test("an old request is rejected after the leader's log has shrunk")
+def _rejection_beyond_the_log(run: Driver) -> None:
+    run.elect("m1", "m2")
+    run.propose("m1", 8)
+    run.campaign("m2", "m3")
+    run.elect("m1", "m2")
+    run.time_out("m1")
+    old_requests = run.in_flight("m1", "m3")
+    run.elect("m2", "m3")
+    run.replicate("m2", "m1", "m3", commands=1)
+    run.elect("m1", "m3")
+    for packet in reversed(old_requests):
+        run.deliver(packet)
+        run.deliver_latest("m3", "m1")
+        run.time_out("m1")

@@ -37,6 +37,7 @@ SCENARIOS = (
         "snapshot-crash", "crash each member while it saves a snapshot", faults.snapshot_crash, 3
     ),
     Scenario("vote", "cut all power as an election is won", faults.vote),
+    Scenario("term", "restart a member that learned a term without voting", faults.learned_term),
     Scenario("outdated-log", "time out a member that missed a write", faults.outdated_log),
     Scenario("deposed-leader", "read at a leader that has been replaced", faults.deposed_leader),
     Scenario("store", "stay idle, then swap, delete and watch a key", store.use_the_store),

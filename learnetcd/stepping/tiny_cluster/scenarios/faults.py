@@ -86,6 +86,18 @@ def vote(driver: Driver) -> Script:
     yield from driver.power_cycle()
 
 
+def learned_term(driver: Driver) -> Script:
+    """A term is durable even without a vote, or a deposed leader could overwrite later entries."""
+    absent = NAMES[-1]
+    yield from driver.crash(absent)
+    yield from driver.elect()
+    yield from driver.restart(absent)  # it learns the term from an AppendEntries
+    yield from driver.put("x", "1")
+    yield from driver.settle()
+    yield from driver.crash(absent)
+    yield from driver.restart(absent)
+
+
 def outdated_log(driver: Driver) -> Script:
     """A candidate that lacks a committed write gets no vote from a member that has it."""
     yield from driver.elect()
