@@ -8,6 +8,8 @@ from random import Random
 
 import pytest
 
+from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.cli import check_tiny, main
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.stepping.simulator.language.library import load_scene, scene_names
 from learnetcd.tiny import member, raft
@@ -16,6 +18,9 @@ from learnetcd_lessons.content.lesson import format_for_terminal
 from learnetcd_lessons.content.raft_page import raft_page
 from learnetcd_lessons.content.unnumbered import RAFT
 from learnetcd_lessons.jupyter.layout import file_name
+from tests.checks.raft_lab.test_stages import first_failure
+from tests.lessons.page_rules import BREACHES
+from tests.stepping.tiny_cluster.copies import copy_with
 
 PAGE = raft_page()
 SWITCHES = {guard.switch for guard in PAGE.guards if guard.switch}
@@ -27,10 +32,11 @@ CONDITIONS = {
     "Vote only for": "(request.last_term, request.last_index) >= (last.term, last.index)",
     "Accept a request": "self.log.term_at(index) != request.previous_term",
     "Remove an entry": "self.log.term_at(entry.index) != entry.term",
+    "On success": "index += len(request.entries)",
     "As the leader, count": "self.log.term_at(index) == self.term",
-    "As a follower": "min(request.commit_index, index)",
+    "On accepting": "min(request.commit_index, index)",
     "At a restart": "record.term, record.voted_for",
-    "Sync a vote": "await self.save_records() self.send_messages()",
+    "Sync your term": "await self.save_records() self.send_messages()",
     "As the leader, rely": "await self.save_records() self.send_messages() self.apply_committed()",
 }
 """The tiny edition's code for each rule, by the rule's first words."""
@@ -95,6 +101,23 @@ def test_a_rules_method_has_its_condition(guard):
     (condition,) = (code for words, code in CONDITIONS.items() if guard.rule.startswith(words))
     source = inspect.getsource(attrgetter(guard.method)(member))
     assert condition in " ".join(source.split())
+
+
+def test_each_rule_with_a_method_has_ways_to_break_it():
+    assert list(BREACHES) == list(CONDITIONS)
+
+
+@pytest.mark.parametrize(
+    ("file", "edits"),
+    [pytest.param(*way, id=name) for ways in BREACHES.values() for name, way in ways.items()],
+)
+def test_a_broken_rule_fails_check_tiny_and_the_lab(file, edits, tmp_path, monkeypatch):
+    monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # they are slow, and have their own tests
+    folder = copy_with(tmp_path, file, edits)
+    assert main(["check", "tiny", str(folder), "--seeds", "5"]) == 1
+    if file == "raft.py":
+        _, failure = first_failure(Program.load(folder / file))
+        assert failure.error.is_violation
 
 
 def test_each_link_leads_to_the_chapter_that_it_names():

@@ -9,7 +9,8 @@
 #let side-inset = 4pt
 #let row-title(body) = text(size: 9.5pt, fill: accent, strong(body))
 
-#let raft-page(name, ..sections) = page(header: none, footer: context align(center, text(size: 9.5pt, counter(page).display())), {
+// The table needs more room than a page of prose.
+#let raft-page(name, ..sections) = page(margin: (inside: 64pt, outside: 48pt, top: 40pt, bottom: margins.y), header: none, footer: context align(center, text(size: 9.5pt, counter(page).display())), {
   [#heading(level: 2, name)<raft-page>]
   set text(size: 8.5pt)
   set par(justify: false, leading: 0.42em)
@@ -25,7 +26,7 @@
 
 #let raft-state(..boxes) = {
   block(inset: (x: side-inset), below: 4pt, row-title[State])
-  grid(columns: (auto, auto, 1fr), column-gutter: 3pt, inset: side-inset, stroke: hairline, ..boxes)
+  grid(columns: (1fr, 1fr, 1fr), column-gutter: 3pt, inset: side-inset, stroke: hairline, ..boxes)
 }
 
 #let message-row = grid.with(columns: (titles-width, 70pt, 1fr, 62pt), align: bottom)
@@ -36,7 +37,7 @@
   ..messages,
 ))
 
-#let rule-row = grid.with(columns: (1.65fr, 1fr, 98pt, 17pt), inset: (x: side-inset, y: 4pt), align: horizon)
+#let rule-row = grid.with(columns: (1.8fr, 1fr, 98pt, 17pt), inset: (x: side-inset, y: 4pt), align: horizon)
 
 // A handout may lack the chapter.
 #let chapter-link(number) = context {
