@@ -313,7 +313,7 @@ class BaseCluster(ClientMethods):
 
     def act(self, command: str) -> Request[Any] | None:
         """Run a scene command, such as `transfer S1 S2`. If it sends a request, return that."""
-        return commands.run_scene_command(self._runner, arguments.text("A command", command))
+        return commands.run_scene_commands(self._runner, arguments.text("A command", command))
 
     def _choose_member(self, *, may_run: bool) -> int:
         """Return the leader's ID. Without a leader, wait if `may_run`, or else pick any member."""

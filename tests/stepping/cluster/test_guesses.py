@@ -159,6 +159,32 @@ def test_a_printed_cluster_says_why_a_member_has_stopped_itself():
     assert "out of range" in str(cluster)
 
 
+@pytest.mark.parametrize(
+    ("written", "value"), [("1", "1"), ("1 # why", "1"), ("it's", "it's"), ('"a\nb"', '"a b"')]
+)
+def test_a_scene_command_ends_with_its_line(written, value):
+    cluster = Cluster(3)
+    cluster.act("elect S1")
+    cluster.act(f"put S1 x={written}\nsettle\n# then\ncrash S3").wait()
+    assert (cluster["S1"].store, cluster["S3"].running) == ({"x": value}, False)
+
+
+@pytest.mark.parametrize("before", ["", "Ann: ", "sleep 1\n"])
+def test_act_refuses_a_command_after_a_put_at_a_member(before):
+    cluster = Cluster(3)
+    with pytest.raises(UserError):
+        cluster.act(f"{before}put S1 x=1; crash S3")
+    assert (cluster.now_ms, cluster["S3"].running) == (0, True)
+
+
+def test_a_command_in_a_value_or_a_here_document_stays_text(capsys):
+    cluster = Cluster(3)
+    cluster.act("elect S1\nput S1 x=1; sleep 1").wait()
+    assert cluster.get("x") == "1; sleep 1"
+    assert "sleep 1" in capsys.readouterr().err
+    assert cluster.act("cat <<END\nput S1 x=1; crash S3\nEND") == "put S1 x=1; crash S3"
+
+
 def test_act_passes_input_to_a_transaction():
     assert Cluster(3).act('etcdctl txn\nversion("x") = "0"\n\nput x 1\n\n').startswith("SUCCESS")
 
