@@ -59,7 +59,11 @@ def _show_error(
         if isinstance(error, SyntaxError):  # IPython would ignore its `_render_traceback_`
             error = UserError(failure.message)
         error._render_traceback_ = lambda: lines  # type: ignore[attr-defined]  # IPython's protocol
-    shell.showtraceback((type(error), error, traceback), tb_offset=tb_offset)
+    # Without this flag, IPython takes a SyntaxError for one in the cell, and omits the calls.
+    has_run = bool(_last_line_in_cells(frames))
+    shell.showtraceback(
+        (type(error), error, traceback), tb_offset=tb_offset, running_compiled_code=has_run
+    )
     if failure and failure.runner:
         display_cluster(failure.runner, None)
 

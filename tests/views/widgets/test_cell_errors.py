@@ -87,6 +87,12 @@ def test_a_change_lists_its_fields(run_failing):
 def test_an_ordinary_syntax_error_stays_one(run_failing):
     printed, _ = run_failing("print(1 1)")
     assert "SyntaxError" in printed
+    assert "Traceback" not in printed
+
+
+def test_a_syntax_error_at_run_time_shows_the_calls(run_failing):
+    printed, _ = run_failing("import ast\ndef parse_it():\n    ast.literal_eval('1 +')\nparse_it()")
+    assert "parse_it" in printed
 
 
 @pytest.mark.usefixtures("run_failing")
