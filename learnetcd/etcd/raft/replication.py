@@ -286,7 +286,7 @@ def reject_append(raft: Raft, append: AppendEntries, verdict: Verdict[AppendFact
     """Reject an append, with a hint about where the logs might match."""
     start = min(append.previous_index, raft.log.last_index)
     hint_index, hint_term = raft.log.last_index_not_after(start, append.previous_term)
-    raft.trace(AppendRefused(append.sender, verdict, hint_index))
+    raft.trace(AppendRefused(append.sender, verdict, hint_index, hint_term))
     raft.send_promise(
         AppendEntriesReply(
             raft.id,

@@ -168,11 +168,16 @@ class AppendRefused(TraceEvent):
     leader: int
     verdict: Verdict[Any]
     hint_index: int
+    hint_term: int = 0
 
     def sentence(self, me: str, name: Name = member_name) -> str:
+        hint = f"try index {self.hint_index}"
+        if self.hint_term and self.hint_index == self.verdict.facts.previous_index:
+            # That index has just failed, so it is the term that tells the leader where to go.
+            hint = f"try an entry of term {self.hint_term} or earlier"
         return (
             f"{me} rejects {name(self.leader)}'s AppendEntries: {self.verdict.because()} "
-            f"(hint: try index {self.hint_index})."
+            f"(hint: {hint})."
         )
 
 
