@@ -109,7 +109,7 @@ def test_the_hashes_reveal_an_older_backup_and_a_second_restore_repairs_it(clust
         cluster.start(1, 2, 3)
         cluster.wait_until_ready(1, 2, 3)
         found = hashes(cluster.finish(check))
-        assert hashes(cluster.operator.run(f"{compare} --endpoints $S1")) == found
+        assert hashes(cluster.operator.run(f"{compare} --endpoints $S1,$S2,$S3")) == found
         return found, [cluster.value("greeting", number) for number in cluster.members]
 
     cluster.back_up_unequally()

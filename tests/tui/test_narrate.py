@@ -32,6 +32,10 @@ def test_each_step_is_narrated_with_citations():
     assert output[-3:] == ["S1 F t0 v. c0 []", "S2 C t1 v2 c0 []", "S3 F t0 v. c0 []"]
 
 
+def test_each_line_of_a_commands_output_is_printed_by_itself():
+    assert narration_output("$ echo one; echo two")[-2:] == ["one", "two"]
+
+
 def test_nothing_is_drawn():
     output = " ".join(
         narration_output("n n n", "P x=1", "n", "C 1|23", "!", "?", "O", "S", "B", "F1")

@@ -46,8 +46,7 @@ def narrate(controller: Controller, lines: Iterable[str], emit: Callable[[str], 
     title = view.scene or "A cluster"
     if not isinstance(controller.session, ReadOnlySession):
         emit(f"{title}, profile {view.profile}, seed {view.seed}, paused at tick 0.")
-    if controller.notice:
-        emit(controller.notice)
+    _print_lines(controller.notice, emit)
     print_state(controller, emit)
     emit(ATTACHED_HINT if isinstance(controller.session, ReadOnlySession) else HINT)
     for line in lines:
@@ -59,6 +58,13 @@ def narrate(controller: Controller, lines: Iterable[str], emit: Callable[[str], 
             execute_line(controller, text, emit)
             if _remark(controller) not in ("", remark):
                 emit(_remark(controller))
+
+
+def _print_lines(text: str, emit: Callable[[str], None]) -> None:
+    """Print each line by itself, because `emit` escapes a line break like any control character."""
+    if text:
+        for line in text.split("\n"):
+            emit(line)
 
 
 def _remark(controller: Controller) -> str:
@@ -73,7 +79,7 @@ def execute_line(controller: Controller, line: str, emit: Callable[[str], None])
         for key, args in parse_keys(line):
             execute_key(controller, key, args, emit)
     except UserError as error:
-        emit(str(error))
+        _print_lines(str(error), emit)
 
 
 def is_command(line: str) -> bool:
@@ -145,8 +151,7 @@ def print_changes(controller: Controller, before: ClusterView, emit: Callable[[s
     elif (view.step, view.branch) != (before.step, before.branch):
         emit(f"At step {view.step} of branch {view.branch}.")
         print_state(controller, emit)
-    if controller.notice:
-        emit(controller.notice)
+    _print_lines(controller.notice, emit)
     if controller.card is not None:
         print_question_card(controller.card, emit)
 

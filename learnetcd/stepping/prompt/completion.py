@@ -26,7 +26,7 @@ LEASE_ARGUMENT = re.compile(
 MEMBER_COMMANDS = "|".join((*faults.MEMBER_VERBS, "stop", "start", "logs", "journalctl -u"))
 MEMBER_ARGUMENT = re.compile(rf"(?:^(?:{MEMBER_COMMANDS}) |--endpoints[= ])(\w*)$")
 FILE_ARGUMENT = re.compile(
-    r"^(sudo )?(ls|rm|mv|cp|cd|du|cat|mkdir|vim?|nano) "
+    r"^(sudo )?(ls|rm|mv|cp|cd|du|cat|sha256sum|mkdir|vim?|nano) "
     r"|snapshot (save|status|restore) \S*$| /(etc|var|opt)/\S*$"
 )
 FORMAT_ARGUMENT = re.compile(r"(?:-w|--write-out)[= ](\w*)$")

@@ -29,11 +29,11 @@ from learnetcd.util.text import count, join_with_and
 FINGERPRINT_BYTES = 64 * 1024
 DESTROYED = (
     "`{command}` destroyed the only copy of the old data directory. If the next step fails, "
-    "there is no way back. Move it aside with `mv`, and keep it until the new cluster works."
+    "there is no way back. Move it aside with `mv`, and keep it until the data is confirmed."
 )
 REWRITTEN = (
     "--force-new-cluster rewrote the only copy of the data. If that fails, there is no way back. "
-    "Copy the directory with `cp -r` first, and keep the copy until the new cluster works."
+    "Copy the directory with `cp -r` first, and keep the copy until the data is confirmed."
 )
 
 

@@ -50,6 +50,7 @@ ADVICE = {
     "ss|netstat|lsof|ip|ifconfig|dig|nslookup": "`ps` and `member list` show the addresses.",
     "whoami|id|su|uname|which|type": "You are root, on the host of all members. Type `help`.",
     "printenv": "Show a variable with `echo $NAME`.",
+    "md5sum|sha(1|512)?sum|cksum|cmp": "Compare files with `sha256sum`.",
     "tar|gzip|rsync|scp|ln": "Copy files with `cp -a`.",
     "h?top|free|uptime|dmesg": "The host has CPU and memory to spare. Try `logs S1`.",
     "ssh|hostname": "This shell reaches every member. Name one, as in `logs S2` or `stop S2`.",

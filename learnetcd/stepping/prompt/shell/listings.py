@@ -1,8 +1,9 @@
-"""The commands that list files and their sizes: `ls`, `du` and `df`."""
+"""The commands that list files, their sizes and their checksums: `ls`, `du`, `df`, `sha256sum`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from hashlib import sha256
 from math import ceil
 from posixpath import join
 from stat import S_IFDIR, S_IFREG, filemode
@@ -10,10 +11,12 @@ from typing import NamedTuple
 
 from learnetcd.stepping.prompt.cluster import backups
 from learnetcd.stepping.prompt.shell import hints
-from learnetcd.stepping.prompt.shell.arguments import parse_options
+from learnetcd.stepping.prompt.shell.arguments import open_input, parse_options
 from learnetcd.stepping.prompt.shell.context import Builtin, Context
-from learnetcd.stepping.prompt.shell.file_system import MISSING, WAL, Stored, Tree
+from learnetcd.stepping.prompt.shell.file_system import MISSING, WAL, FileError, Stored, Tree
+from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, join_lines
+from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.prompt.shell.utilities import format_time
 from learnetcd.stepping.simulator.disks.disk_faults import FULL
 from learnetcd.util.text import text_to_bytes
@@ -185,4 +188,31 @@ def _df(context: Context, arguments: list[str]) -> int:
     return 1 if listing.has_failed else 0
 
 
-COMMANDS: dict[str, Builtin] = {"ls": _ls, "du": _du, "df": _df}
+def _sha256sum(context: Context, arguments: list[str]) -> Steps[int]:
+    exit_code = 0
+    _, names = parse_options("sha256sum", arguments)
+    for name in names or ["-"]:
+        try:
+            data = yield from _read_bytes(context, name)
+        except FileError as error:
+            context.stderr.write(f"sha256sum: {name}: {error}\n")
+            exit_code = 1
+        else:
+            context.stdout.write(f"{sha256(data).hexdigest()}  {name}\n")
+    return exit_code
+
+
+def _read_bytes(context: Context, name: str) -> Steps[bytes]:
+    if name == "-":
+        text = yield from open_input(context, "sha256sum", []).read_all()
+        return text_to_bytes(text)
+    tree = context.tree()
+    inode = tree.find(name)
+    if inode is None or not isinstance(inode.content, Stored):
+        return text_to_bytes(tree.read(name))
+    if inode.content.part == WAL:  # the simulator keeps its records, but not its bytes
+        raise UnsupportedError("the checksum of a WAL")
+    return backups.read(context, name)
+
+
+COMMANDS: dict[str, Builtin] = {"ls": _ls, "du": _du, "df": _df, "sha256sum": _sha256sum}

@@ -28,11 +28,11 @@ from learnetcd.stepping.simulator.world import World
 
 DESTROYED = (
     "The only copy of the latest data was destroyed. Move old data aside with `mv` instead, "
-    "and keep it until the new cluster works."
+    "and keep it until the data is confirmed."
 )
 REWRITTEN = (
     "--force-new-cluster rewrote the only copy of the latest data. Take a snapshot or copy the "
-    "data directory first, and keep that until the new cluster works."
+    "data directory first, and keep that until the data is confirmed."
 )
 DESTRUCTIVE = (RemoveFile, LoseData, StartMember, ForceNewCluster)
 ALL_KEYS = KeyRange(b"", None)

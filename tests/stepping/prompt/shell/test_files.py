@@ -1,5 +1,7 @@
 """Backups and data directories among the shell's files. tests/oracle compares them with bash's."""
 
+from hashlib import sha256
+
 import pytest
 
 from learnetcd.stepping.prompt import Prompt
@@ -68,6 +70,14 @@ def test_splitting_a_data_directory_is_refused_and_changes_nothing(operator, lin
 def test_a_backup_and_a_text_file_replace_each_other(operator):
     operator.succeeds("echo x > f; snapshot save f; etcdutl snapshot status f", "echo y > f")
     assert (operator.types("cat f"), operator.world.files) == ("y", {})
+
+
+def test_checksums_tell_a_copy_from_a_later_backup(operator):
+    operator.succeeds("snapshot save a; cp a b; etcdctl put later 1; snapshot save c")
+    first, copy, later = operator.types("sha256sum a b c").split()[::2]
+    assert first == copy != later
+    assert operator.types("echo x | sha256sum") == sha256(b"x\n").hexdigest() + "  -"
+    assert operator.types("sha256sum missing /tmp 2>/dev/null; echo $?") == "1"
 
 
 def test_sizes_agree_with_what_the_member_reports(operator):
