@@ -37,7 +37,7 @@
   ..messages,
 ))
 
-#let rule-row = grid.with(columns: (1.8fr, 1fr, 98pt, 17pt), inset: (x: side-inset, y: 4pt), align: horizon)
+#let rule-row = grid.with(columns: (1.8fr, 1fr, 98pt, 17pt), inset: (x: side-inset, y: 3.3pt), align: horizon)
 
 // A handout may lack the chapter.
 #let chapter-link(number) = context {
