@@ -1,5 +1,6 @@
 """A chapter's review shows only what was written to stand alone."""
 
+from itertools import groupby
 from pathlib import Path
 
 import pytest
@@ -35,6 +36,16 @@ def test_a_chapters_lecture_has_scenes_quizzes_and_plain_cards(chapter: Chapter)
 
 def test_a_scene_that_only_the_summary_names_is_shown():
     assert "scene: log-backtracking" in lecture_text("7").text.splitlines()
+
+
+@pytest.mark.parametrize(
+    ("chapter", "scene"), [("14", "dead-member-counts"), ("16", "16 deaf-leader")]
+)
+def test_a_quiz_is_answered_after_the_scene_that_decides_it(chapter: str, scene: str):
+    parts = rehearsed_lecture(chapter).parts
+    (start,) = [at for at, one in enumerate(parts) if getattr(one, "scene", "") == scene]
+    kinds = [kind for kind, _ in groupby(map(type, parts[start:]))]
+    assert kinds[:5] == [ScenePart, QuestionPart, ActionPart, AnswerPart, Card]
 
 
 def test_a_quiz_follows_its_background_and_states_no_misconception():

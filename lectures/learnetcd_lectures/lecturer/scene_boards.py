@@ -28,13 +28,12 @@ def scene_boards(rehearsed: RehearsedLecture, scene: int) -> dict[str, Any]:
 
 
 def _steps_with_question(rehearsed: RehearsedLecture, positions: slice) -> set[int]:
-    """The steps of a scene's run from each question to its answer."""
+    """The steps of a scene's run from each question beside the picture to its answer."""
     steps: set[int] = set()
-    asked_at = 0
+    asked_at: int | None = None
     for part, step in zip(rehearsed.parts[positions], rehearsed.steps[positions], strict=True):
         if isinstance(part, QuestionPart):
-            asked_at = step
-            steps.add(step)
-        elif isinstance(part, AnswerPart):
+            asked_at = None if part.hides_picture else step
+        elif isinstance(part, AnswerPart) and asked_at is not None:
             steps.update(range(asked_at, step + 1))
     return steps
