@@ -7,7 +7,7 @@ import { follow } from "./news.js";
 /** @typedef {"play" | "pause" | "faster" | "slower" | "hold" | "release"} PlayKey */
 /** @typedef {{is_playing?: boolean, is_held?: boolean, speed?: number}} Playback */
 /** @typedef {{digest: string, description: string}} CardImage */
-/** @typedef {{kind: string, title?: string, points?: string[], spans?: [text: string, tag: string][][], image?: CardImage, has_two_columns?: boolean, script?: Script}} Slide */
+/** @typedef {{kind: string, title?: string, points?: string[], spans?: [text: string, tag: string][][], image?: CardImage, has_two_columns?: boolean, has_low_image?: boolean, script?: Script}} Slide */
 /** @typedef {{position: number, kind: string, title: string}} Heading */
 /** @typedef {{title: string, lines: string[]}} Why */
 /** @typedef {{is_detour?: boolean, can_undo?: boolean, pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */

@@ -22,6 +22,7 @@ from learnetcd_lectures.room import Question
 
 MAX_POINTS_ABOVE_IMAGE = 2
 MAX_CHARACTERS_ABOVE_IMAGE = 220
+LOW_IMAGE_RATIO = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +63,12 @@ class Card(Part):
         """Whether its points are beside its image, because they would leave it too low."""
         is_long = sum(map(len, self.points)) > MAX_CHARACTERS_ABOVE_IMAGE
         return is_long or len(self.points) > MAX_POINTS_ABOVE_IMAGE
+
+    @property
+    def has_low_image(self) -> bool:
+        """Whether its image leaves so much room that the words above it can be large."""
+        is_low = self.image is not None and self.image.aspect_ratio >= LOW_IMAGE_RATIO
+        return is_low and not self.has_two_columns
 
 
 @dataclass(frozen=True, slots=True)

@@ -69,8 +69,9 @@ function draw() {
 }
 
 /** Put a card's image in place, and fetch the next one ahead of time. @param {Screen} data */
-function drawImage({ image, has_two_columns, next }) {
+function drawImage({ image, has_two_columns, has_low_image, next }) {
   find("slide").classList.toggle("two-columns", Boolean(has_two_columns));
+  find("slide").classList.toggle("low-image", Boolean(has_low_image));
   if (next?.image) imageElement(next.image);
   if (image?.digest === screen.image?.digest) return;
   find("slide").querySelector(".figure")?.remove();

@@ -1,6 +1,7 @@
 """A lecture as slides: what they show, and which files they may replace."""
 
 import re
+from collections.abc import Iterator
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -8,7 +9,8 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd.views.figures.stage.stage_layout import prose_width
-from learnetcd_lectures.slides.deck import TEXT_AREA
+from learnetcd_lectures.slides.deck import TEXT_AREA, draw_slides
+from tests.lectures.helpers import rehearsed_lecture
 
 LECTURE = """title: <i>Mine</i>
 # A secret note.
@@ -135,3 +137,18 @@ def test_a_wrong_destination_is_reported(arguments, message, capsys):
     Path("mine.txt").write_text("title: Mine\ncard: One\n")
     assert main(["class", *arguments]) == 2
     assert message in capsys.readouterr().err
+
+
+def type_sizes(shape: ElementTree.Element, size: float = 0, scale: float = 1) -> Iterator[float]:
+    size = float(shape.get("font-size", size))
+    for factor in re.findall(r"scale\(([\d.]+)", shape.get("transform", "")):
+        scale *= float(factor)
+    if shape.tag.endswith("}text"):
+        yield size * scale
+    for child in shape:
+        yield from type_sizes(child, size, scale)
+
+
+def test_the_labels_of_a_long_log_are_large_even_beside_a_question():
+    for slide in draw_slides(rehearsed_lecture("wal"), Path()):
+        assert min(type_sizes(ElementTree.fromstring(slide.svg))) >= 19, slide.words

@@ -40,6 +40,8 @@ class Image:
     """What a terminal or a screen reader gets instead. Its lines may be indented."""
     warning: str = ""
     """Why the class may not see what the lecturer intended."""
+    aspect_ratio: float = 0
+    """A listing's width, divided by its height. That of a picture is unknown."""
 
     @cached_property
     def digest(self) -> str:

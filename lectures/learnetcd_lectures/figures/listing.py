@@ -62,7 +62,7 @@ def draw_listing(code: str, language: str) -> Image:
     warning = ""
     if FONT_SIZE * min(CARD_WIDTH / width, CARD_HEIGHT / height) < SMALLEST_TYPE:
         warning = f"{size}, so its type is too small for a class. {EXCERPT_HINT}"
-    return Image(SVG, svg.encode(), code, warning)
+    return Image(SVG, svg.encode(), code, warning, width / height)
 
 
 def _draw_line(line: Text, row: int) -> Markup:

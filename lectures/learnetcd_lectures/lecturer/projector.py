@@ -115,6 +115,7 @@ def _build_card(card: Card) -> dict[str, Any]:
     if card.image:
         slide["image"] = {"digest": card.image.digest, "description": card.image.description}
         slide["has_two_columns"] = card.has_two_columns
+        slide["has_low_image"] = card.has_low_image
     return slide
 
 
