@@ -82,6 +82,16 @@ def lecture_text(name: str) -> LectureSource:
     raise UserError(f"{message} Specify a chapter number, a scene, a file, or one of: {names}.")
 
 
+def similar_lecture_notice(name: str) -> str:
+    """Point to a lecture if `name` means a scene, but also begins that lecture's name."""
+    if is_built_in(name) or Path(name).is_file() or name not in library.scene_names():
+        return ""
+    for lecture in lecture_names():
+        if lecture.startswith(name):
+            return f"This is only a scene. For the lecture, run `learnetcd class {lecture}`."
+    return ""
+
+
 def lectures() -> tuple[Lecture, ...]:
     """Return the built-in lectures."""
     return tuple(parse(name, _built_in_text(name)) for name in lecture_names())

@@ -442,7 +442,7 @@ def test_the_presenter_page_jumps_to_a_card(
         expect(page.locator("#now .slide h3")).to_have_text("Answer with your phone")
         page.get_by_role("button", name="Go to…").click()
         page.get_by_role("button", name="The follower's rules").click()
-        expect(page.locator("#now .slide strong")).to_have_text("conflict")
+        expect(page.locator("#now .slide strong")).to_have_text(["conflict", "commit index"])
 
 
 LONG_LINES = "- words that take up two lines of the panel beside the picture\n" * 8

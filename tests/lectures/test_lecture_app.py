@@ -5,6 +5,7 @@ import json
 import pytest
 
 from learnetcd_lectures.catalogue import lecture_names
+from learnetcd_lectures.emphasis import plain_text
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
 from learnetcd_lessons.content.chapter import chapters
 from tests.lectures.helpers import SHORT, lecture_app, start_presentation
@@ -36,7 +37,7 @@ def test_a_clicker_gives_a_lecture_and_every_slide_is_whole(name):
             assert (lecture.position, lecture.is_on_script) == (position, True)
             match part:
                 case Card():
-                    texts = (part.title, *part.points)
+                    texts = (part.title, *map(plain_text, part.points))
                 case QuestionPart():
                     texts = (part.text, *part.question.options, "The vote is open")
                 case AnswerPart():

@@ -1,6 +1,7 @@
 """No question gives away its answer, in the browsers or in the terminal."""
 
 import json
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -12,6 +13,18 @@ from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.spoilers import without_warnings
 from learnetcd_lectures.terminal.notes import WAIT, note_lines
 from tests.lectures.helpers import published_script, start_presentation, terminal_after
+
+COMMIT_QUESTION = """title: A
+api: v3
+scene: one-write
+put S1 x=1
+.
+ask: When is x=1 committed?
+- with two copies: S2 committed 1 and not all stored 1
+- with three copies
+.
+.
+"""
 
 
 def comments(script: dict[str, Any]) -> set[str]:
@@ -60,14 +73,16 @@ def test_the_stage_hides_annotations_during_a_vote(name: str):
     ("name", "question", "comment", "in_terminal"),
     [
         ("election", "When does S2", "votes", "S2 counts votes"),
-        ("one-write", "When is x=1", "commit", "copies of x=1"),
+        ("commit.txt", "When is x=1", "commit", "copies of x=1"),
         ("two-leaders", "Only S1 has x=A", "cross", "x=A ✗"),
         ("majority", "S2 has the committed b", "violation", "lacks a committed entry"),
     ],
 )
 def test_a_spoiler_is_withheld_until_the_vote_closes(
-    name: str, question: str, comment: str, in_terminal: str
+    name: str, question: str, comment: str, in_terminal: str, tmp_path: Path, monkeypatch
 ):
+    monkeypatch.chdir(tmp_path)
+    Path("commit.txt").write_text(COMMIT_QUESTION)
     lecture = start_presentation(name)
     question_at = question_index(lecture, question)
     while lecture.position < question_at:

@@ -29,7 +29,7 @@ TERMS = {
         "joint-commit",
         "two-membership-changes",
     ),
-    "consistency check": ("previous-entry", "log-backtracking"),
+    "consistency check": ("previous-entry", "previous-term", "log-backtracking"),
     "consistent index": ("consistent-index", "index-with-data"),
     "crash recovery": ("all-crash", "restart-replays", "restart-from-snapshot"),
     "disruptive server": ("disruptive-member", "removed-member-disrupts", "pre-vote"),
