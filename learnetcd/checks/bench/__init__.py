@@ -12,5 +12,5 @@ its goal is flagged.
 
 Modules, in reading order: `figure`, `core`, `checks`, `load`, `grpc_load`, `servers`, `http`,
 `watchers`, `proxy`, `lock`, `v3_keys`, `versions`, `failover`, `cluster`, `stalls`, `students`,
-`site`, `hooks`, `tiny`.
+`site`, `hooks`, `drawing`, `tiny`.
 """

@@ -22,7 +22,7 @@ from importlib.util import find_spec
 from statistics import median
 from typing import Any
 
-from learnetcd.checks.bench import hooks, tiny
+from learnetcd.checks.bench import drawing, hooks, tiny
 from learnetcd.checks.bench.figure import Figure, Part, at_least, at_most, measure
 from learnetcd.checks.random_runs.swarm import run as run_plan
 from learnetcd.checks.random_runs.swarm_plans import draw_plan
@@ -61,6 +61,7 @@ def run(args: Namespace) -> int:
         ("Hooks", hooks.measure_rates),
         ("Many short runs", hooks.measure_many_runs),
         ("Many writes", hooks.measure_growth),
+        ("Drawing", drawing.measure_drawing),
         ("The tiny edition", tiny.measure_rewind),
         ("Seeking", measure_seek),
         ("Memory", measure_memory),

@@ -9,6 +9,9 @@ tests. A notebook displays the image and automatically falls back to the text.
 
 from __future__ import annotations
 
+from base64 import b64encode
+from html import escape
+
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 
@@ -23,7 +26,14 @@ class Figure:
     dot: str = ""
     """The Graphviz source, if the figure is a graph."""
 
+    @property
+    def html(self) -> str:
+        """The image, which shrinks to fit its page, with the text as its alt text."""
+        address = f"data:image/svg+xml;base64,{b64encode(self.svg.encode()).decode()}"
+        description = escape(" ".join(self.text.split()))
+        return f'<img src="{address}" alt="{description}" style="max-width: 100%">'
+
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
-        """Return both forms, so that a notebook can pick the best one that it supports."""
-        picture = {"image/svg+xml": self.svg} if self.svg else {}
+        """Return all forms. Notebooks prefer the HTML, and would cut off a wide SVG."""
+        picture = {"text/html": self.html, "image/svg+xml": self.svg} if self.svg else {}
         return {**picture, "text/plain": self.text}

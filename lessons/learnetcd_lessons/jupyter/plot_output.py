@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from base64 import b64encode
 from dataclasses import dataclass
-from html import escape
 
 from learnetcd.views.figures.figure import Figure
 
@@ -18,9 +16,7 @@ class Plot:
     @property
     def html(self) -> str:
         """The image, with the figure's text as its alt text."""
-        address = f"data:image/svg+xml;base64,{b64encode(self.figure.svg.encode()).decode()}"
-        description = escape(" ".join(self.figure.text.split()))
-        return f'<img src="{address}" alt="{description}" style="max-width: 100%">'
+        return self.figure.html
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         return {"text/html": self.html, "text/plain": self.figure.text}

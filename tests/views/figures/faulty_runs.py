@@ -55,3 +55,26 @@ def repair(cluster):
     for member in cluster.members:
         if member.role == "down":
             member.restart()
+
+
+def busy_run(seed: int) -> Cluster:
+    """Series of writes and rival transactions, with slow links, faults and snapshots."""
+    random = Random(seed)
+    cluster = Cluster(random.choice([3, 3, 5]), seed=seed, snapshot_entries=6, keep_entries=2)
+    cluster.put("x", "0")
+    for turn in "abc":
+        sender, receiver = random.sample(cluster.members, 2)
+        cluster.act(f"delay {sender}>{receiver} {random.choice([200, 400, 1500])}")
+        if random.random() < 0.6:
+            add_fault(cluster, random)
+        member = random.choice([sender, cluster.leader or sender])
+        pause_ms = random.choice([0, 40, 40])
+        for number in range(random.choice([1, 2, 7])):
+            member.put("x", f"{turn}{number}", wait=False)
+            cluster.run(ms=pause_ms)
+        for rival in "AB":
+            member.compare_and_swap("x", f"{turn}{number}", turn + rival, wait=False)
+        cluster.run(ms=random.choice([300, 2500]))
+        repair(cluster)
+        cluster.run(ms=random.choice([0, 500]))
+    return cluster

@@ -9,7 +9,7 @@ from learnetcd import Cluster, TinyCluster, UserError, events
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.diagram.model import Note
 from learnetcd.views.figures.any_run import drawing
-from learnetcd.views.figures.any_run.excerpt import excerpt_of
+from learnetcd.views.figures.any_run.excerpt import excerpt_of, excerpt_of_history
 from learnetcd.views.figures.exports import ExportRequest, export
 from learnetcd.views.figures.whole_scene.shapes import width_of, wrap
 from tests.views.figures.event_order import assert_keeps_the_order
@@ -37,7 +37,10 @@ def drawn_text(figure):
 def test_folding_never_changes_the_story(seed, is_tiny):
     run = run_of(faulty_run(seed, is_tiny=is_tiny))
     view = run.view()
-    excerpt = excerpt_of(run, view, 1, view.number, is_played=False)
+    if is_tiny:
+        excerpt = excerpt_of(run, view, 1, view.number, is_played=False)
+    else:
+        excerpt = excerpt_of_history(run.session.history, 1)
     diagram = drawing.lay_out(excerpt, drawing.IMAGE)
     assert_keeps_the_order(diagram, excerpt.steps)
     crosses = [one.points[-1][1] for one in diagram.strokes if one.arrow.ending == "lost"]
@@ -190,25 +193,23 @@ def test_a_series_of_failed_elections_is_counted():
     cluster.put("x", "1")
     cluster.isolate(cluster.followers[0])
     cluster.run(seconds=10)
-    text = drawn_text(cluster.draw("space-time"))
-    (omitted,) = re.findall(r"(\d+) failed elections of S", text)
+    text = cluster.draw("space-time").text
+    (omitted,) = re.findall(r"times out (\d+) more", text)
     assert int(omitted) + text.count("times out: term") == len(
         cluster.trace(events.ElectionStarted)
     )
 
 
 @pytest.mark.parametrize("kind", [Cluster, TinyCluster])
-def test_a_figure_that_lacks_the_start_says_so(kind, monkeypatch):
+def test_a_figure_that_lacks_the_start_says_so(kind):
     cluster = kind(seed=1)
     for value in "123":
         cluster.put("x", value)
     assert "are left out" not in cluster.draw("space-time").text
     since = cluster.draw("space-time", since=cluster.trace(events.EntryCommitted)[-1]).text
-    monkeypatch.setattr(drawing, "MAX_CAUSES", 1)
-    for text in (since, cluster.draw("space-time").text):
-        assert "are left out" in text
-        assert "commits x=3" in text
-        assert "put x=2" not in text
+    assert "are left out" in since
+    assert "commits x=3" in since
+    assert "put x=2" not in since
 
 
 def test_a_tiny_cluster_rejects_what_it_cannot_draw():

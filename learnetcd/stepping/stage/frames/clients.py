@@ -37,6 +37,7 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
 from learnetcd.stepping.stage.model import Client, ClientState
 
+OK = Label("OK")
 NOT_FOUND = Label("not found")
 
 MAX_CLIENTS = 20
@@ -118,7 +119,7 @@ def _short_response(record: ClientRecord, verb: str) -> str:
     has_content = verb == "get" or record.notices or isinstance(answer, V3MemberResponse)
     # The revision in the response to a compaction is not the one that was compacted.
     if not has_content or verb in ("put", "compact"):
-        return "OK"
+        return OK
     return value_label(result_text(record))
 
 
@@ -178,7 +179,7 @@ def _outcome_of_transaction(record: ClientRecord) -> tuple[ClientState, str] | N
             join_labels(range_response_label(read) or NOT_FOUND for read in reads), ": {}"
         )
         if response.succeeded:
-            return "ok", Label("OK", found)
+            return "ok", Label(OK, found) if found else OK
         return "failed", Label("comparison failed", found)
     if response.succeeded:
         return "ok", f"OK, version {response.header.revision}"

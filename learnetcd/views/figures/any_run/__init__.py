@@ -1,7 +1,9 @@
 """Any run as the book's sequence diagram, for the player's Diagram tab, `draw` and exports.
 
-A scene has an author, who chooses its steps. For any other run, `editing` chooses the beats that
-keep their captions, and `folding` the arrows and notes. Both decide by the run's occurrences.
+A scene has an author, who chooses its steps. For any other run, `repetition` chooses the beats that
+are only counted, `editing` those that keep their captions, and `folding` the arrows and notes. All
+decide by the run's occurrences.
 
-Modules, in reading order: `excerpt`, `editing`, `folding`, `bands`, `wording`, `drawing`.
+Modules, in reading order: `draft`, `skimming`, `replay`, `repetition`, `summary`, `excerpt`,
+`editing`, `folding`, `series`, `bands`, `wording`, `state`, `drawing`.
 """

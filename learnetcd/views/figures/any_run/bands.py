@@ -2,32 +2,42 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
+from collections import deque
 from collections.abc import Collection, Iterator, Sequence
-from itertools import pairwise
+from itertools import groupby, pairwise
 from operator import attrgetter
 
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.delays import reasons_for_delay
+from learnetcd.stepping.stage.diagram.causes import ENDS
+from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS, reasons_for_delay
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Mark, Note
 from learnetcd.stepping.stage.diagram.packing import pack
-from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS, BeatSection, rows_by_beat
+from learnetcd.stepping.stage.diagram.rows import BeatSection, rows_by_beat
 from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.occurrences import Occurrence, Party, Transit
-from learnetcd.util.text import count, join_with_and
 from learnetcd.views.figures.any_run.editing import CAUSES, has_request
 from learnetcd.views.figures.any_run.folding import CAMPAIGNS, story_of
+from learnetcd.views.figures.any_run.series import backlog_of, without_folded, without_series
 from learnetcd.views.figures.whole_scene.bands import Band, is_about_a_count
 from learnetcd.views.figures.whole_scene.mentions import Topic, mentions
 from learnetcd.views.figures.whole_scene.sheet import Step
 from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
 
+TOLD_MESSAGES = {"mismatch": "reject", "snapshot-sent": "snapshot"}
+"""The kinds of beat whose caption is about a message that arrives in the next one."""
 MIN_DRAWN_WAIT_MS = 150
 """Longer than the wait for a heartbeat, but short enough to show a slow disk."""
 
 
-def build_bands(steps: Sequence[Step], order: Sequence[int], everyone: Frame) -> list[Band]:
-    """Select the rows of each step. `everyone` has each member that ever takes part."""
+def build_bands(
+    steps: Sequence[Step], order: Sequence[int], everyone: Frame
+) -> tuple[list[Band], dict[str, int]]:
+    """Select the rows of each step. `everyone` has each member that ever takes part.
+
+    Also return the messages that begin above their rows, each with the step in which it left.
+    """
     beats = [step.beat for step in steps]
     story = story_of(steps)
     sections = [_section(step, story, everyone) for step in steps]
@@ -38,35 +48,53 @@ def build_bands(steps: Sequence[Step], order: Sequence[int], everyone: Frame) ->
             now = step.beat.after
             current = section
     # A write that is still traveling would otherwise seem not to have been sent.
-    traveling = {message.id for message in now.messages if message.kind == "entry"}
+    traveling = {message.id for message in now.messages if message.kind in ("entry", "reject")}
     story.update(one.id for one in sent_in(*beats) if one.id in traveling and has_request(one))
-    clock = _Clock(steps, sections[0].backdrop)
-    bands = []
-    for step, rows in zip(steps, rows_by_beat(sections, order, now, current), strict=True):
-        timed = list(clock.with_waits(_select(rows, step, story), step.beat))
+    all_rows = rows_by_beat(sections, order, now, current)
+    wanted = [_select(rows, step, story) for step, rows in zip(steps, all_rows, strict=True)]
+    backlog = backlog_of(steps)
+    selected, footnotes = zip(*(without_series(rows, backlog) for rows in wanted), strict=True)
+    late = _late_messages(beats, [row.marks[0] for rows in selected for row in rows], now)
+    clock = _Clock(steps, late)
+    bands: list[Band] = []
+    for step, section, rows, footnote in zip(steps, sections, selected, footnotes, strict=True):
+        if step.beat.kind == "action" and bands:  # it has no row that could follow a wait
+            acts_at_ms = step.beat.before.now_ms + step.beat.waited_ms
+            bands[-1].rows.extend(clock.wait_until(acts_at_ms, step.beat.first))
+        timed = list(clock.with_waits(rows, step, section.backdrop))
         if step.is_current or step is steps[-1]:
-            timed += clock.wait_until(step.beat.after.now_ms, step.beat)
-        band = Band(step, [part for row in pack(timed, order, fans=True) for part in _split(row)])
+            timed += clock.wait_until(step.beat.after.now_ms, step.beat.last + 1)
+        band = Band(step, list(_packed(timed, order, late)))
         shows_tallies = step.is_written and is_about_a_count(band)
-        bands.append(band._replace(footnote=_footnote(band), shows_tallies=shows_tallies))
+        bands.append(band._replace(footnote=footnote, shows_tallies=shows_tallies))
     for previous, band in pairwise(bands):
         _move_leftovers(band, previous)
-    return bands
+    return bands, {message.id: message.step for message in late}
 
 
-def late_arrows(bands: Sequence[Band]) -> dict[str, int]:
-    """The messages that a level arrow would misplace, each with the step in which it left."""
-    beats = [band.step.beat for band in bands]
-    arrows = (mark for band in bands for mark in band.marks if isinstance(mark, Arrow))
-    drawn = {arrow.id for arrow in arrows if arrow.repeats == 1}
+def _late_messages(beats: Sequence[Beat], marks: Sequence[Mark], now: Frame) -> list[Transit]:
+    """The departures that a level arrow would misplace."""
+    arrows = [mark for mark in marks if isinstance(mark, Arrow) and mark.repeats == 1]
+    drawn = {arrow.id for arrow in arrows}
     items = (item for beat in beats for item in beat.occurrences)
     visible = (item for item in items if item.id in drawn or not isinstance(item, Transit))
-    late = reasons_for_delay(visible, Backdrop.of(beats[0].before))
+    late = set(reasons_for_delay(visible, Backdrop.of(beats[0].before)))
+    under_way = (arrow for arrow in arrows if arrow.ending in UNDER_WAY)
+    late.update(one.id for one in under_way if now.now_ms - one.sent_at_ms >= LONG_FLIGHT_MS)
+    for action in (beat for beat in beats if beat.kind == "action"):  # its only trace in the rows
+        ended = {
+            item.id
+            for item in action.occurrences
+            if isinstance(item, Transit) and item.phase in ENDS
+        }
+        late.update(
+            one.id for one in sent_in(action) if one.kind == "other" and one.id not in ended
+        )
     # A level arrow would cross the slanted ones of its own broadcast.
     broadcast = attrgetter("sender", "step", "kind")
     sent = [message for message in sent_in(*beats) if message.id in drawn]
     late_broadcasts = {broadcast(message) for message in sent if message.id in late}
-    return {message.id: message.step for message in sent if broadcast(message) in late_broadcasts}
+    return [message for message in sent if broadcast(message) in late_broadcasts]
 
 
 def _section(step: Step, story: Collection[str], everyone: Frame) -> BeatSection:
@@ -85,6 +113,8 @@ def _section(step: Step, story: Collection[str], everyone: Frame) -> BeatSection
 
 def _select(rows: Sequence[DiagramRow], step: Step, story: Collection[str]) -> list[DiagramRow]:
     marked = [row for row in rows if row.marks]
+    if step.fold:
+        marked = without_folded(marked, step.fold)
     if step.is_current or (step.is_written and _is_about_routine(step)):
         return marked
     missed = _missed_heartbeats([row.marks[0] for row in marked], step.beat.before)
@@ -113,9 +143,14 @@ def _missed_heartbeats(marks: Sequence[Mark], before: Frame) -> set[str]:
 
 
 def _move_leftovers(band: Band, previous: Band) -> None:
-    """A cause's beat can begin with the last messages and fsyncs of the step before it."""
+    """A beat can begin with the last messages and fsyncs of the step before it."""
     if band.step.is_current or band.step.is_written or previous.step.is_current:
         return
+    if told := TOLD_MESSAGES.get(previous.step.beat.kind):
+        while band.rows and any(
+            isinstance(mark, Arrow) and mark.kind == told for mark in band.rows[0].marks
+        ):
+            previous.rows.append(band.rows.pop(0))
     if band.step.beat.kind in CAUSES - {"drop"}:
         sent = {message.id for message in sent_in(previous.step.beat) if not message.is_routine}
         saved = {change.id for change in changes_in(band.step.beat) if change.kind == "saved"}
@@ -123,6 +158,15 @@ def _move_leftovers(band: Band, previous: Band) -> None:
         leftovers = sent | saved | acks
         while band.rows and any(mark.id in leftovers for mark in band.rows[0].marks):
             previous.rows.append(band.rows.pop(0))
+
+
+def _packed(
+    rows: Sequence[DiagramRow], order: Sequence[int], late: Sequence[Transit]
+) -> Iterator[DiagramRow]:
+    """Marks cannot share a row if a late arrow has to begin between them."""
+    for _, group in groupby(rows, lambda row: bisect_left(late, row.step, key=attrgetter("step"))):
+        for row in pack(group, order, fans=True):
+            yield from _split(row)
 
 
 def _split(row: DiagramRow) -> list[DiagramRow]:
@@ -133,45 +177,43 @@ def _split(row: DiagramRow) -> list[DiagramRow]:
     return [row._replace(marks=alike) for alike in groups if alike] or [row]
 
 
-def _footnote(band: Band) -> str:
-    drawn = {note.id for note in band.notes}
-    beat = band.step.beat
-    omitted = [
-        one.party for one in changes_in(beat) if one.kind in CAMPAIGNS and one.id not in drawn
-    ]
-    if not omitted:
-        return ""
-    candidates = join_with_and(member.name for member in beat.after.members if member.id in omitted)
-    return f"(left out: {count(len(omitted), 'failed election')} of {candidates})"
-
-
 class _Clock:
-    """Measures the waits between the rows that are drawn."""
+    """Measures the waits between the rows that are drawn, and the starts of the late arrows."""
 
-    def __init__(self, steps: Sequence[Step], backdrop: Backdrop) -> None:
+    def __init__(self, steps: Sequence[Step], departures: Sequence[Transit]) -> None:
         self._now_ms = steps[0].beat.before.now_ms
-        self._items = [item for step in steps for item in step.beat.occurrences]
-        self._ends_ms = {item.id: item.at_ms for item in self._items}
-        self._backdrop = backdrop
+        self._ends_ms = {item.id: item.at_ms for step in steps for item in step.beat.occurrences}
+        self._departures = deque(departures)
+        self._backdrop = Backdrop.of(steps[0].beat.before)
 
-    def with_waits(self, rows: Sequence[DiagramRow], beat: Beat) -> Iterator[DiagramRow]:
+    def with_waits(
+        self, rows: Sequence[DiagramRow], step: Step, backdrop: Backdrop
+    ) -> Iterator[DiagramRow]:
+        self._backdrop = backdrop
+        if step.fold:  # its summary says how long it takes
+            yield from self.wait_until(step.beat.before.now_ms, step.beat.first)
+            yield DiagramRow(backdrop, step.beat.first)
+            self._now_ms = step.fold.ends_at_ms
         for row in rows:
             (mark,) = row.marks
             has_no_time = isinstance(mark, Arrow) and (mark.repeats > 1 or mark.ending in UNDER_WAY)
             if not has_no_time:
-                yield from self.wait_until(self._ends_ms[mark.id], beat)
+                yield from self.wait_until(self._ends_ms[mark.id], mark.step)
             self._backdrop = row.backdrop
             yield row
+        yield from self._depart_before(step.beat.last + 1)
 
-    def wait_until(self, at_ms: int, beat: Beat) -> Iterator[DiagramRow]:
-        waited_ms = at_ms - self._now_ms
-        if waited_ms >= MIN_DRAWN_WAIT_MS:
-            # A message that leaves late in the wait begins below it.
-            late = (item.step for item in self._items if item.at_ms > at_ms - waited_ms / 2)
-            if (
-                beat.waited_ms >= MIN_WAIT_MS
-                and abs(beat.waited_ms - waited_ms) < MIN_DRAWN_WAIT_MS
-            ):
-                waited_ms = beat.waited_ms  # its caption may state this
-            yield DiagramRow(self._backdrop, next(late, beat.last), waited_ms=waited_ms)
+    def wait_until(self, at_ms: int, step: int) -> Iterator[DiagramRow]:
+        yield from self._depart_before(step)
+        yield from self._wait(at_ms, step)
+
+    def _depart_before(self, step: int) -> Iterator[DiagramRow]:
+        """A message that leaves in the middle of a wait divides it."""
+        while self._departures and self._departures[0].step < step:
+            sent = self._departures.popleft()
+            yield from self._wait(sent.at_ms, sent.step)
+
+    def _wait(self, at_ms: int, step: int) -> Iterator[DiagramRow]:
+        if at_ms - self._now_ms >= MIN_DRAWN_WAIT_MS:
+            yield DiagramRow(self._backdrop, step, waited_ms=at_ms - self._now_ms)
         self._now_ms = max(self._now_ms, at_ms)

@@ -8,35 +8,29 @@ from itertools import permutations
 from math import inf
 from typing import NamedTuple
 
+from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage import Frame, scripts
 from learnetcd.stepping.stage.diagram.order import is_grouped, lane_order
 from learnetcd.stepping.stage.model import Member, Sides, partitions_in
-from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.stepping.stage.run import Beats
-from learnetcd.views.figures.any_run.bands import build_bands, late_arrows
-from learnetcd.views.figures.any_run.excerpt import Excerpt, earliest_beat, excerpt_of
+from learnetcd.views.figures.any_run.bands import build_bands
+from learnetcd.views.figures.any_run.excerpt import Excerpt, excerpt_of, excerpt_of_history
+from learnetcd.views.figures.any_run.state import StatePanel
 from learnetcd.views.figures.any_run.wording import RunWording
 from learnetcd.views.figures.figure import Figure
 from learnetcd.views.figures.stage.colors import DIM
 from learnetcd.views.figures.svg import Markup
+from learnetcd.views.figures.whole_scene.glosses import Gloss
 from learnetcd.views.figures.whole_scene.lanes import Lanes, lane_shares
-from learnetcd.views.figures.whole_scene.log_panels import add_logs
 from learnetcd.views.figures.whole_scene.sequence import Diagram
 from learnetcd.views.figures.whole_scene.sheet import Sheet
 
-MAX_CAUSES = 100
-MAX_REPLAYED_STEPS = 40_000
-"""About ten idle minutes of three members. Of a longer run, only the end is divided into beats."""
-MAX_FINAL_ENTRIES = 10
 MAX_REORDERED_MEMBERS = 5
 MIN_ROWS_AFTER_NAMES = 12
 """With fewer rows to go, the names at the foot are near enough."""
-OMISSIONS = (
-    "left out: heartbeats, no-ops, retries and replies that decide nothing",
-    "a skipped number is a step without a caption",
-)
+OMISSIONS = "left out: heartbeats, no-ops, retries and replies that decide nothing"
 
 
 class Format(NamedTuple):
@@ -56,25 +50,21 @@ PANE = Format(margin=104, min_width=350, min_lane_width=44, names_every=inf)
 def draw_run(run: Beats, first_step: int = 0) -> Figure:
     """Draw a run, from the beat that has a step up to its current one."""
     view = run.view()
-    wanted = sum(stop.step < first_step for stop in view.stops)
-    first = max(wanted, earliest_beat(view.stops, view.number, MAX_CAUSES))
+    first = max(1, sum(stop.step < first_step for stop in view.stops))
     excerpt = excerpt_of(run, view, first, view.number, is_played=False)
     return lay_out(excerpt, IMAGE).sheet.figure(view.title)
 
 
 def draw_session(session: Session, first_step: int, last_step: int) -> Figure:
-    """Draw the beats that have some of the simulator's steps. The session does not move."""
+    """Draw some of the simulator's steps. The session does not move."""
     with session.lock:
         original = session.history
         history = History(original.timeline.fork(last_step), original.origin)
         history.setup_steps = min(original.setup_steps, last_step)
         history.storyboard = original.storyboard
-    stage = Stage(Session(history))
-    if stage.view().stops[0].step >= first_step:
-        stage.widen(MAX_REPLAYED_STEPS)
-    if not stage.written_until():  # an author's captions belong to the scene's own picture
-        stage.chosen_picture = RAFT
-    return draw_run(stage, first_step)
+    origin = history.origin
+    title = scripts.title(current_scene_name(origin.title), is_live=False, heading=origin.heading)
+    return lay_out(excerpt_of_history(history, first_step), IMAGE).sheet.figure(title)
 
 
 def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
@@ -86,15 +76,29 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
     members = {member.id: member for beat in beats for member in beat.after.members}
     everyone = replace(end, members=tuple(members.values()))
     order = _best_order(members, partitions_in(beats))
-    bands = build_bands(excerpt.steps, order, everyone)
+    bands, late = build_bands(excerpt.steps, order, everyone)
     shares = lane_shares(bands, order)
     needed_width = round(sizes.margin + sizes.min_lane_width * sum(shares.values()))
     sheet = Sheet(sizes.margin, max(sizes.min_width, needed_width))
+    # A player's numbers have gaps, which would look like missing rows.
+    sheet.shows_numbers = not excerpt.is_played
     lanes = Lanes(sheet, shares, everyone)
-    wording = RunWording(beats, lanes, votes_are_saved=excerpt.votes_are_saved)
-    diagram = Diagram(sheet, lanes, wording, late_arrows(bands), everyone)
+    wording = RunWording(beats, bands, lanes, excerpt)
+    diagram = Diagram(sheet, lanes, wording, late, everyone)
     diagram.distance_to_go = lanes.width / 3
     diagram.add_head(opening.after)
+
+    def add_state(when: str, frame: Frame) -> StatePanel:
+        panel = StatePanel(sheet, lanes, frame)
+        if not excerpt.is_played:  # a player's frames only say how far each log is compacted
+            panel.add_snapshots()
+        panel.add_logs(when, shows_indexes=wording.shows_indexes, is_table=excerpt.starts_at_table)
+        return panel
+
+    add_state("at the start", opening.after)
+    if excerpt.starts_at_table:
+        sheet.glosses.add(Gloss.TABLE_ENTRY)
+    diagram.start_lifelines(opening.after)
     if excerpt.omits_start:
         omission = (
             f"The steps before this point, at {opening.after.now_ms / 1000:.1f} s, are left out."
@@ -112,11 +116,13 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
     if sheet.y > sizes.names_every:
         lanes.add_names()
     lanes.add_roles(end)
-    add_logs(sheet, "at the end", end, lanes, MAX_FINAL_ENTRIES)
+    panel = add_state("at the end", end)
     if lanes.has_clients and all(map(_has_no_write, end.members)):
         sheet.add_remark("No log has a write.", lanes.middle, DIM)
+    elif end.stores:
+        panel.add_stores(end.stores)
     if len(bands) > 1 or not bands[0].step.is_current:
-        sheet.key |= dict.fromkeys(OMISSIONS, Markup())
+        sheet.key[OMISSIONS] = Markup()
     diagram.finish()
     return diagram
 

@@ -3,7 +3,7 @@
     beats    timeout  vote  elected  request  append  stored  commit  response  heartbeat  crash
     steps    TIMEOUT | vote  ELECTED | REQUEST | append  stored  COMMIT  response  heartbeat | CRASH
 
-Only a *cause* or an *outcome* keeps its caption, and its number. The beats between them join the
+Only a *cause* or an *outcome* keeps its caption. The beats between them join the
 outcome that they lead to, or else the step before them.
 """
 
@@ -13,13 +13,16 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import zip_longest
 
+from learnetcd.stepping.labels import Label
 from learnetcd.stepping.labels.entries import is_no_op
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.causes import is_routine
-from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS
+from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES, MIN_WAIT_MS
+from learnetcd.stepping.stage.frames.clients import OK
 from learnetcd.stepping.stage.occurrences import Change, Occurrence, Transit
+from learnetcd.stepping.stage.sentence import ElapsedTime, Sentence, without_suggestion
 from learnetcd.views.figures.whole_scene.sheet import Step
-from learnetcd.views.figures.whole_scene.thinning import changes_in
+from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
 
 CAUSES = {"timeout", "request", "crash", "restart", "partition", "heal", "drop", "action"}
 """Kinds of beat."""
@@ -73,15 +76,13 @@ def edit(steps: Sequence[Step]) -> list[Step]:
         elif _stands_alone(step) or _is_cause(step.beat):
             _attach(waiting, groups)
             waiting = []
-            if _is_yet_another_election(step, groups):
-                groups[-1] = _Group(step, [*groups[-1].steps, step])
-            else:
-                groups.append(_Group(step, [step]))
-        elif _confirms_commit(step.beat, groups):
+            groups.append(_Group(step, [step]))
+        elif _confirms_commit(step.beat, groups) or _delivers_rejection(step.beat, groups):
             _attach([*waiting, step], groups)
             waiting = []
-        elif any(map(_is_outcome, step.beat.occurrences)) or _stalls(step.beat, following):
-            if step.beat.waited_ms >= MIN_WAIT_MS:  # what came before has not led to it
+        elif _has_outcome(step.beat, groups) or _stalls(step.beat, following):
+            elapsed_ms = step.beat.after.now_ms - step.beat.before.now_ms
+            if elapsed_ms >= MIN_WAIT_MS:  # what came before has not led to it
                 _attach(waiting, groups)
                 waiting = []
             groups.append(_Group(step, [*waiting, step]))
@@ -95,7 +96,12 @@ def edit(steps: Sequence[Step]) -> list[Step]:
 def has_request(item: Change | Transit) -> bool:
     """Whether a change of a log, or a message with entries, concerns more than no-ops."""
     entries = item.entries if isinstance(item, Change) else item.content.entries
-    return not entries or not all(map(is_no_op, entries))  # many entries are not listed
+    return not entries or not all(map(is_housekeeping, entries))  # many entries are not listed
+
+
+def is_housekeeping(label: str) -> bool:
+    """Whether an entry is a no-op, or only publishes something about a member."""
+    return is_no_op(label) or Label(label).verb == "publish"
 
 
 def _without_old_commits(steps: Sequence[Step]) -> Iterator[Step]:
@@ -125,21 +131,28 @@ def _caption_of(step: Step) -> str:
     """A restart's own caption counts entries, whose numbers include the hidden no-ops."""
     match changes_in(step.beat):
         case [Change(kind="started", party=int(member)), *_] if step.beat.kind == "restart":
-            has_log = any(one.id == member and one.last_index for one in step.beat.after.members)
-            if has_log and not _stands_alone(step):
-                return f"{step.beat.after.name(member)} restarts with its saved log."
-    return step.beat.caption
+            (own,) = (one for one in step.beat.after.members if one.id == member)
+            if own.last_index and not _stands_alone(step):
+                saved = "snapshot and log" if own.snapshot_index else "log"
+                return f"{own.name} restarts with its saved {saved}."
+    # A wait has a row of its own.
+    parts = without_suggestion(step.beat.caption).parts
+    return Sentence(*(part for part in parts if not isinstance(part, ElapsedTime)))
 
 
 def _stands_alone(step: Step) -> bool:
     """An author has already joined a written step's beats, and a board has joined its own."""
     changes_board = step.beat.board is not None and not all(map(is_routine, step.beat.occurrences))
-    return step.is_current or step.is_written or changes_board
+    return step.is_current or step.is_written or changes_board or bool(step.fold)
 
 
 def _is_cause(beat: Beat) -> bool:
     if beat.kind in ("partition", "heal"):
         return beat.before.links != beat.after.links
+    if beat.kind == "request":
+        appends = [change for change in changes_in(beat) if change.kind == "appended"]
+        has_client = any(isinstance(sent.sender, str) for sent in sent_in(beat))
+        return has_client or any(map(has_request, appends))
     return beat.kind in CAUSES
 
 
@@ -151,18 +164,33 @@ def _attach(steps: list[Step], groups: list[_Group]) -> None:
         groups.append(_Group(steps[0], steps))
 
 
-def _is_yet_another_election(step: Step, groups: Sequence[_Group]) -> bool:
-    """Of a series of timeouts, only the first and the last keep their captions."""
-    series = [*(group.headline for group in groups[-2:]), step]
-    return sum(one.beat.kind == "timeout" and not _stands_alone(one) for one in series) == 3
-
-
 def _confirms_commit(beat: Beat, groups: Sequence[_Group]) -> bool:
     """Whether a beat only reports the success of a write that has just been committed."""
     follows_commit = bool(groups) and groups[-1].headline.beat.kind == "commit"
     if not follows_commit or beat.kind != "response" or beat.topic == "read":
         return False
-    return all(client.state in ("ok", "waiting") for client in beat.after.clients)
+    # The tiny edition responds with an HTTP status.
+    puts = (one for one in beat.after.clients if Label(one.request).verb == "put")
+    written = {f"response-{client.id}" for client in puts if client.state == "ok"}
+    responses = (sent for sent in sent_in(beat) if sent.kind == "response")
+    return all(sent.content.result is OK or sent.id in written for sent in responses)
+
+
+def _delivers_rejection(beat: Beat, groups: Sequence[_Group]) -> bool:
+    return beat.kind == "retry" and bool(groups) and groups[-1].headline.beat.kind == "mismatch"
+
+
+def _has_outcome(beat: Beat, groups: Sequence[_Group]) -> bool:
+    if any(map(_is_outcome, beat.occurrences)):
+        return True
+    latest = groups[-1].headline.beat if groups else None
+    match beat.kind:
+        case "mismatch" | "snapshot-sent":  # further attempts need no caption
+            return latest is None or (latest.kind, latest.focus) != (beat.kind, beat.focus)
+        case "expire":  # only this caption names the keys, but the followers' would repeat it
+            return latest is not None and latest.kind == "commit"
+        case _:
+            return False
 
 
 def _is_outcome(item: Occurrence) -> bool:
@@ -180,4 +208,9 @@ def _stalls(beat: Beat, following: Step | None) -> bool:
     is_last = following is None or following.beat.kind in {*CAUSES, "heartbeat", "response"}
     if not is_last or beat.kind not in ("ack", "lost"):
         return False
-    return any(meter.kind == "commit" and not meter.reached for meter in beat.after.tally)
+    if any(
+        item.kind in ELECTION_MESSAGES for item in beat.occurrences if isinstance(item, Transit)
+    ):
+        return False
+    meters = (meter for meter in beat.after.meters if meter.kind == "commit")
+    return any(not meter.reached for meter in meters)

@@ -1,8 +1,8 @@
 """Folding: which occurrences tell the story of a run.
 
-The *news* is what clients see, faults, elections, and all that happens to a request's entry. It is
-drawn with its causes, and nothing else is. So a no-op appears only if it decides the fate of an
-earlier term's write, or if something else depends on it.
+The *news* is what clients see, faults, elections, rejections, and all that happens to a request's
+entry. It is drawn with its causes, and nothing else is. So a no-op appears only if it decides a
+vote or the fate of an earlier term's write, or if something else depends on it.
 """
 
 from __future__ import annotations
@@ -10,23 +10,18 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Iterator, Sequence
 
 from learnetcd.stepping.stage.diagram.causes import with_causes
-from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
-from learnetcd.stepping.stage.model import Flight
 from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurrence, Party, Transit
 from learnetcd.views.figures.any_run.editing import has_request
 from learnetcd.views.figures.whole_scene.sheet import Step
-from learnetcd.views.figures.whole_scene.thinning import AFTERMATH, changes_in
+from learnetcd.views.figures.whole_scene.thinning import AFTERMATH
 
 CAMPAIGNS = ("timed-out", "forced", "pre-campaigned")
-VOTING = ("voted", "pre-voted", "has-newer-log", "has-voted", "has-leader", "ignored", "gave-up")
 ROUTINE = (*AFTERMATH, "queued", "dequeued")
 """These kinds of change link a cause to its effect, but get no note."""
 UNPROMPTED = ("entry", "heartbeat", "snapshot")
 """A leader sends these anyway. Their causes would lead back through all of its earlier messages."""
 
 PROMPT_FSYNC_MS = 100
-RIVALRY_MS = 100
-"""Elections that begin within this time can split the vote."""
 
 
 def story_of(steps: Sequence[Step]) -> set[str]:
@@ -34,8 +29,7 @@ def story_of(steps: Sequence[Step]) -> set[str]:
     items = [item for step in steps for item in step.beat.occurrences]
     news = {id_ for step in steps for id_ in _news_in(step)}
     news.update(_first_losses(items), _awaited_acknowledgments(items), _decisive_no_ops(items))
-    news.update(_uncommitted_no_ops(items))
-    news.difference_update(id_ for step in steps for id_ in _earlier_elections(step))
+    news.update(_uncommitted_no_ops(items), _reasons_for_rejections(items), _repairs(items))
     story = _with_causes(items, news, up_to=UNPROMPTED)
     # An acknowledgment may also answer a heartbeat, which adds nothing to the fsync before it.
     direct = _with_causes(items, news, up_to=(*UNPROMPTED, "ack"))
@@ -44,7 +38,25 @@ def story_of(steps: Sequence[Step]) -> set[str]:
     }
     story.difference_update(heartbeats - direct, _implied_changes(items))
     no_ops = set(_uncounted_no_ops([item for item in items if item.id in story]))
-    return story - (no_ops - news)
+    return (story - (no_ops - news)).union(_origins(items, story))
+
+
+def _origins(items: Sequence[Occurrence], story: Collection[str]) -> Iterator[str]:
+    """A leader's own copy of each no-op that it is seen to send."""
+    messages = (item for item in items if isinstance(item, Transit) and item.id in story)
+    sent = {
+        (one.sender, one.content.indexes[-1])
+        for one in messages
+        if one.kind == "entry" and one.content.indexes and not has_request(one)
+    }
+    for item in items:
+        if (
+            isinstance(item, Change)
+            and item.kind == "saved"
+            and item.indexes
+            and (item.party, item.indexes[-1]) in sent
+        ):
+            yield item.id
 
 
 def _news_in(step: Step) -> Iterator[str]:
@@ -53,7 +65,7 @@ def _news_in(step: Step) -> Iterator[str]:
         if _is_news(item) or _withholds_commit(item, waiting):
             yield item.id
     if step.beat.kind == "lost":  # its caption names them
-        yield from (flight.message.id for flight in step.beat.flights if _is_lost_news(flight))
+        yield from (item.id for item in step.beat.occurrences if _is_lost_news(item))
     if step.is_written:
         yield from (subject.removeprefix("message-") for subject in step.beat.subjects)
 
@@ -78,8 +90,10 @@ def _is_news(item: Occurrence) -> bool:
             )
 
 
-def _is_lost_news(flight: Flight) -> bool:
-    return flight.fate == "lost" and flight.message.kind not in ("heartbeat", "heartbeat-reply")
+def _is_lost_news(item: Occurrence) -> bool:
+    if not isinstance(item, Transit) or item.phase != "lost":
+        return False
+    return item.kind not in ("heartbeat", "heartbeat-reply")
 
 
 def _withholds_commit(item: Occurrence, waiting: Collection[Party]) -> bool:
@@ -161,16 +175,40 @@ def _uncommitted_no_ops(items: Sequence[Occurrence]) -> Iterator[str]:
                 yield from (copy.id for copy in copies)
 
 
-def _earlier_elections(step: Step) -> Iterator[str]:
-    """In a step that joins a series of elections, all but the last."""
-    starts = [change for change in changes_in(step.beat) if change.kind in CAMPAIGNS]
-    if step.is_written or step.beat.kind != "timeout" or len(starts) < 2:
-        return
-    kinds = (*CAMPAIGNS, *VOTING, "campaigned", *ELECTION_MESSAGES)
-    for item in step.beat.occurrences:
-        is_earlier = item.at_ms < starts[-1].at_ms - RIVALRY_MS
-        if is_earlier and isinstance(item, Change | Transit) and item.kind in kinds:
-            yield item.id
+def _reasons_for_rejections(items: Sequence[Occurrence]) -> Iterator[str]:
+    """Each new rejection of entries, and the entry that makes a voter's log newer."""
+    seen: set[Hashable] = set()
+    saves: list[Change] = []
+    for item in items:
+        match item:
+            case Change(kind="saved") if item.indexes:
+                saves.append(item)
+            case Change(kind="elected" | "started"):
+                seen.clear()
+            case Change(kind="has-newer-log"):
+                own = next((one for one in reversed(saves) if one.party == item.party), None)
+                if own:
+                    entry = (own.indexes[-1], own.object)
+                    yield from (one.id for one in saves if (one.indexes[-1], one.object) == entry)
+            case Transit(kind="reject", phase="arrived" | "lost"):
+                if (rejection := (item.link, item.phase, item.content)) not in seen:
+                    seen.add(rejection)
+                    yield item.id
+
+
+def _repairs(items: Sequence[Occurrence]) -> Iterator[str]:
+    """What a member discards, and what it saves after that or a rejection, even if only no-ops."""
+    repairing: set[Party] = set()
+    for item in items:
+        match item:
+            case Change(kind="discarded"):
+                repairing.add(item.party)
+                yield item.id
+            case Transit(kind="reject", phase="sent"):
+                repairing.add(item.sender)
+            case Change(kind="saved") if item.indexes and item.party in repairing:
+                repairing.remove(item.party)
+                yield item.id
 
 
 def _with_causes(
@@ -180,6 +218,8 @@ def _with_causes(
 
     def link(item: Occurrence) -> Occurrence:
         is_end = isinstance(item, Transit) and item.kind in up_to
+        # How a follower learned of the commit before its snapshot is of no interest.
+        is_end |= isinstance(item, Change) and item.kind == "took-snapshot"
         return item._replace(causes=()) if is_end and item.causes else item
 
     return with_causes(list(map(link, items)), news)

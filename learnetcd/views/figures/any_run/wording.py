@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from learnetcd.stepping.labels import fit_label
+from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.labels.entries import is_no_op
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
 from learnetcd.stepping.stage.occurrences import Change, Party, Transit
-from learnetcd.views.figures.any_run.editing import has_request
+from learnetcd.views.figures.any_run.editing import has_request, is_housekeeping
+from learnetcd.views.figures.any_run.excerpt import Excerpt
+from learnetcd.views.figures.whole_scene.bands import Band
 from learnetcd.views.figures.whole_scene.glosses import Gloss
 from learnetcd.views.figures.whole_scene.lanes import Lanes
 from learnetcd.views.figures.whole_scene.shapes import width_of, without_symbol
 from learnetcd.views.figures.whole_scene.thinning import sent_in
 from learnetcd.views.figures.whole_scene.wording import Wording
 
-MAX_SUBJECT_LENGTH = 8
+MAX_SUBJECT_LENGTH = 12
 NOTE_ROOM = 90
 ARROW_ROOM = 72
 """For the entries in a note and on an arrow, in points."""
@@ -27,15 +30,30 @@ class RunWording(Wording):
 
     abbreviates = False
 
-    def __init__(self, beats: Sequence[Beat], lanes: Lanes, *, votes_are_saved: bool) -> None:
+    def __init__(
+        self, beats: Sequence[Beat], bands: Sequence[Band], lanes: Lanes, excerpt: Excerpt
+    ) -> None:
         super().__init__(beats)
-        self.votes_are_saved = votes_are_saved
+        self.votes_are_saved = excerpt.votes_are_saved
+        self.stale.update(excerpt.stale)
         self._names = lanes.names
         self._labels = {label for change in self._changes.values() for label in change.entries}
         self._requests = {
             one.id: one.label for one in sent_in(*beats) if isinstance(one.sender, str)
         }
-        self._subjects = dict(_subjects(beats))
+        marks = [mark for band in bands for mark in band.marks if isinstance(mark, Arrow | Note)]
+        drawn = [self._changes[mark.id] for mark in marks if isinstance(mark, Note)]
+        self._ambiguous = _ambiguous_labels(drawn)
+        self.shows_indexes = (
+            excerpt.starts_at_table
+            or any(member.snapshot_index for member in beats[-1].after.members)
+            or any(mark.kind in ("reject", "has-newer-log") for mark in marks)
+            or bool(self._ambiguous)
+        )
+        """Whether the story depends on the positions of entries."""
+        if excerpt.starts_at_table:
+            self._ambiguous |= self._labels
+        self._subjects = dict(self._find_subjects(beats))
         self._too_late = set(_late_acknowledgments(beats))
 
     def of_arrow(self, arrow: Arrow) -> str:
@@ -46,9 +64,15 @@ class RunWording(Wording):
         return f"{words} (held)" if arrow.ending == "held" else words
 
     def _of_content(self, arrow: Arrow) -> str:
-        if entries := arrow.content.entries:
+        content = arrow.content
+        if entries := content.entries:
             # Only the label tells a promotion from an addition.
-            return self._list(entries if len(entries) > 1 else [arrow.label], ARROW_ROOM)
+            entries = entries if len(entries) > 1 else (arrow.label,)
+            return self._list(self._numbered(entries, content.indexes), ARROW_ROOM)
+        if arrow.kind == "reject" and content.log_index:
+            return f"no match at #{content.log_index}"
+        if content.purpose == "probe":
+            return f"have entry #{content.log_index}?"
         words = super()._of_content(arrow)
         if subject := self._subjects.get(arrow.id):
             return f"{words} {subject}"
@@ -61,13 +85,16 @@ class RunWording(Wording):
         causes = self._changes[note.id].causes
         if note.kind == "no-response" and (ids := [one for one in causes if one in self._requests]):
             return f"{note.short_text} to {self._fit(self._requests[ids[-1]], NOTE_ROOM)}"
+        if note.kind == "took-snapshot":
+            return f"snapshot at #{note.object}"
         return super().of_note(note, beat)
 
     def _of_entries(self, note: Note, change: Change) -> str:
         if not change.entries:
             return super()._of_entries(note, change)
         is_copy = note.kind in ("appended", "saved")
-        entries = self._list(change.entries if is_copy else _named(change.entries), NOTE_ROOM)
+        labels = self._numbered(change.entries, change.indexes)
+        entries = self._list(labels if is_copy else _named(labels), NOTE_ROOM)
         match note.kind:
             case "committed" if is_no_op(change.object) and has_request(change):
                 return f"commits its no-op, and so {entries}"
@@ -82,10 +109,41 @@ class RunWording(Wording):
         yield from super().glosses(mark)
         if mark.kind == "saved" and any(map(is_no_op, self._changes[mark.id].entries)):
             yield Gloss.NO_OP
+        elif mark.kind == "saved" and Label(self._changes[mark.id].object).verb == "txn":
+            yield Gloss.TRANSACTION
+        elif mark.kind == "aborted-transfer":
+            yield Gloss.TRANSFER
         elif mark.kind == "no-response":
             yield Gloss.NO_RESPONSE
         elif mark.id in self._too_late:
             yield Gloss.TOO_LATE
+
+    def _numbered(self, labels: Sequence[str], indexes: range) -> Sequence[str]:
+        """Add their indexes to the entries that look like others, and hide the internal ones."""
+        if self.shows_indexes and len(labels) == len(indexes):
+            labels = [
+                Label(label, f" #{index}") if label in self._ambiguous or is_no_op(label) else label
+                for label, index in zip(labels, indexes, strict=True)
+            ]
+        return [one for one in labels if is_no_op(one) or not is_housekeeping(one)] or labels
+
+    def _find_subjects(self, beats: Sequence[Beat]) -> Iterator[tuple[str, str]]:
+        """The IDs of the messages that report an fsync or a commit, each with that entry."""
+        labels: dict[tuple[str, Party, int], str] = {}
+        for item in (item for beat in beats for item in beat.occurrences):
+            match item:
+                case Change(kind="saved" | "committed") if item.entries:
+                    entries = self._numbered(item.entries, item.indexes)
+                    if item.kind == "committed":
+                        entries = _named(entries)
+                    labels[item.kind, item.party, item.indexes[-1]] = entries[-1]
+                case Transit(phase="sent") if (
+                    item.kind == "ack" or item.content.purpose == "commit"
+                ):
+                    reported = "saved" if item.kind == "ack" else "committed"
+                    label = labels.get((reported, item.sender, item.content.log_index), "")
+                    if len(label) <= MAX_SUBJECT_LENGTH:
+                        yield item.id, label
 
     def _list(self, entries: Sequence[str], room: float) -> str:
         """`no-op, x=1, x=2`. Without room, the no-ops go first, and then the middle."""
@@ -107,20 +165,11 @@ def _named(entries: Sequence[str]) -> Sequence[str]:
     return [label for label in entries if not is_no_op(label)] or entries[-1:]
 
 
-def _subjects(beats: Sequence[Beat]) -> Iterator[tuple[str, str]]:
-    """The IDs of the messages that report an fsync or a commit, each with that entry's label."""
-    labels: dict[tuple[str, Party, int], str] = {}
-    for item in (item for beat in beats for item in beat.occurrences):
-        match item:
-            case Change(kind="saved") if item.entries:
-                labels[item.kind, item.party, item.indexes[-1]] = item.object
-            case Change(kind="committed") if item.entries:
-                labels[item.kind, item.party, item.indexes[-1]] = _named(item.entries)[-1]
-            case Transit(phase="sent") if item.kind == "ack" or item.content.purpose == "commit":
-                reported = "saved" if item.kind == "ack" else "committed"
-                label = labels.get((reported, item.sender, item.content.log_index), "")
-                if len(label) <= MAX_SUBJECT_LENGTH:
-                    yield item.id, label
+def _ambiguous_labels(changes: Sequence[Change]) -> set[str]:
+    """The labels of entries at more than one index, such as a write and its retry."""
+    entries = {pair for one in changes for pair in zip(one.entries, one.indexes, strict=False)}
+    labels = Counter(label for label, _ in entries if not is_housekeeping(label))
+    return {label for label, number in labels.items() if number > 1}
 
 
 def _late_acknowledgments(beats: Sequence[Beat]) -> Iterator[str]:

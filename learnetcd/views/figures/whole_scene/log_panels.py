@@ -126,11 +126,13 @@ def _add_cells(sheet: Sheet, row: LogRow, grid: LogGrid, columns: Mapping[int, P
             sheet.shapes.append(rectangle(box, "none", RULE))
             continue
         words = _fit_entry(sheet, cell, box.width - 2)
-        sheet.shapes.append(_cell(box, LIGHT[term_color(cell.term)], is_marked=cell.is_underlined))
+        sheet.shapes.append(
+            draw_cell(box, LIGHT[term_color(cell.term)], is_marked=cell.is_underlined)
+        )
         sheet.shapes.append(text((box.x, box.y), words))
         if cell.is_underlined:
             meaning = dict(grid.legend)[UNDERLINE] if grid.is_table else KNOWN_COMMITTED
-            sheet.key[meaning] = _cell(SAMPLE, WHITE, is_marked=True)
+            sheet.key[meaning] = draw_cell(SAMPLE, WHITE, is_marked=True)
 
 
 def _fit_entry(sheet: Sheet, cell: LogCell, room: float) -> str:
@@ -146,7 +148,8 @@ def _fit_entry(sheet: Sheet, cell: LogCell, room: float) -> str:
     return words
 
 
-def _cell(box: PixelBox, fill: str, *, is_marked: bool) -> Markup:
+def draw_cell(box: PixelBox, fill: str, *, is_marked: bool) -> Markup:
+    """The box of an entry."""
     return (
         rectangle(box, fill, COMMITTED, stroke_width=1.5)
         if is_marked
@@ -221,20 +224,16 @@ def logs_differ(frame: Frame) -> bool:
     return any(log != logs[0] for log in logs)
 
 
-def add_logs(
-    sheet: Sheet, when: str, frame: Frame, lanes: Lanes, limit: int = MAX_FINAL_ENTRIES
-) -> None:
+def add_logs(sheet: Sheet, when: str, frame: Frame, lanes: Lanes) -> None:
     """Draw the end of each log in its member's lane, without the no-ops."""
     indexes = sorted({index for log in _logs_without_no_ops(frame) for index in log})
     if not indexes:
         return
-    is_whole = len(indexes) <= limit and frame.first_index <= 1
+    is_whole = len(indexes) <= MAX_FINAL_ENTRIES and frame.first_index <= 1
     title = f"The {'logs' if is_whole else 'newest entries'} {when}"
     sheet.shapes.append(text((CAPTION_LEFT, sheet.y + 6), title, DIM, anchor="start"))
-    has_forgotten = any(member.marked_index > member.commit_index for member in frame.members)
-    meaning = ONCE_KNOWN if has_forgotten else KNOWN_COMMITTED
-    sheet.key[meaning] = _cell(SAMPLE, WHITE, is_marked=True)
-    for index in indexes[-limit:]:
+    explain_commit_marks(sheet, frame)
+    for index in indexes[-MAX_FINAL_ENTRIES:]:
         for member in frame.members:
             if tile := member.tile_at(index):
                 box = PixelBox(
@@ -243,7 +242,14 @@ def add_logs(
                 words = _short_command(tile.text)
                 if width_of(words, SMALL_SIZE) > lanes.width:
                     words = fit_label(tile.text, box.width, frame.labels, width_of)
-                sheet.shapes.append(_cell(box, WHITE, is_marked=tile.state == "committed"))
+                sheet.shapes.append(draw_cell(box, WHITE, is_marked=tile.state == "committed"))
                 sheet.shapes.append(text((box.x, box.y), words, size=SMALL_SIZE))
                 sheet.glosses.update(entry_glosses(tile.text))
         sheet.y += ROW_HEIGHT
+
+
+def explain_commit_marks(sheet: Sheet, frame: Frame) -> None:
+    """Add the marked box of an entry to the key."""
+    has_forgotten = any(member.marked_index > member.commit_index for member in frame.members)
+    meaning = ONCE_KNOWN if has_forgotten else KNOWN_COMMITTED
+    sheet.key[meaning] = draw_cell(SAMPLE, WHITE, is_marked=True)

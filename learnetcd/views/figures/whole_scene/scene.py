@@ -82,7 +82,11 @@ def _draw_bands(beats: Sequence[Beat], bands: Sequence[Band], order: Sequence[in
     sheet = Sheet(margin=146 if sum(shares.values()) < 4 else 120)
     lanes = Lanes(sheet, shares, end)
     diagram = Diagram(sheet, lanes, Wording(beats), dict(slanted_arrows(bands)), end)
-    diagram.add_head(beats[0].after)
+    start = beats[0].after
+    diagram.add_head(start)
+    if lanes.has_clients or logs_differ(start):
+        add_logs(sheet, "at the start", start, lanes)
+    diagram.start_lifelines(start)
     for previous, band in zip(beats, bands, strict=False):
         diagram.add_band(band, previous)
     lanes.add_roles(end)

@@ -1,0 +1,28 @@
+"""Drafts: enough of a beat to decide whether to draw it. Its frames and caption cost far more."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import NamedTuple
+
+from learnetcd.stepping.stage.model import Client
+from learnetcd.stepping.stage.occurrences import Occurrence
+from learnetcd.views.figures.whole_scene.sheet import Step
+
+
+class Draft(NamedTuple):
+    """A beat that may never be built."""
+
+    kind: str
+    occurrences: Sequence[Occurrence]
+    clients: Sequence[Client]
+    """They include the requests that end in it."""
+    build: Callable[[], Step]
+    is_news: bool = False
+    """Whether it is drawn whatever its occurrences are, like a disk that becomes slow."""
+
+
+SKIMMED = "skimmed"
+"""The kind of a draft for many steps that repeat those before them."""
+OMITTED = "omitted"
+"""The kind of a draft in the middle of a run that is too long even when it is folded."""

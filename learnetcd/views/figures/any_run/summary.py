@@ -1,0 +1,103 @@
+"""The one step that stands for many beats, and counts their requests and timeouts."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from learnetcd.stepping.labels import Label, fit_label
+from learnetcd.stepping.stage import Frame
+from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS
+from learnetcd.stepping.stage.frames.clients import NOT_FOUND
+from learnetcd.util.text import count
+from learnetcd.views.figures.any_run.draft import Draft
+from learnetcd.views.figures.any_run.repetition import Exchange, is_notification, timeouts_in
+from learnetcd.views.figures.whole_scene.sheet import Fold, Step
+
+MAX_LISTED_REQUESTS = 4
+MAX_REQUEST_LENGTH = 36
+NOUNS = {
+    "put": "write",
+    "get": "read",
+    "delete": "deletion",
+    "txn": "transaction",
+    "keep alive": "renewal",
+}
+PREDICATES = {
+    "ok": ("succeeds", "succeed"),
+    "missing": ("finds no key", "find no key"),
+    "stale": ("is stale", "are stale"),
+    "failed": ("fails", "fail"),
+    "unknown": ("gets no response", "get no response"),
+}
+SENT = ("is sent", "are sent")
+
+
+def summarize(
+    drafts: Sequence[Draft], fold: range, exchanges: Sequence[Exchange], *, repeats: bool
+) -> Step:
+    """Join the drafts at some positions. Only the first and the last are built."""
+    folded = drafts[fold.start : fold.stop]
+    first = folded[0].build().beat
+    last = folded[-1].build()
+    occurrences = tuple(item for draft in folded for item in draft.occurrences)
+    own = [one for one in exchanges if one.first in fold or one.last in fold]
+    caption = " ".join([*_count_requests(own, fold), *_count_others(folded, last.beat.after)])
+    summary = _list_requests(own, fold) or "and so on"
+    if not repeats:
+        caption = "The middle of this long run is left out."
+        summary = "left out"
+    elapsed_ms = last.beat.after.now_ms - first.before.now_ms
+    if elapsed_ms >= MIN_WAIT_MS:
+        summary += f" ({elapsed_ms / 1000:.1f} s in all)"
+    beat = replace(
+        last.beat,
+        kind="fold",
+        caption=caption,
+        first=first.first,
+        before=first.before,
+        occurrences=occurrences,
+    )
+    return Step(
+        last.number, beat, is_written=False, fold=Fold(summary, beat.last, beat.after.now_ms)
+    )
+
+
+def _count_requests(exchanges: Sequence[Exchange], fold: range) -> Iterator[str]:
+    counts: Counter[tuple[str, tuple[str, str]]] = Counter()
+    for one in exchanges:
+        outcome = "missing" if one.state == "ok" and one.result is NOT_FOUND else one.state
+        predicates = PREDICATES.get(outcome, SENT) if one.last in fold else SENT
+        counts[NOUNS.get(Label(one.request.label).verb, "request"), predicates] += 1
+    for (noun, (singular, plural)), number in counts.items():
+        yield f"{count(number, f'more {noun}')} {singular if number == 1 else plural}."
+
+
+def _count_others(drafts: Sequence[Draft], end: Frame) -> Iterator[str]:
+    if events := sum(is_notification(item) for draft in drafts for item in draft.occurrences):
+        yield f"Watchers get {count(events, 'more notification')}."
+    timeouts = Counter(change.party for draft in drafts for change in timeouts_in(draft))
+    for member in end.members:
+        if number := timeouts[member.id]:
+            times = count(number, "more time")
+            yield f"{member.name} times out {times}, and is in term {member.term}."
+    if timeouts:
+        yield "Nobody is elected."
+
+
+def _list_requests(exchanges: Sequence[Exchange], fold: range) -> str:
+    """`put x=2 … put x=50`, or all of a few."""
+
+    def describe(exchange: Exchange) -> str:
+        label = Label(exchange.request.label).without_options
+        if label.verb == "get" and exchange.result and exchange.last in fold:
+            label = Label(label, " (", exchange.result, ")")
+        return fit_label(label, MAX_REQUEST_LENGTH)
+
+    listed = list(map(describe, exchanges))
+    if len(set(listed)) == 1:
+        return f"{listed[0]}, {count(len(listed), 'time')}"
+    if len(listed) > MAX_LISTED_REQUESTS:
+        return f"{listed[0]} … {listed[-1]}"
+    return ", ".join(listed)
