@@ -79,7 +79,7 @@ def test_no_log_has_an_entry_while_its_broadcast_is_still_on_the_way():
 def test_a_write_reads_from_top_to_bottom():
     rows = rows_of(played(7, "put S2 x=1", 2), (100, 30))
     order = positions(rows, "─ put x=1 ─", "─ x=1 ─", "saves x=1", "─ ack x=1 ─", "✓ commits x=1")
-    order += positions(rows, "sent, not yet delivered", "╌ ack x=1 ╌", " log ", "copies of x=1")
+    order += positions(rows, "sent, not yet delivered", "╌ ack x=1 ╌", " Logs ", "copies of x=1")
     assert order == sorted(set(order))
 
 
@@ -95,7 +95,7 @@ def test_only_the_captions_evidence_is_filled():
 
 
 def test_rows_fade_with_their_age():
-    spans = [span for line in lines_of(played(5), (80, 30)) for span in line.spans]
+    spans = [span for line in lines_of(played(4, "put S2 x=1"), (80, 30)) for span in line.spans]
     styles = {span.text.strip(): span.style for span in spans}
     assert [styles["times out: term 1"], styles["★ elected"]] == ["faint", "past"]
 
@@ -214,7 +214,7 @@ def test_the_meter_shows_the_responses_that_are_on_their_way():
 def test_every_member_and_its_log_is_visible_at_80_by_24(members):
     rows = rows_of(played("elect S1", "put S1 x=1", "settle", members=members))
     assert (rows[1].count("leader"), rows[1].count("foll")) == (1, members - 1)
-    assert sum(bool(re.match(r" S\d.* t1 ", row)) for row in rows) == members
+    assert sum(bool(re.match(r"│ S\d.* t1 ", row)) for row in rows) == members
 
 
 @pytest.mark.parametrize("members", [3, 7])
@@ -250,8 +250,8 @@ def is_selection(span, target):
 
 
 def test_the_history_fills_a_tall_screen_and_scrolls_to_its_start():
-    stage = played(7, *["put S2 x=1", 4] * 6)
-    assert all(row.strip(" │┃") for row in rows_of(stage, (200, 50))[:40])
+    stage = played(7, *["put S2 x=1", 3] * 6)
+    assert all(row.strip(" │┃") for row in rows_of(stage, (200, 50))[:38])
     assert "times out" in rows_of(stage, scrolled=1000)[CARD_ROWS + 1]
 
 
@@ -269,7 +269,7 @@ def test_figure_7_fits():
     controller.do("logs", table)
     stage = controller.stage
     stage.show("raft")
-    last_log = next(row for row in rows_of(stage) if row.startswith(" S7 "))
+    last_log = next(row for row in rows_of(stage) if row.startswith("│ S7 "))
     assert "".join(re.findall(r"t(\d)", last_log)).endswith("122233333")
 
 
@@ -348,7 +348,7 @@ def test_lines_measure_and_cut_text_by_columns():
 
 def test_a_short_entry_leaves_its_room_to_a_long_one():
     rows = rows_of(played(7, "put S2 /services/web/node1=10.0.0.1:8080", 2))
-    logs = rows[positions(rows, " log ")[0] + 1 :][:3]
+    logs = rows[positions(rows, " Logs ")[0] + 1 :][:3]
     assert all("no-op ✓" in row and "/services/web/node1=10.0.0.1:8080" in row for row in logs)
 
 
@@ -413,9 +413,9 @@ def test_a_selected_heartbeat_of_a_round_has_one_label(width):
 
 
 def test_a_member_that_has_forgotten_its_commit_index_has_no_check_marks():
-    rows = rows_of(played(7, "crash S1", "restart S1"), (120, 34))
-    (row,) = (row for row in rows if row.startswith(" S1 "))
-    assert re.search(r"no-op +0", row)
+    rows = rows_of(played(7, "crash S1", "restart S1"), (120, 34), selected_member=1)
+    (row,) = (row for row in rows if row.startswith("│ S1 "))
+    assert re.search(r"no-op +│ +0", row)
 
 
 def test_healing_a_sound_network_draws_nothing():
@@ -428,7 +428,7 @@ def test_the_tiny_edition_names_overlapping_requests_and_counts_their_entries():
     for value in "12":
         run.perform(Command("put", "S1", key="x", value=value))
     play_until(run, "Only heartbeats")
-    text = "\n".join(rows_of(run, (160, 90)))
+    text = "\n".join(rows_of(run, (160, 120), scrolled=1000))
     assert "(to put x=1)" in text
     assert "─ entries 2–3 ─" in text
     assert "busy: queues it" in text
@@ -455,7 +455,7 @@ def test_the_timeline_does_not_announce_a_leader_in_the_middle_of_its_beat():
         stage.session.forward()
         state = Player(stage).state()
         role = state.view.beat.after.members[2].role
-        _, labels = draw_timeline(state, 200, 2)
+        (labels,) = draw_timeline(state, 200, 1)
         assert (" S3 leads " in labels.text) == (role == "leader")
 
 
@@ -463,6 +463,6 @@ def test_rows_that_the_user_scrolls_back_to_are_not_faint():
     def faint_text(lines):
         return [span.text for line in lines for span in line.spans if "faint" in span.style]
 
-    stage = played(7, *["put S2 x=1", 4] * 3)
+    stage = played(7, *["put S2 x=1", 3] * 3)
     assert faint_text(lines_of(stage, (80, 40)))
     assert faint_text(lines_of(stage, scrolled=1000)) == []

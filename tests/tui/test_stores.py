@@ -14,8 +14,7 @@ COMMIT = ("right",) * 4
 def test_a_follower_is_behind_until_it_learns_of_the_commit():
     screen = screen_after(new_app(), *ELECTION, *PUT, *COMMIT, *PUT, *COMMIT[:3], size=SMALL)
     assert re.search(r"S1 .* x=2 +│ x=1 \(behind\)", screen)
-    assert re.search(r"S2 .* x=2 ✓ +│ x=2 *\n", screen)
-    assert "the stores of S1 and S3 are missing x=2" in screen
+    assert re.search(r"S2 .* x=2 ✓ +│ x=2 +│", screen)
 
 
 def test_the_card_and_why_say_that_a_write_is_lost_long_after_it_was():
@@ -24,19 +23,23 @@ def test_the_card_and_why_say_that_a_write_is_lost_long_after_it_was():
     assert "S1 forwarded it to S2, which was down" in screen
 
 
-def test_the_row_above_the_logs_says_why_a_store_lags_behind_its_log():
-    assert "x=1 is committed, but in no store yet" in screen_after(
+def test_the_second_line_says_why_a_store_lags_behind_its_log():
+    assert "No member has applied x=1" in screen_after(
         new_app(), *ELECTION, *PUT, *COMMIT[:2], size=SMALL
     )
-    screen = screen_after(new_app(), *ELECTION, *PUT, *COMMIT, "KU", "right", size=SMALL)
-    assert "S2 restarted, and must relearn what is committed" in screen
+
+
+def test_a_v2_listing_has_its_keys_on_the_card():
+    lines = ("export ETCDCTL_API=2", "etcdctl set /dir/k hello", "etcdctl ls --quorum /dir")
+    app = new_app()
+    screen_after(app, *ELECTION, "$", *(key for line in lines for key in (line, "enter")))
+    assert app.controller.stage.view().beat.after.clients[-1].response == "/dir/k"
 
 
 def test_the_tally_names_the_copies_whose_acknowledgments_are_lost():
     stage = stage_after("elect S2", "cut 1>2 3>2", "put S2 x=1", "run 200 ms")
     frame = stage.view().beat.after
     assert "S1 S3 (no ack yet)   1 of 3" in draw_meter(frame.tally[0], frame, 80).text
-    assert frame.remarks[0] == "S2 has counted too few acks for x=1"
 
 
 def test_an_older_request_leaves_the_card_while_a_new_one_is_sent():
@@ -50,8 +53,8 @@ def test_an_older_request_leaves_the_card_while_a_new_one_is_sent():
 def test_a_retry_is_not_taken_for_the_lost_write():
     screen = screen_after(new_app(), *ELECTION, "K", *PUT, *COMMIT, *PUT, size=SMALL)
     card = [row[:15].strip() for row in screen.splitlines()[1:5]]
-    assert card == ["You", "put x=2", "waiting… (+1)", "for a majority"]
-    assert "also waiting: 1 lost request" in screen
+    assert card == ["You", "put x=2", "waiting…", "for a majority"]
+    assert "lost" not in screen
 
 
 def test_a_repeated_acknowledgment_appears_only_for_a_user_who_selects_a_row():

@@ -57,7 +57,8 @@ OUTDATED_LEADER = Need(
 )
 COMMIT = Need(
     ("for its commit", "commit"),
-    "The member that appended it no longer leads, so another will commit or overwrite it.",
+    "The member that appended it no longer leads. Another will overwrite it, or commit it along "
+    "with an entry of its own term (Raft §5.4.2).",
     remark="is from an earlier term, and depends on the new leader",
 )
 FORWARD = Need(

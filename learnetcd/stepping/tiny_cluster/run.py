@@ -144,6 +144,7 @@ class TinyRun(Run):
             stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self.beats()),
             can_go_back=self.number > 0,
             at_end=self.number == len(self.moments) - 1,
+            is_own=True,
         )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:

@@ -10,7 +10,6 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage import Beat, Member, StageView
 from learnetcd.stepping.stage.reasons import restarts
-from learnetcd.stepping.stage.sentence import Sentence
 
 ATTACH_KEY = "A lease deletes its keys when it expires. To give it one, type /attach."
 
@@ -35,11 +34,8 @@ def tiny_remark_on(beat: Beat) -> str:
 
 
 def with_remark(view: StageView, remark: str) -> StageView:
-    """Add a remark to the caption, for a player that has no line below it."""
-    if not remark:
-        return view
-    caption = Sentence(view.beat.caption, " ", remark.replace("\n", " "))
-    return replace(view, beat=replace(view.beat, caption=caption))
+    """Put a remark on the line below the caption."""
+    return replace(view, beat=replace(view.beat, aside=remark)) if remark else view
 
 
 def _restarted_member(beat: Beat) -> Member | None:

@@ -26,7 +26,7 @@ from learnetcd.views.widgets.controls.pane import DIAGRAM, Pane
 from learnetcd.views.widgets.controls.picker import Choice, Picker
 from learnetcd.views.widgets.controls.run_clicks import perform_click
 from learnetcd.views.widgets.stage_bridge import PRELOADED_BEATS, parse_click_target
-from learnetcd.views.widgets.stage_script import beat_to_json, stops_to_json
+from learnetcd.views.widgets.stage_script import beats_to_json, stops_to_json
 
 IMPOSSIBLE = "That is not possible at this step."
 
@@ -36,7 +36,8 @@ class RunBridge:
 
     def __init__(self, run: Run) -> None:
         self._run = run
-        self._pane = Pane("code")  # such a run is about its code
+        # A new run is for stepping through its code. A program's result is in the logs.
+        self._pane = Pane("" if run.view().beat.after.last_index else "code")
         self.controller = RunController(run)
         self._picker: Picker | None = None
         self.notice = ""
@@ -168,8 +169,9 @@ class RunBridge:
             "number": view.number,
             "first": first,
             "counts_from": 0,
-            "beats": [beat_to_json(beat) for beat in beats],
+            "beats": beats_to_json(run, view, first, beats),
             "is_live": False,
+            "is_own": view.is_own,
             "is_tiny": True,
             "goes_back_by_call": self.controller.walk.is_active,
             "interactive": True,

@@ -13,6 +13,7 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.frames import frame_from_view
+from learnetcd.stepping.stage.labeling.remarks import remark_after
 from tests.renderers import still_words
 from tests.stepping.stage.claims.reader import Reader
 
@@ -65,26 +66,27 @@ def check_need(client, need, world):
         assert terms[words.split()[-1]] < max(terms.values())
 
 
-def check_remark(remark, frame, world):
+def check_remark(remark, world):
     """Return its kind, if it claims something about a write."""
     committed = {entry_label(entry): entry.index for entry in committed_entries(world)}
     applied = {one: world.member(one).applied_index for one in world.alive_ids}
-    if match := re.fullmatch(r"(.*) missing (.*)", remark):
-        behind = [row.member for row in frame.stores.rows if row.state == "behind"]
-        assert re.findall(r"S(\d)", match[1]) == [str(member) for member in behind]
-        assert all(applied[member] < committed[match[2]] for member in behind)
-        return "not applied"
-    if match := re.fullmatch(r"(.*) is committed, but in no store yet", remark):
+    if match := re.fullmatch(r"No member has applied (.*) to its store yet\.", remark):
         assert max(applied.values()) < committed[match[1]]
         return "in no store"
-    if match := re.fullmatch(r"(.*) can commit only with an entry of a later term", remark):
-        assert match[1] not in committed
-        return "inherited"
-    if match := re.fullmatch(r"put (.*) is committed, but S(.) has yet to learn that", remark):
+    if match := re.search(r"put (.*) is committed, but S(.) has yet to learn that", remark):
         assert world.member(int(match[2])).raft.log.commit_index < committed[match[1]]
-    if match := re.fullmatch(r"S(.) has counted too few acks for (.*)", remark):
-        assert match[2] not in committed
-        assert world.member(int(match[1])).raft.role.name == "leader"
+    if match := re.match(r"At (.*), (.*=.*) is in memory", remark):
+        logs = {one: world.member(one).raft.log for one in world.alive_ids}
+        holders = [
+            f"S{one}"
+            for one, log in logs.items()
+            for index in range(log.durable_index + 1, log.last_index + 1)
+            if entry_label(log.entry(index)) == match[2]
+        ]
+        assert re.findall(r"S\d", match[1]) == holders
+        return "in memory"
+    if match := re.match(r"At .*, (.*=.*) conflicts", remark):
+        assert match[1] not in committed
     return None
 
 
@@ -106,7 +108,7 @@ def check_run(seed):
             check_stores(frame, world, furthest)
             check_changes_are_told(beat)
             seen.update(row.state for row in frame.stores.rows)
-            seen.update(check_remark(remark, frame, world) for remark in frame.remarks)
+            seen[check_remark(remark_after(beat), world)] += 1
         for client in frame.clients:
             if need := frame.need_of(client):
                 check_need(client, need, world)
@@ -137,7 +139,7 @@ def repair(reader):
 def test_the_stores_and_needs_of_random_runs_are_true():
     seen = sum(map(check_run, (1, 5, 7, 9, 10, 12, 13, 20)), Counter())
     assert {"behind", "erased", "(request lost)", "for a leader", "for a majority"} <= set(seen)
-    assert {"not applied", "in no store", "inherited"} <= set(seen)
+    assert {"in no store", "in memory"} <= set(seen)
 
 
 def stage_after(*commands):
@@ -162,7 +164,7 @@ def test_a_large_store_shows_the_key_that_differs():
     stage = stage_after(*puts, "run 200 ms", "cut 1|23", "put S2 k7=2", "run 200 ms")
     stores = stage.view().beat.after.stores
     assert stores.cells_at(0) == ["k7=1", "k7=2", "k7=2"]
-    assert stores.headings[1] == "store (+40 keys)"
+    assert stores.headings[1] == "Stores (+40 keys)"
 
 
 def test_check_marks_survive_a_crash_but_not_the_restart():
@@ -180,10 +182,7 @@ def test_a_write_that_is_forwarded_to_a_crashed_leader_is_reported_as_lost():
     beat = stage.next().beat
     assert beat.caption.startswith("S1 forwarded x=2 to S2, which is down. Nobody resends it")
     assert "waiting… (request lost)" in still_words(beat)
-    assert beat.after.remarks == (
-        "put x=2 was forwarded to S2 while it was down",
-        "its client is not told",
-    )
+    assert remark_after(beat) == ""  # it would repeat the caption
     timeout = next(beat for _ in range(20) if (beat := stage.next().beat).kind == "response")
     assert "S1 forwarded it to S2, which was down" in timeout.why
 

@@ -27,7 +27,6 @@ STORY = (
 
 OMISSIONS = {
     "Member.heartbeat_ms": "A tiny leader has no heartbeat timer: it sends on every tick.",
-    "Member.inbox": "A full member handles each input at once, even during an fsync.",
 }
 
 

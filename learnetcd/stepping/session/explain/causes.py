@@ -24,7 +24,7 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.tracing.elections import ElectionTimerDrawn
 from learnetcd.etcd.tracing.replication import HeartbeatHeard
 from learnetcd.etcd.tracing.storage import LogWritten
-from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuilder, result_text
+from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuilder, describe_result
 from learnetcd.stepping.session.build_views.narration import TimelineNarrator
 from learnetcd.stepping.session.build_views.request_outcomes import RequestOutcomes, is_read
 from learnetcd.stepping.session.explain.past import LOOKBACK_STEPS
@@ -163,7 +163,7 @@ def explain_client(timeline: Timeline, narrator: TimelineNarrator, request_id: i
     if record.answer.outcome is Outcome.WAITING:
         return _explain_watcher(outcomes.truth, record, subject)
     outcome = outcome_text(record.outcome)
-    result = result_text(record)
+    result = describe_result(record)
     summary = outcome if result == outcome else f"{outcome}, {result}"
     title = f"{subject} returned: {summary}."
     lines = (*_explain_response(narrator, record), *_explain_timeout(timeline, record), *reality)
@@ -206,7 +206,7 @@ def _explain_watcher(truth: GroundTruth, record: ClientRecord, subject: str) -> 
     else:
         lost = f"watches are not replicated, so this one is lost if {name} crashes"
         lines.append((" ", lost, "etcd v2: wait=true"))
-    events = result_text(record) if record.notices else "no events"
+    events = describe_result(record) if record.notices else "no events"
     status = outcome_text(record.outcome)
     return Explanation(f"{subject} has received {events}. Status: {status}.", tuple(lines))
 

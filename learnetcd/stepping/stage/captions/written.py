@@ -143,3 +143,8 @@ def _is_instant(event: BeatText, text: str) -> bool:
 def names_topic(caption: str, topic: str) -> bool:
     """Whether an author's caption has one of the words for a topic."""
     return bool(re.search(rf"\b({WORDS[topic]})", caption, re.IGNORECASE))
+
+
+def names_index(caption: str) -> bool:
+    """Whether an author's caption is about the commit, match or next index."""
+    return bool(re.search(r"(commit|match|next)[ _]?index", caption, re.IGNORECASE))

@@ -104,6 +104,11 @@ class DiagramRow(NamedTuple):
     waited_ms: int = 0
 
     @property
+    def arrows(self) -> list[Arrow]:
+        """Its messages."""
+        return [mark for mark in self.marks if isinstance(mark, Arrow)]
+
+    @property
     def delay(self) -> str:
         """Why its arrows are late. They share a row only if they share that."""
-        return next((mark.delay for mark in self.marks if isinstance(mark, Arrow)), "")
+        return next((arrow.delay for arrow in self.arrows), "")

@@ -25,8 +25,8 @@ from learnetcd.stepping.labels.requests import request_label
 from learnetcd.stepping.labels.responses import event_labels, range_response_label
 from learnetcd.stepping.session.build_views.cluster_view import (
     MAX_VISIBLE_EVENTS,
+    describe_result,
     requested_revision,
-    result_text,
 )
 from learnetcd.stepping.session.stale_reads import missed_change
 from learnetcd.stepping.session.views import ClientView
@@ -115,12 +115,12 @@ def _short_response(record: ClientRecord, verb: str) -> str:
     if isinstance(answer, V3MemberResponse) and isinstance(answer.response, RangeResponse):
         return _read_result(record, answer.response, verb)
     if state != "ok":
-        return result_text(record)
+        return describe_result(record)
     has_content = verb == "get" or record.notices or isinstance(answer, V3MemberResponse)
     # The revision in the response to a compaction is not the one that was compacted.
     if not has_content or verb in ("put", "compact"):
         return OK
-    return value_label(result_text(record))
+    return value_label(describe_result(record))
 
 
 def _read_result(record: ClientRecord, response: RangeResponse, verb: str) -> str:

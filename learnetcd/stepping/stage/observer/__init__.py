@@ -2,5 +2,5 @@
 
 A scene shows neither, unless it has `stores: shown`: its author chooses what to reveal, and when.
 
-Modules, in reading order: `stores`, `needs`, `frames`, `captions`, `entry_names`, `side_messages`.
+Modules, in reading order: `stores`, `needs`, `frames`, `captions`, `entry_names`.
 """

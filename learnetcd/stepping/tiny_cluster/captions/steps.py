@@ -66,8 +66,9 @@ def describe(step: Step, groups: Sequence[Sequence[str]]) -> Words:
     match step.cause:
         case "start":
             return Words(
-                "Three members start. Each runs this loop, and waits for an input.",
-                "An input is a tick of the clock, a peer's message or a client's command.",
+                "Three members start. The first timer to run out starts an election.",
+                "Each runs one loop, which waits for an input: a tick of the clock, a peer's "
+                "message or a client's command.",
             )
         case "idle":
             return _idle(step)

@@ -5,7 +5,7 @@
 import { mix } from "./geometry.js";
 import { foldText, headingOf, lastCompacted } from "./log_columns.js";
 import { roleOf } from "./members.js";
-import { CHANGE_MS, find, frameOf, LAND_MS, progress } from "./schedule.js";
+import { CHANGE_MS, find, frameOf, LAND_MS, nameOf, progress } from "./schedule.js";
 import { cross, fitted, group, place, rectangle, shape, text } from "./shapes.js";
 import { fitLines, widthOf } from "./typesetting.js";
 
@@ -38,10 +38,25 @@ export function logs(moment, allColumns) {
     ]);
   });
   return [
-    text(left + 14, top - 11, "log", "dim"),
+    text(left + 15, top - 11, "Logs", "strong"),
     ...columns.map((column) => text(column.x, top - 11, headingOf(column), "dim")),
     ...rows,
   ];
+}
+
+/** The border of the logs and the stores, with a member's commit, match and next indexes at its foot.
+ * @type {(moment: Moment, id: number, indexes?: string) => Shape[]} */
+export function logsPanel(moment, id, indexes) {
+  const { layout } = moment;
+  const { left, top, row } = layout.logs;
+  const width = layout.logs.width + layout.storesWidth;
+  const rows = row * layout.ids.length;
+  const footer = indexes ? layout.footer : 0;
+  const box = { x: left - 6, y: top - 24, width: width + 11, height: rows + footer + 27 };
+  const border = shape("rect", { class: "logs-panel", rx: 9, ...box });
+  if (!footer) return [border];
+  const words = `${nameOf(frameOf(moment), id)}: ${indexes}`;
+  return [border, text(left + width / 2, top + rows + footer / 2, words, "indexes")];
 }
 
 /** One member's log. @type {(moment: Moment, id: number, columns: Column[], y: number) => Shape[]} */
@@ -191,7 +206,12 @@ function wideFace(entry, { width, height }, beat) {
       return text(x, y, words, isShort && !isLong ? `${look} short` : look);
     }),
     hasBand && termBand(entry, band, isBandBelow ? term : String(entry.term)),
-    badge(entry, corner),
+    // On a flat tile, a badge of the usual size would cover the value.
+    hasTwoLines
+      ? badge(entry, corner)
+      : shape("g", { transform: place({ x: width / 2 - 2, y: 2 - height / 2 }, 0.7) }, [
+          badge(entry, { x: 0, y: 0 }),
+        ]),
   ];
 }
 

@@ -32,8 +32,8 @@ const INWARD_FIRST = [0, -16, 16, -32, 32, 46, 62, -46, -62];
 /** @typedef {Box & {copies?: number, remark?: Box}} Place Identical messages share one place. */
 
 /** A flight can span several hops, so this moment has the frames of the whole beat.
- * @type {(moment: Moment, schedule: Schedule, hidden: string[]) => Shape[]} */
-export function messages(moment, { flights, settled }, hidden) {
+ * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
+export function messages(moment, { flights, settled }) {
   const { beat, layout, time } = moment;
   const [before, after] = [beat.ready, beat.after].map((frame) => restingPlaces(frame, layout, beat));
   const unfinished = flights.filter(({ moves }) => moves.some(({ until }) => time < until));
@@ -42,7 +42,7 @@ export function messages(moment, { flights, settled }, hidden) {
   /** @type {Set<Place>} */
   const filled = new Set();
   const resting = visible(beat.after).flatMap((message) => {
-    if (hidden.includes(message.id) || (time < settled && !flown.has(message.id))) return [];
+    if (time < settled && !flown.has(message.id)) return [];
     const box = after.get(message.id) ?? (message.position !== 1 && before.get(message.id));
     if (!box || moving.has(message.id)) return [];
     const fate = beat.after.lost?.includes(message) ? "stopped" : "resting";
@@ -55,7 +55,6 @@ export function messages(moment, { flights, settled }, hidden) {
     return [token(moment, message, box, 1, fate), ...notes];
   });
   const flying = unfinished.flatMap(({ message, moves, fate, start, end }) => {
-    if (hidden.includes(message.id)) return [];
     const origin = before.get(message.id);
     // What the caption says is sent appears with the caption.
     if (time < Math.min(moves[0].from, settled) && !origin) return [];

@@ -39,7 +39,7 @@ export class Race {
   get shown() {
     const { caption } = this.#plan;
     const after = { ...this.#schedule.hops[this.#hop].frames.ready, now_ms: this.nowMs };
-    const text = { caption, sentence: [caption], why: "", citation: "" };
+    const text = { caption, sentence: [caption], aside: "", why: "", citation: "" };
     return { ...this.beat, ...text, last: this.beat.first - 1, after, subjects: [], code: undefined };
   }
 

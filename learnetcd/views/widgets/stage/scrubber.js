@@ -22,7 +22,7 @@ export class Scrubber {
    * @param {number} number The current beat.
    * @param {number} seen The furthest beat that has been shown.
    */
-  show({ stops, is_live, counts_from = 1 }, number, seen) {
+  show({ stops, is_live, is_own, counts_from = 1 }, number, seen) {
     const last = stops.length - 1;
     /** @param {number} index */
     const percent = (index) => `${(100 * index) / (last || 1)}%`;
@@ -32,7 +32,11 @@ export class Scrubber {
     this.#count.textContent = `${number + counts_from} of ${last + counts_from}`;
     this.#slider.ariaValueText = this.#count.textContent;
     this.element.style.setProperty("--done", percent(number));
-    const marked = stops.flatMap(({ label }, index) => (label ? [{ label, index }] : []));
+    // In the user's own run, routine labels would crowd out those of the actions.
+    const routine = is_own ? ["commit", "timeout"] : [];
+    const marked = stops.flatMap(({ label, kind = "" }, index) =>
+      label && !routine.includes(kind) ? [{ label, index }] : [],
+    );
     // Otherwise "healed" could be the last word on a network that is partitioned again.
     const network = stops.findLastIndex(
       ({ kind }, index) => index <= number && (kind === "partition" || kind === "heal"),

@@ -185,10 +185,19 @@ def check_pending_rows(state, expect):
     beat = state.view.beat
     pending = state.history.diagram(5).pending
     visible = Viewport(state, 5)._pending[1:]
-    earlier = [row for row in visible if row.step < beat.first and not is_subject(row, beat)]
+    earlier = [row for row in visible if not (is_new(row, beat) or is_subject(row, beat))]
     if earlier:
-        own = [row for row in pending if row.step >= beat.first]
-        expect("this step is hidden last", all(row in visible for row in own), beat.caption)
+        own = links_in(row for row in pending if is_new(row, beat))
+        expect("this step is hidden last", own <= links_in(visible), beat.caption)
+
+
+def links_in(rows):
+    """The messages of a link can share an arrow."""
+    return {(arrow.sender, arrow.receiver) for row in rows for arrow in row.arrows}
+
+
+def is_new(row, beat):
+    return any(arrow.step >= beat.first for arrow in row.arrows)
 
 
 def is_subject(row, beat):

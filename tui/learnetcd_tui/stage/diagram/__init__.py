@@ -10,5 +10,5 @@
        │               ●╌╌╌╌╌ ack ╌╌╌╌▷     ┃
 
 What the rows say comes from `learnetcd.stepping.stage.diagram`. Modules, in reading order: `lanes`,
-`cards`, `arrows`, `row`, `drawing`.
+`cards`, `arrows`, `row`, `pending`, `drawing`.
 """

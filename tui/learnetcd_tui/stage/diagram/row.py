@@ -26,6 +26,8 @@ Age = Literal["now", "past", "faint"]
 TONES = {"plain": "strong", "fault": "wall"}
 """The style of each tone that has none of its own name."""
 
+SHARED = "to each"
+
 MIN_OBJECT_WIDTH = 5
 """With less room for its object, a note has only its short text."""
 
@@ -147,7 +149,7 @@ def _note_style(note: Note, emphasis: Emphasis) -> str:
 def _draw_arrows(
     grid: Grid, row: DiagramRow, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str]
 ) -> None:
-    arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
+    arrows = row.arrows
     arrows.sort(key=lambda arrow: arrow.id in emphasis.lit)  # where two overlap, a cause is on top
     styled = [
         (PlacedArrow(arrow, lanes, row.backdrop, emphasis.progress), _arrow_styles(arrow, emphasis))
@@ -161,7 +163,11 @@ def _draw_arrows(
     # The heartbeats of one round share a line, and so a label.
     labeled = {placed.course: (placed, styles) for placed, styles in styled}
     for placed, styles in labeled.values():
-        placed.draw_label(grid, styles.label, neighbors, delay)
+        # A line with several heads could be read as one follower relaying to the next.
+        sharing = {other.tip: other for other, _ in styled if other.course == placed.course}
+        is_shared = len(sharing) > 1 and all(one.has_room_for(SHARED) for one in sharing.values())
+        remark = SHARED if is_shared else ""
+        placed.draw_label(grid, styles.label, neighbors, delay or remark)
     tips = [placed.tip for placed, _ in styled]
     for placed, styles in styled:
         placed.draw_head(grid, styles.head)

@@ -1,0 +1,167 @@
+"""The screen stays true and steady for a user who acts before the last action has played out."""
+
+import random
+import re
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage.diagram.stories import news_of
+from learnetcd.stepping.stage.occurrences import Transit
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.widgets.run_bridge import RunBridge
+from learnetcd.views.widgets.stage_script import build_script
+from learnetcd_tui.stage.caption import draw_caption
+from learnetcd_tui.stage.diagram.cards import CARD_ROWS
+from learnetcd_tui.stage.diagram.drawing import EARLIER, Viewport
+from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.timeline import draw_timeline
+from tests.stepping.tiny_cluster.copies import play_until
+from tests.tui.test_diagram import played, rows_of
+
+DIAGRAM_ROWS = 9
+"""At 80x24."""
+
+
+def impatient_run(seed):
+    """After each key, the state of the screen, and the write that the key has sent, if any."""
+    rng = random.Random(seed)
+    controller = Controller(Session(new_cluster()))
+    for number in range(45):
+        frame = controller.stage.view().beat.after
+        is_down = not all(member.up for member in frame.members)
+        actions = [
+            ("next_beat", ""),
+            ("put", f"x={number}"),
+            ("restart" if is_down else "crash", ""),
+            ("heal", "") if frame.groups else ("cut", rng.choice(["1|23", "2|13"])),
+        ]
+        action, text = rng.choices(actions, (14, 4, 1, 1))[0] if number > 5 else actions[0]
+        controller.member = next((one.id for one in frame.members if one.up), 1)
+        if action == "restart":
+            controller.member = next(one.id for one in frame.members if not one.up)
+        elif leaders := [one.id for one in frame.members if one.role == "leader"]:
+            controller.member = leaders[0]
+        controller.do(action, text)
+        yield Player(controller.stage).state(), text if action == "put" else ""
+
+
+def marks_in(rows):
+    return [mark.id for row in rows for mark in row.marks if mark.id]
+
+
+def check_run(seed):
+    above = set()
+    earlier = []
+    for state, write in impatient_run(seed):
+        beat = state.view.beat
+        assert write in state.captioned_beat.caption
+        assert len(draw_caption(state)) <= 2
+
+        viewport = Viewport(state, DIAGRAM_ROWS)
+        drawn = Counter()
+        for arrow in (arrow for row in viewport._pending for arrow in row.arrows):
+            several = re.fullmatch(r"(\d+) messages", arrow.label)
+            drawn[arrow.sender, arrow.receiver] += int(several[1]) if several else arrow.repeats
+        assert drawn == Counter((one.sender, one.receiver) for one in beat.after.messages)
+
+        visible = marks_in(viewport._past[viewport._top :])
+        assert above.isdisjoint(visible), "rows have slipped down"
+        above = set(marks_in(viewport._past[: viewport._top]))
+        news = {item.id for item in news_of(beat)} & {*above, *visible}
+        assert news <= set(visible), beat.caption
+
+        # Idle heartbeats fold into a count, but any other row stays in its place.
+        items = state.history.diagram(DIAGRAM_ROWS).occurrences
+        lasting = {one.id for one in items if not isinstance(one, Transit) or one.kind == "entry"}
+        assert [mark for mark in marks_in(viewport._past) if mark in earlier] == earlier
+        earlier = [mark for mark in visible if mark in lasting]
+
+
+@pytest.mark.parametrize("seed", [0, 1, 3, 9])
+def test_a_caption_names_the_action_and_no_message_or_row_goes_missing(seed):
+    check_run(seed)
+
+
+def words(stage):
+    """The caption and its second line, which are the same in the browser."""
+    beat = Player(stage).state().captioned_beat
+    script = build_script(stage, reach=1)
+    sent = script["beats"][script["number"] - script["first"]]
+    assert (sent["caption"], sent.get("aside", "")) == (beat.caption, beat.aside)
+    return beat.caption, beat.aside
+
+
+def test_a_message_that_outlives_its_leader_says_so():
+    caption, aside = words(played(6, "put S2 x=1", 3, "crash S2", 1))
+    assert "leader" not in caption
+    assert re.search("S2 .*commit x=1.* crashed", aside)
+
+
+def test_a_caption_returns_to_a_request_only_while_its_client_waits():
+    writes = (6, "put S2 x=1", "put S2 x=2")
+    assert words(played(*writes, 1))[0].startswith("Back to put x=1: ")
+    assert words(played(*writes, "crash S2", 1))[0].startswith("Back to entry 2: ")
+    assert "Back to" not in words(played(6, "put S2 x=1", 1))[0]
+
+
+def test_the_tiny_editions_player_has_the_same_context_and_opens_on_the_logs():
+    run = open_run()
+    assert RunBridge(run).script()["pane"]["name"] == "code"
+    play_until(run, "Only heartbeats")
+    run.perform(Command("put", "S1", key="x", value="1"))
+    for _ in range(2):
+        run.next()
+    run.perform(Command("crash", "S1"))
+    for _ in range(3):
+        run.next()
+    script = RunBridge(run).script()
+    assert script["pane"] is None
+    assert any(re.search("S1 .*x=1.* crashed", one.get("aside", "")) for one in script["beats"])
+
+
+def test_an_action_on_a_quiet_cluster_starts_a_page_below_the_earlier_rows():
+    stage = played(6, "put S2 x=1")
+    first, second, *_ = rows_of(stage, (80, 40))[CARD_ROWS:]
+    assert EARLIER in first
+    assert "put x=1" in second
+    assert any("★ elected" in row for row in rows_of(stage, (80, 40), scrolled=100))
+
+
+@pytest.mark.parametrize(
+    ("steps", "cause"),
+    [
+        (["put S2 x=1", 3], "put x=1"),
+        (["cut 1|23"], "partition"),
+        (["cut 1|23", 2], "times out"),
+    ],
+)
+def test_an_unfinished_story_stays_on_the_page(steps, cause):
+    rows = rows_of(played(7, *steps, "put S2 x=2"), (80, 50))
+    assert any(cause in row for row in rows[CARD_ROWS:])
+
+
+def test_the_indexes_appear_on_request_and_while_a_log_catches_up():
+    def has_indexes(stage, **changes):
+        return any("commit match next" in row for row in rows_of(stage, (120, 34), **changes))
+
+    stage = played(7, "put S2 x=1", 1)
+    assert not has_indexes(stage)
+    assert has_indexes(stage, selected_member=1)
+    stage = played(7, "crash S3", "put S2 x=1", 5, "restart S3")
+    assert any(stage.next().beat.kind == "stored" for _ in range(5))
+    assert has_indexes(stage)
+
+
+def test_the_timeline_leaves_out_no_fault_between_two_others():
+    state = Player(played(7, *["crash S3", "restart S3"] * 6)).state()
+    (track,) = draw_timeline(replace(state, is_in_flight=False), 80, 1)
+    numbers = [span.target.index for span in track.spans if span.text.startswith(" S3")]
+    assert numbers == list(range(numbers[0], state.view.number + 1))
+    assert track.target_at(track.text.index("…")).index == 0
+    assert track.width <= 80
