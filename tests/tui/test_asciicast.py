@@ -56,7 +56,9 @@ def test_a_cast_ends_at_the_requested_step_and_matches_the_screen():
     rows = final_screen(record_screencast(played_session(), 1, 19))
     assert {len(row) for row in rows} == {SIZE[0]}
     screen = "\n".join(rows)
-    assert re.search(r"step 19\b", screen)
+    session = played_session()
+    session.seek(19)
+    assert f" {session.history.timeline.world.now / 1000:.2f} s" in rows[0]
     assert re.search(r"★ leader +term 2", screen)
 
 
@@ -98,7 +100,7 @@ def test_the_tui_offers_a_cast_export(tmp_path: Path, monkeypatch: pytest.Monkey
     controller.do("export", "run.cast")
     assert controller.notice == "Wrote first-leader-25-run.cast. `asciinema play` plays it."
     cast = (tmp_path / "first-leader-25-run.cast").read_text(encoding="utf-8")
-    assert "step 25" in "\n".join(final_screen(cast))
+    assert controller.stage.view().beat.caption in "\n".join(final_screen(cast))
 
 
 def test_the_first_export_is_a_page_with_the_captions_on_the_screen(tmp_path, monkeypatch):

@@ -20,7 +20,7 @@ EXPLANATIONS = {
     r"(S\d) times out, votes for itself": ["send_promise(", "raft.send(request_type("],
     r"^(S\d).* votes? for": ["can_vote:", "up_to_date:", "raft.vote = "],
     r"(S\d) (?:has . of . votes|wins term)": ["tally_votes(", "become_leader("],
-    r"(S\d)(?:, which)? appends": ["log.append("],
+    r"(S\d)(?:, which saves|(?:, which)? appends)": ["log.append("],
     r"(S\d).* to disk and acknowledge": ["log.append(", "send_promise("],
     r"(S\d) commits": ["match_indexes(", "quorum_index(", "from_current_term:", "commit_to("],
     r"(S\d).* from the leader that .* committed": ["commit_to("],

@@ -69,7 +69,7 @@ def test_the_votes_stay_for_as_long_as_the_caption_of_the_election():
     elected = [state for state in states if "has 2 of 3 votes" in words(state)]
     assert any(state.is_in_flight for state in elected)
     assert all("2 of 3: elected" in picture(state) for state in elected)
-    stored = next(state for state in states if "write the no-op" in words(state))
+    stored = next(state for state in states if "save the no-op" in words(state))
     assert "counts copies of no-op" in picture(stored)
 
 
@@ -103,7 +103,7 @@ def test_the_diagram_and_the_tally_keep_step_with_the_messages():
             assert "┃" not in drawn  # a leader's lifeline
             assert "not yet delivered" not in drawn
             seen.add("votes")
-        if "write the no-op" in words(state) and not state.is_in_flight:
+        if "save the no-op" in words(state) and not state.is_in_flight:
             assert "S1 S3 (on the way)" in drawn
             assert "not yet delivered" in drawn
             seen.add("acknowledgments")
@@ -112,6 +112,8 @@ def test_the_diagram_and_the_tally_keep_step_with_the_messages():
 
 def test_an_acknowledgment_appears_only_after_the_commit_has_arrived():
     states = states_of_play(new_app(animates=True).player, 23)
+    # Only a scene draws a repeated acknowledgment.
+    states = (replace(state, view=replace(state.view, is_own=False)) for state in states)
     pictures = [picture(state) for state in states if state.view.beat.kind == "commit-learned"]
     replies = {
         ("learns" in one, "●" in one.rpartition("commit 1")[2].partition("\n")[2])

@@ -47,6 +47,6 @@ def test_the_diagram_has_the_last_six_entries_and_the_stores_below_it_on_a_large
     for line in ["elect S1", *(f"put S1 k{number}=v" for number in range(8))]:
         session.act(line)
     lines = screen_after(Application(Controller(session), animates=False)).splitlines()
-    header = next(line.split() for line in lines if line.startswith(" log "))
-    assert {*"345678", "store", "commit", "match", "next"} <= set(header)
+    header = next(line.split() for line in lines if line.startswith("╭ Logs "))
+    assert {*"345678", "Stores", "commit", "match", "next"} <= set(header)
     assert any(all(f"k{number}=" in line for number in range(3, 8)) for line in lines)

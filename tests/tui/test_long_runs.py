@@ -92,7 +92,7 @@ def test_idle_time_takes_one_key_and_one_place_on_the_timeline():
         app.controller.do("next_beat")
 
     async def scenario(user):
-        _, labels = draw_timeline(app.state, 80, 2)
+        (labels,) = draw_timeline(app.state, 80, 1)
         assert all(label in labels.text for label in ("term 1", "S2 leads", "committed"))
         await user.type("left")
         assert app.state.view.number == len(ELECTION)
@@ -120,4 +120,4 @@ def test_a_cancelled_jump_to_the_beginning_stays_where_it_was(monkeypatch):
 def test_home_reaches_the_beginning_of_a_long_run():
     app = new_app()
     app.controller.do("more", "run 60 s")
-    assert "step 0 " in screen_after(app, "home", size=SMALL)
+    assert " 0.00 s " in screen_after(app, "home", size=SMALL)

@@ -108,7 +108,7 @@ def test_the_caption_and_the_logs_stay_in_their_rows(size):
             await user.type(*keys)
             caption = user.app.state.view.beat.caption[:30]
             rows = user.screen.splitlines()
-            found = [y for y, row in enumerate(rows) if caption in row or row.startswith(" log ")]
+            found = [y for y, row in enumerate(rows) if caption in row or row.startswith("╭ Logs ")]
             places.add(tuple(found))
         assert [len(rows) for rows in places] == [2]
 
@@ -154,11 +154,13 @@ def test_a_violation_and_a_disabled_rule_are_named_in_the_title():
     assert "[rule off: own-term]" in title[1]
 
 
-def test_the_title_has_the_step_that_the_command_line_takes():
+def test_after_a_single_step_the_title_has_the_number_that_the_command_line_takes():
     async def scenario(user):
         await user.type(*WRITE)
+        assert "step" not in user.screen.splitlines()[0]
+        await user.type(".")
         step = user.app.controller.session.view().step
-        for key in ("tab", "tab", "I"):
+        for key in ("I", "escape"):
             await user.type(key)
             assert f"step {step} " in user.screen.splitlines()[0]
 

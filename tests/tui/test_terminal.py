@@ -122,7 +122,7 @@ def test_escape_cancels_a_long_command(terminal: Tmux):
     terminal.wait_for("Esc cancels")
     terminal.press("Escape")
     terminal.wait_for("Cancelled.")
-    assert "step 0" in terminal.wait_for("q quit")
+    assert " 0.00 s" in terminal.wait_for("q quit")
 
 
 def test_a_dumb_terminal_suggests_narrate(tmp_path: Path):
@@ -385,11 +385,11 @@ def test_a_blocked_terminal_does_not_block_the_tui(monkeypatch: pytest.MonkeyPat
         await user.type("n")
         step = user.app.controller.session.view().step
         assert step > 0
-        assert "step 0" in user.screen
+        assert " 0.00 s" in user.screen
         with suppress(BlockingIOError):
             while os.read(master_fd, 65536):
                 pass
-        await eventually(lambda: f"step {step}" in user.screen)
+        await eventually(lambda: "candidate" in user.screen)
 
     try:
         use(app.Application(Controller(Session.open())), scenario)

@@ -38,7 +38,7 @@ def test_the_terminal_shows_a_candidate_while_its_requests_fly():
         winner, voter, _ = state.frame.members
         text = "".join(line.text for line in draw_picture(state, 80, 30))
         assert winner.role != "follower" or "vote?" not in text
-        assert (winner.role == "leader") == ("elected " in text.partition(" log ")[0])
+        assert (winner.role == "leader") == ("elected " in text.partition(" Logs ")[0])
         seen.append((winner.role, winner.term, voter.term))
     assert [state for state, _ in groupby(seen)] == [
         ("follower", 0, 0),

@@ -117,7 +117,8 @@ def test_without_a_selection_a_crash_aims_at_the_member_in_memory():
 
 
 def caption(controller):
-    return controller.boxes.view_with_aside().beat.caption
+    beat = controller.boxes.view_with_aside().beat
+    return " ".join([beat.caption, *beat.aside.splitlines()])
 
 
 @pytest.mark.parametrize(

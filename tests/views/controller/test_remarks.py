@@ -54,9 +54,9 @@ def test_a_restart_names_exactly_its_differences_from_etcd(profile, api, last, r
     assert controller.boxes.remark == remark
     assert len(remark) <= 78
     beat = shown(controller)
-    assert beat.caption.endswith(remark)
+    assert beat.aside == remark
     key_defaults.show_picture(controller, "disk")
-    in_memory = " ".join(shown(controller).caption for _ in boxes(controller))
+    in_memory = " ".join(shown(controller).aside for _ in boxes(controller))
     assert (SAVED_COMMIT in in_memory) == (SAVED_COMMIT in beat.why) == (profile == "paper")
     lacks_database = remark in (SAVED_BOTH, SAVED_KEYS)
     assert (SAVED_KEYS in in_memory) == (BACKEND_COMMITS in beat.why) == lacks_database
@@ -77,7 +77,7 @@ def test_each_new_lease_suggests_an_action_that_attaches_a_key_to_it():
         key_defaults.show_picture(controller, "raft")
         assert not controller.boxes.remark
         controller.session.act("run 60 ms")
-        assert shown(controller).caption.endswith(ATTACH_KEY)
+        assert shown(controller).aside == ATTACH_KEY
         command = Menu(controller).find("attach")[0].command
         (grant,) = controller.session.history.timeline.world.clients.latest(1)
         assert command.endswith(f"lease:{grant.answer.response.ID}")
