@@ -1,6 +1,6 @@
 """In the player, the words wait for the picture, and Play has the race in every kind of run."""
 
-import re
+from itertools import pairwise
 from math import dist
 
 import pytest
@@ -166,24 +166,19 @@ def test_a_put_during_play_replaces_the_caption_of_heartbeats_in_flight(page):
     expect(user.caption).to_have_text("The request put x=1 is on its way to S2.")
 
 
-def test_the_request_on_the_card_is_never_listed_among_the_others(page):
+def test_the_second_line_waits_for_the_picture_and_fits_below_the_caption(page):
     user = open_with_still_clock(page, Session(new_cluster()))
-    press_and_finish(user, *["ArrowRight"] * 6, *["P", "Enter"] * 3)
-    read = """stage => [".client .code", ".log-remark"].map(
-      (part) => [...stage.querySelectorAll(part)].map((one) => one.textContent).join(" "))"""
-    listed = set()
-    for _ in range(6):
-        user.type("ArrowRight")
-        for _ in range(8):
-            page.clock.run_for(250)
-            card, remarks = user.stage.evaluate(read)
-            if others := re.search(r"also waiting: (x=\d(, x=\d)*)", remarks):
-                assert card.removeprefix("put ") not in others[1]
-                listed.add(others[1])
-    assert len(listed) > 1
+    press_and_finish(user, *["ArrowRight"] * 6, "P", "Enter", "K")
+    user.type("ArrowRight")
+    aside = user.stage.locator(".reason")
+    expect(aside).to_be_empty()
+    page.clock.fast_forward(5000)
+    expect(aside).to_contain_text("before it crashed")
+    boxes = [one.bounding_box() for one in (user.caption, aside, user.button("Next"))]
+    assert all(upper["y"] + upper["height"] <= lower["y"] for upper, lower in pairwise(boxes))
 
 
-def test_play_leaves_unrelated_messages_out_of_a_crowded_ring_until_it_pauses(page):
+def test_play_leaves_no_message_out_of_a_crowded_ring(page):
     user = open_with_still_clock(page, Session(new_cluster()))
     press_and_finish(user, *["ArrowRight"] * 6)
     for _ in range(4):
@@ -193,7 +188,7 @@ def test_play_leaves_unrelated_messages_out_of_a_crowded_ring_until_it_pauses(pa
     messages = user.stage.locator(".message")
     playing = messages.count()
     user.type(" ")
-    assert 0 < playing < messages.count()
+    assert 4 < playing == messages.count()
 
 
 def test_a_message_beside_a_lost_one_flies_until_it_has_its_effect(page):

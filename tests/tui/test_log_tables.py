@@ -48,5 +48,5 @@ def test_the_diagram_has_the_last_six_entries_and_the_stores_below_it_on_a_large
         session.act(line)
     lines = screen_after(Application(Controller(session), animates=False)).splitlines()
     header = next(line.split() for line in lines if line.startswith("╭ Logs "))
-    assert {*"345678", "Stores", "commit", "match", "next"} <= set(header)
+    assert {*"345678", "Stores"} <= set(header)
     assert any(all(f"k{number}=" in line for number in range(3, 8)) for line in lines)

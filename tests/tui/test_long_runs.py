@@ -93,7 +93,8 @@ def test_idle_time_takes_one_key_and_one_place_on_the_timeline():
 
     async def scenario(user):
         (labels,) = draw_timeline(app.state, 80, 1)
-        assert all(label in labels.text for label in ("term 1", "S2 leads", "committed"))
+        assert "S2 leads" in labels.text
+        assert labels.text.count("─") == len(ELECTION) + 2
         await user.type("left")
         assert app.state.view.number == len(ELECTION)
         await user.type("right")

@@ -35,14 +35,14 @@ def state():
 
 
 def rows_of(state, width):
-    return [line.text for line in draw_logs(state, width)]
+    return [line.text[1:-1] for line in draw_logs(state, width)[:-1]]
 
 
 def words_after(*commands, width=80):
     """The logs in a width that they have to themselves."""
     beat = stage_after(*commands).view().beat
     rows = [line.text for line in draw_entries(beat.after, beat.subjects, width)]
-    return [" ".join(row.split()) for row in rows]
+    return [" ".join(row.replace("─", " ").split()) for row in rows]
 
 
 @pytest.mark.parametrize("room", [40, 55, 74, 110, 300])
@@ -90,7 +90,7 @@ def test_the_stores_fold_no_single_entry_between_visible_ones(waiting):
     stage = stage_after("elect S3", *puts("S3", 3), "cut 12|3", *puts("S3", waiting, "y"))
     header, *rows = rows_of(Player(stage).state(), 80)
     leader = next(row for row in rows if "★" in row)
-    assert "store" in header
+    assert "Stores" in header
     folds = [cell for cell in header.split()[2:] if "–" in cell]
     assert leader.partition("t1")[2].count("…") == len(folds)
 
@@ -99,15 +99,15 @@ def test_a_backlog_hides_neither_the_counted_entry_nor_the_last_committed_one():
     frame = backlog().view().beat.after
     header, leader, *_ = (line.text for line in draw_entries(frame, (), 56))
     assert frame.tally[0].heading == "S1 counts copies of y=0"
-    assert header.split()[:4] == ["log", "1–3", "4", "5"]
+    assert header.replace("─", " ").split()[:4] == ["Logs", "1–3", "4", "5"]
     assert "x=2 ✓ y=0" in " ".join(leader.split())
 
 
 def test_settled_entries_fold_only_when_room_runs_out():
     commands = "elect S1", *puts("S1", 8)
-    assert words_after(*commands, width=100)[0] == "log 1 2 3 4 5 6 7 8 9"
+    assert words_after(*commands, width=100)[0] == "Logs 1 2 3 4 5 6 7 8 9"
     header, leader, *_ = words_after(*commands, width=50)
-    assert header == "log 1–4 5 6 7 8 9"
+    assert header == "Logs 1–4 5 6 7 8 9"
     assert leader == "S1 ★ … ✓ t1 x=3 ✓ x=4 ✓ x=5 ✓ x=6 ✓ x=7 ✓"
 
 
@@ -115,7 +115,7 @@ def test_what_a_lagging_member_lacks_folds_after_its_first_entry():
     header, *_, lagging = words_after(
         "elect S1", *puts("S1", 3), "crash S3", *puts("S1", 9, "color")
     )
-    assert header == "log 1–4 5 6–9 10 11 12 13"
+    assert header == "Logs 1–4 5 6–9 10 11 12 13"
     assert lagging == "S3 … ✓"
 
 
@@ -175,7 +175,7 @@ def test_a_snapshot_is_one_tile_and_stands_out_when_it_is_installed():
     cluster["S3"].restart()
     stage = Stage(cluster._runner.session)
     assert any(stage.next().beat.kind == "snapshot" for _ in range(20))
-    lines = draw_logs(Player(stage).state(), 80)[1:]
+    lines = draw_logs(Player(stage).state(), 80)[1:-1]
     assert [line.text.count("[") for line in lines] == [1, 1, 1]
     assert "snapshot-3" in stage.view().beat.subjects
     assert any("subject" in span.style for span in lines[2].spans if "[snap" in span.text)

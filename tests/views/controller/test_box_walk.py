@@ -327,7 +327,7 @@ def test_the_browser_goes_by_box_and_gets_the_aside():
         bridge.execute({"do": command})
     script = bridge.script()
     assert lit(bridge.controller) == "Raft append"
-    assert "numbered list" in script["beats"][script["number"] - script["first"]]["caption"]
+    assert "numbered list" in script["beats"][script["number"] - script["first"]]["aside"]
 
 
 def test_a_new_leader_says_that_it_restarts_a_lease():

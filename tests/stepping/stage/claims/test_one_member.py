@@ -152,14 +152,15 @@ def check_request(board, text, world):
 def test_every_screen_of_a_random_run_is_true(seed):
     for controller in screens(seed):
         view = controller.boxes.view_with_aside()
+        words = " ".join([view.beat.caption, *view.beat.aside.splitlines()])
         board = view.beat.board
         timeline = controller.session.history.timeline
         if board and board.request:
-            check_request(board, view.beat.caption, timeline.world)
+            check_request(board, words, timeline.world)
         elif view.picture == "disk":
             assert_well_formed(board)
             group = next(row.group for row in board.rows if row.id == "log")
             if member := member_named_in(group, timeline.world):
                 check_memory(board, timeline.world, member)
             if box := controller.boxes.lit:
-                check_recovery(view.beat.caption, box, timeline, member)
+                check_recovery(words, box, timeline, member)
