@@ -36,8 +36,9 @@ class RunBridge:
 
     def __init__(self, run: Run) -> None:
         self._run = run
-        # A new run is for stepping through its code. A program's result is in the logs.
-        self._pane = Pane("" if run.view().beat.after.last_index else "code")
+        # A program's result is in the logs. A new run or request is for stepping through the code.
+        beat = run.view().beat
+        self._pane = Pane("code" if beat.kind == "request" or not beat.after.last_index else "")
         self.controller = RunController(run)
         self._picker: Picker | None = None
         self.notice = ""
