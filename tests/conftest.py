@@ -60,6 +60,13 @@ def _restore_garbage_collection() -> Iterator[None]:
 
 
 @pytest.fixture(autouse=True)
+def _leave_chapter() -> None:
+    """An earlier test's `Lesson` folds methods in every player of its process."""
+    if pane := sys.modules.get("learnetcd.views.widgets.controls.pane"):
+        pane.Pane.fold_everywhere(dict)
+
+
+@pytest.fixture(autouse=True)
 def _restore_signal_handlers() -> Iterator[None]:
     """Undo the handlers that servers in this process leave, if they stop in a different order."""
     handlers = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)}

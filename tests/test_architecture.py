@@ -59,6 +59,7 @@ PURE = {
     "stepping.session",
     "student_code",
     "stepping.code_view",
+    "stepping.repeat",
     "stepping.labels",
     "stepping.cluster",
     "views.figures",
@@ -103,6 +104,9 @@ EXEMPT = {
     "learnetcd/stepping/cluster/programs/determinism.py": {"random", "threading", "trio"},
     "learnetcd/stepping/cluster/programs/program.py": {"trio"},
     "learnetcd/stepping/cluster/programs/transport.py": {"trio"},
+    # Run a copy of the tiny edition, with seeded chance and a mock clock, and then discard it.
+    "learnetcd/stepping/repeat/raft_copy.py": {"random"},
+    "learnetcd/stepping/repeat/member.py": {"concurrent", "trio"},
     # The one lock that lets a session be used from any thread.
     "learnetcd/stepping/session/lock.py": {"threading"},
     # Asks graphviz where the boxes of a graph stand.
@@ -138,7 +142,7 @@ OWNERS = {
     "trio": {
         *("etcd.net", "etcd.server", "client", "recipes", "recipes.demo", "stepping.cluster"),
         *("checks.fault_injection", "checks.bench", "lectures"),
-        *("tiny", "checks.tiny", "stepping.tiny_cluster", "lessons"),
+        *("tiny", "checks.tiny", "stepping.tiny_cluster", "stepping.repeat", "lessons"),
     },
     "dns": {"etcd.server"},
     "prompt_toolkit": {"etcd.etcdctl"},

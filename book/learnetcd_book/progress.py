@@ -15,6 +15,7 @@ from learnetcd_book.evening import pages, story
 from learnetcd_book.exercises_in_page import LESSONS_FOLDER
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.ids import all_ids, predecessor_of
+from learnetcd_lessons.content.chapter.programs import fold_note, method_exercises
 from learnetcd_lessons.content.course import INSIDE_ROUTE
 from learnetcd_lessons.grading.folder import PROGRESS_FILE
 
@@ -43,6 +44,7 @@ def script(*, has_python: bool) -> str:
     course = {
         "tracks": tracks,
         "predecessors": {id_: predecessor_of(id_) for id_ in all_ids() if predecessor_of(id_)},
+        "folds": folds(),
         "database": str(LESSONS_FOLDER),
         "file": str(LESSONS_FOLDER / PROGRESS_FILE),
         "eveningParts": {
@@ -53,6 +55,19 @@ def script(*, has_python: bool) -> str:
     code = (Path(__file__).parent / "theme" / "progress.js").read_text("utf-8")
     # The enclosing function keeps the script's names out of the page's global scope.
     return f"(() => {{\nconst COURSE = {json.dumps(course, default=asdict)};\n{code}}})();\n"
+
+
+def folds() -> list[dict[str, object]]:
+    """Return the exercises' methods. Code folds each up to its chapter, until it is solved."""
+    return [
+        {
+            "id": owner.id_of(exercise),
+            "method": exercise.qualified_name,
+            "note": fold_note(exercise),
+            "pages": [f"{each.slug}.html" for each in chapters() if each.number <= owner.number],
+        }
+        for exercise, owner in method_exercises().items()
+    ]
 
 
 def evening_pages(*, has_python: bool) -> list[Page]:

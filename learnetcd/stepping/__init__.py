@@ -8,6 +8,7 @@ Programs use the first two packages.
     session/       a run that a user steps, rewinds and asks questions about
     stage/         a run as a sequence of pictures with captions, for `views/` to draw
     code_view/     records which lines ran in a step
+    repeat/        repeats a step in the tiny edition, to show that code instead
     labels/        shortens keys and values to fit a picture
     prompt/        `etcdctl` and a small shell on a simulated cluster
     playground/    a simulated cluster under a steady load

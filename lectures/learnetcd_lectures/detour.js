@@ -1,6 +1,8 @@
 // What a lecturer does besides following the script: counting hands, trying an idea, and asking why.
 // Both the projector page and the presenter page have it.
 
+import { renderBlocks } from "../../learnetcd/views/widgets/stage/blocks.js";
+import { codeHeading } from "../../learnetcd/views/widgets/stage/code.js";
 import { isShortcut } from "../../learnetcd/views/widgets/stage/keys.js";
 import { button } from "../../learnetcd/views/widgets/stage/shapes.js";
 import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
@@ -189,13 +191,23 @@ export function clickableStage(box, onRest) {
   return { stage, buttons: toolbar.buttons, show };
 }
 
+/** The player's style sheet applies only within a stage. @param {Page} page */
+function drawCode(page) {
+  const body = element("div", "pane-body", ...renderBlocks(page, () => {}));
+  explanation.replaceChildren(element("div", "le-stage", ...codeHeading(page), body));
+  shrinkToFit(explanation);
+  body.querySelector("[data-anchor=bottom]")?.scrollIntoView({ block: "nearest" });
+}
+
 /** @param {Screen} next */
 export function drawDetour(next) {
   if (next.kind !== screen.kind) shownStage?.closeMenu();
   screen = next;
   toolbar?.show(screen);
   if (!screen.option_count) hands.close();
-  explanation.hidden = !screen.why;
+  explanation.hidden = !screen.why && !screen.code;
+  explanation.ariaLabel = screen.code ? "Code" : "Why?";
+  if (screen.code) drawCode(screen.code);
   shownStage?.showVerdicts(screen.why?.title === "Why?");
   if (!screen.why) return;
   const lines = screen.why.lines.map((line) => element("p", "", line));

@@ -3,14 +3,14 @@
 import { isShortcut } from "../../learnetcd/views/widgets/stage/keys.js";
 import { follow } from "./news.js";
 
-/** @typedef {"next" | "back" | "blank" | "address" | "switch" | "advance" | "why" | "close" | "return" | PlayKey} Key */
+/** @typedef {"next" | "back" | "blank" | "address" | "switch" | "advance" | "why" | "close" | "return" | "code" | "edition" | PlayKey} Key */
 /** @typedef {"play" | "pause" | "faster" | "slower" | "hold" | "release"} PlayKey */
 /** @typedef {{is_playing?: boolean, is_held?: boolean, speed?: number}} Playback */
 /** @typedef {{digest: string, description: string}} CardImage */
 /** @typedef {{kind: string, title?: string, points?: string[], spans?: [text: string, tag: string][][], image?: CardImage, has_two_columns?: boolean, has_low_image?: boolean, script?: Script}} Slide */
 /** @typedef {{position: number, kind: string, title: string}} Heading */
 /** @typedef {{title: string, lines: string[]}} Why */
-/** @typedef {{is_detour?: boolean, can_undo?: boolean, pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */
+/** @typedef {{is_detour?: boolean, can_undo?: boolean, pre_vote?: boolean, option_count?: number, notice?: string, why?: Why, code?: Page}} Detour */
 /** @typedef {Slide & Detour & Playback & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide, scenes?: SceneBoards[], outline?: Heading[]}} Screen */
 
 /** @type {Record<string, Key>} */
@@ -28,6 +28,8 @@ const KEYS = {
   Q: "address",
   r: "switch",
   "?": "why",
+  c: "code",
+  "*": "edition",
   Escape: "close",
   Backspace: "return",
   "+": "faster",

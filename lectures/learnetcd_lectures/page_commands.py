@@ -24,8 +24,21 @@ from learnetcd.stepping.simulator.log_tables.table import parse_table
 PlayAction = Literal["play", "pause", "faster", "slower", "hold", "release"]
 """Play waits from "hold" to "release", while a menu is open."""
 
+CodeAction = Literal["code", "edition"]
+"""These open or close the code beside the picture, and switch its edition."""
+
 Action = Literal[
-    "next", "advance", "back", "blank", "address", "switch", "why", "close", "return", PlayAction
+    "next",
+    "advance",
+    "back",
+    "blank",
+    "address",
+    "switch",
+    "why",
+    "close",
+    "return",
+    PlayAction,
+    CodeAction,
 ]
 """What a key does. "advance" is like "next", but never closes a vote."""
 

@@ -81,7 +81,7 @@ def file_response(name: str) -> HttpResponse:
 def file_text(name: str) -> str:
     """Return the contents of one of this package's files or one of the widget's."""
     if name == "stage.js":
-        names = "button, isShortcut, SpeedControl, Stage, timeOf"
+        names = "button, codeHeading, isShortcut, renderBlocks, SpeedControl, Stage, timeOf"
         return f"export const {{ {names} }} = {script('stage/lecture_parts.js')}.default;"
     if name == "stage.css":
         return page_style_sheet(COLORS)

@@ -22,7 +22,7 @@ NAMES = {
     **{label: label.title() for label in ("space", "enter", "home", "end", "tab", "shift+tab")},
 }
 
-NOT_IN_TINY = {*"SsmurLDVWlfM<>Z$cRQYAEg!J0OFBwxovbh", "tab", "shift+tab"}
+NOT_IN_TINY = {*"SsmurLDVWlfM<>Z$cRQYAEg!J0OFBwxovbh*", "tab", "shift+tab"}
 NOT_IN_BROWSER = set("jtq")
 BROWSER_SHORTCUTS = {"tab", "shift+tab", "Ctrl-P", "F1"}
 
@@ -110,6 +110,7 @@ CASES = {
     "Q": opens("why"),
     "I": opens("more", "tasks"),
     "k": opens("store"),
+    "*": opens("code"),
     "d": opens("disk"),
     "b": opens("messages"),
     "h": opens("clients"),

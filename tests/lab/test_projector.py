@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from learnetcd_lectures.parts import ActionPart
+from learnetcd_lectures.parts import ActionPart, QuestionPart
 from learnetcd_lectures.room_server import projector_address, serve_room
 from tests.lab.running_lecture import running_lecture
 from tests.lectures.helpers import start_presentation
@@ -44,6 +44,26 @@ def test_a_picture_fits_on_its_card_and_runs_no_script(page: Page, tmp_path: Pat
         tab.goto(address)
         assert tab.evaluate("window.hasRun") is None
         tab.close()
+
+
+def test_the_code_follows_the_steps_until_a_vote(page: Page):
+    with running_lecture("election") as app:
+        page.goto(app.window.address)
+        expect(page.locator("#slide .qr-code")).to_be_visible()
+        parts = app.presentation.parts
+        action = next(n for n, part in enumerate(parts) if isinstance(part, ActionPart))
+        vote = next(n for n in range(action, len(parts)) if isinstance(parts[n], QuestionPart))
+        for key in ["PageDown"] * (action + 1) + ["c"]:
+            page.keyboard.press(key)
+        code = page.get_by_role("complementary", name="Code")
+        expect(code).to_contain_text("tiny/raft.py")
+        expect(code.locator(".decisive").last).to_be_in_viewport()
+        page.keyboard.press("*")
+        expect(code).to_contain_text("election.py")
+        for _ in range(vote - action):
+            page.keyboard.press("PageDown")
+        expect(page.locator("#options")).to_be_visible()
+        expect(code).to_be_hidden()
 
 
 def test_a_result_stays_until_the_next_screen(page: Page):

@@ -9,6 +9,7 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.pages import Subject, catalog
+from learnetcd.views.pages.page import Code
 from learnetcd_tui.tabs.layout import lay_out
 
 pytestmark = pytest.mark.plain(reason="compiled code cannot be traced")
@@ -17,28 +18,28 @@ PANE_WIDTH = 77
 PANE_HEIGHT = 11
 
 EXPLANATIONS = {
-    r"(S\d) times out, votes for itself": ["send_promise(", "raft.send(request_type("],
-    r"^(S\d).* votes? for": ["can_vote:", "up_to_date:", "raft.vote = "],
-    r"(S\d) (?:has . of . votes|wins term)": ["tally_votes(", "become_leader("],
-    r"(S\d)(?:, which saves|(?:, which)? appends)": ["log.append("],
-    r"(S\d).* to disk and acknowledge": ["log.append(", "send_promise("],
-    r"(S\d) commits": ["match_indexes(", "quorum_index(", "from_current_term:", "commit_to("],
-    r"(S\d).* from the leader that .* committed": ["commit_to("],
-    r"(S\d) applies .* responds": ["execute(", "finish("],
-    r"(S\d), which checks with the leader": ["ForwardRead("],
-    r"(S\d) still leads": ["leadership_confirmed", "send_read_index("],
-    r"(S\d) responds to get": ["read(", "respond_if_waiting("],
-    r"election timers? of (S\d)": ["election_started_at = "],
-    r"(S\d) sends a heartbeat": ["send(Heartbeat("],
-    r"S3 still acts as leader": ["election_started_at = "],  # a hint, in place of a heartbeat
-    r"(S\d) restarts": ["Raft(member_id, config, stored"],
-    r"(S\d) (?:accepts|learns of term)": ["message.term > self.term", "become_follower("],
-    r"(S\d) discards": ["terms_conflict:", "log.append("],
-    r"(S\d) sends a snapshot": ["send(InstallSnapshot("],
-    r"(S\d) installs the snapshot": ["log.restore("],
-    r"request .* times out": ["timeout_error("],
+    ("timeout", "Raft.start_election"): ["voted_for=self.name", "RequestVote("],
+    ("vote", "Raft.handle_vote_request"): ["can_vote =", "up_to_date =", "voted_for=candidate"],
+    ("elected", "Raft.count_vote"): [">= self.quorum", '"leader"'],
+    ("request", "Raft.propose"): ["self.save(Entry("],
+    ("stored", "Raft.handle_append"): ["self.save(entry)", "AppendEntriesReply(True"],
+    ("commit", "Raft.advance_commit"): ["index > self.commit_index", "self.commit_index = index"],
+    ("commit-learned", "Raft.handle_append"): ["self.commit_index = max("],
+    ("response", "Member.execute"): ["store.apply(", "send_nowait("],
+    ("request", "request_read_index"): ["ForwardRead("],
+    ("read-index", "release_reads"): ["leadership_confirmed", "send_read_index("],
+    ("response", "resume_after_read_index"): ["read(", "respond_if_waiting("],
+    ("heartbeat", "Raft.follow"): ["reset_election_timer("],
+    ("heartbeat", "Raft.tick"): ["broadcast_append("],
+    ("restart", "Raft.__init__"): ["self.load(record)"],
+    ("follow", "Raft.follow"): ['"follower", leader'],
+    ("step-down", "Raft.step"): ["message.term > self.term", '"follower"'],
+    ("overwrite", "Raft.handle_append"): ["!= entry.term", "self.save(entry)"],
+    ("snapshot-sent", "Raft.send_append"): ["InstallSnapshot("],
+    ("snapshot", "Raft.handle_snapshot"): ["self.compact("],
+    ("response", "Member.submit"): ["raise EtcdError("],
 }
-"""For each kind of caption, with the member that acts: the marked lines that must be in sight."""
+"""For each kind of beat and its function: the marked lines that must be in sight."""
 
 
 def story(stage):
@@ -71,9 +72,10 @@ def story(stage):
 
 
 def marked_rows_in_sight(page):
+    height = PANE_HEIGHT - bool(page.note)
     layout = lay_out(page, PANE_WIDTH)
-    top = layout.first_visible_row(PANE_HEIGHT)
-    rows = [row for row in range(top, top + PANE_HEIGHT) if row in layout.decisive]
+    top = layout.first_visible_row(height)
+    rows = [row for row in range(top, top + height) if row in layout.decisive]
     return "\n".join(layout.lines[row].text for row in rows)
 
 
@@ -86,22 +88,14 @@ def test_every_screen_of_a_story_explains_its_caption():
         if view.beat.kind in ("start", "crash", "heal", "lost"):
             assert not page.heading, caption
             continue
-        pattern = next((one for one in EXPLANATIONS if re.search(one, caption)), None)
-        assert pattern, caption
-        unseen.discard(pattern)
-        for member in re.search(pattern, caption).groups():
-            assert page.heading.startswith(f"{member} ran "), caption
+        code = next(block.code for block in page.blocks if isinstance(block, Code))
+        named = re.findall(r"S\d", caption)
+        assert code.member in named or not named or view.beat.kind == "heartbeat", caption
+        key = (view.beat.kind, code.function)
+        unseen.discard(key)
         rows = marked_rows_in_sight(page)
-        assert [text for text in EXPLANATIONS[pattern] if text not in rows] == [], caption
+        assert [text for text in EXPLANATIONS[key] if text not in rows] == [], caption
     assert unseen == set()
-
-
-def test_a_candidate_shows_its_timeout_and_its_term():
-    stage = Stage(Session(new_cluster()))
-    layout = lay_out(catalog.build("code", Subject(stage, stage.next())), PANE_WIDTH)
-    top = layout.first_visible_row(PANE_HEIGHT)
-    rows = [line.text for line in layout.lines[top : top + PANE_HEIGHT]]
-    assert "reason = 'its election timer expired', term = 1" in "\n".join(rows)
 
 
 def test_a_read_at_the_leader_opens_above_its_conditions():

@@ -11,7 +11,7 @@ TUI knows neither.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.util.fast_dataclass import fast_dataclass
@@ -101,9 +101,16 @@ CourseSearch = Callable[[str], Sequence[SearchResult]]
 class Guide:
     """A sequence of pages and the reader's position in it."""
 
-    def __init__(self, pages: Sequence[GuidePage], position: int = 0) -> None:
+    def __init__(
+        self,
+        pages: Sequence[GuidePage],
+        position: int = 0,
+        folds: Callable[[], Mapping[str, str]] = dict,
+    ) -> None:
         self.pages = tuple(pages)
         self.position = position
+        self.folds = folds
+        """The methods that Code folds, each with a note."""
         self.verdict = ""
         """The verdict on the last answer, or on the run."""
 

@@ -67,6 +67,16 @@ const isPageFinished = (page) => Boolean(page?.required.length && page.required.
 /** Some hosts serve a page without its extension. @param {string} address */
 const pathOf = (address) => new URL(address, SITE).pathname.replace(/\.html$/, "");
 
+/** Tell this page's players which methods the reader has yet to write. */
+function markFolds() {
+  /** @type {Record<string, string>} */
+  const notes = {};
+  for (const { id, method, note, pages } of COURSE.folds) {
+    if (!isFinished(id) && pages.map(pathOf).includes(pathOf(location.href))) notes[method] ??= note;
+  }
+  document.body.dataset.folds = JSON.stringify(notes);
+}
+
 /** @param {string} address */
 function pageAt(address) {
   const path = pathOf(address);
@@ -131,6 +141,7 @@ function drawOpenWork() {
 }
 
 function drawProgress() {
+  markFolds();
   drawTicks();
   drawContinueLinks();
   drawOpenWork();

@@ -63,6 +63,7 @@ interface TrackedPage {
 declare const COURSE: {
   tracks: Record<string, TrackedPage[]>;
   predecessors: Record<string, string>;
+  folds: { id: string; method: string; note: string; pages: string[] }[];
   database: string;
   file: string;
   eveningParts: Record<string, string>;

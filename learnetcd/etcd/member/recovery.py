@@ -27,7 +27,7 @@ def recover(
     member_id: int, config: Config, stored: StoredState, seed: int, first_draw: int, tracer: Tracer
 ) -> tuple[Store, Mvcc, Raft]:
     """Rebuild the stores from the snapshot, and Raft's state from the WAL."""
-    # `stored` is what a server has read from its files. The simulator skips that reading.
+    # `stored` is what a server has read from its files.
     # A member that has never saved a snapshot starts from the empty one, at index 0.
     snapshot = stored.snapshot
     v2_store = store_from_snapshot(snapshot, config)

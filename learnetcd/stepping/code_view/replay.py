@@ -15,13 +15,14 @@ from __future__ import annotations
 import ast
 import sys
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from traceback import walk_stack
 from types import CodeType
 from typing import Any, NamedTuple
 
 from learnetcd.etcd.tracing import TraceEvent, Verdict, member_name
 from learnetcd.stepping.code_view.tracer import Call, Selection, call_of, record
-from learnetcd.stepping.code_view.view import CodeLine, CodeView, view_of, view_of_work
+from learnetcd.stepping.code_view.view import CodeLine, CodeView, TracedStep, view_of, view_of_work
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.util import compiled
 from learnetcd.util.source_lookup import source_of
@@ -46,6 +47,13 @@ def code_of_event(
 
     `more_work` is for a caption that reports more than the event. It is searched for first.
     """
+    code = _trace_event(timeline, step, member, event, more_work)
+    return replace(code, traced_step=TracedStep(step, member, event.source, event))
+
+
+def _trace_event(
+    timeline: Timeline, step: int, member: int, event: TraceEvent, more_work: Sequence[str]
+) -> CodeView:
     name = member_name(member)
     if compiled.is_enabled():
         return listing(name, event.source, COMPILED)
@@ -96,6 +104,13 @@ def _share_with_callers(verdict: Verdict[Any], running: dict[Call, ast.AST]) -> 
 
 def code_of_call(timeline: Timeline, step: int, member: int, symbol: str, *work: str) -> CodeView:
     """A member's first call of a function in a step, which need not have emitted an event."""
+    code = _trace_call(timeline, step, member, symbol, work)
+    return replace(code, traced_step=TracedStep(step, member, symbol))
+
+
+def _trace_call(
+    timeline: Timeline, step: int, member: int, symbol: str, work: Sequence[str]
+) -> CodeView:
     name = member_name(member)
     if compiled.is_enabled():
         return listing(name, symbol, COMPILED)

@@ -1,4 +1,4 @@
-"""A request for the tiny edition, which runs the two parts that the simulator skips."""
+"""A request with which the user steps into a whole cluster of the tiny edition."""
 
 from __future__ import annotations
 

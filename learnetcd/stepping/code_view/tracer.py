@@ -85,6 +85,7 @@ class Call:
     raised_at: ast.AST | None = None
     resumed_at: int = 0
     """The line at which a coroutine was suspended, if this record begins there."""
+    qualified_name: str = ""
 
     @property
     def has_advanced(self) -> bool:
@@ -189,7 +190,9 @@ class _Recorder:
         if definition is None:  # the file has changed since it was imported
             return None
         callers = self._callers_of(frame)
-        call = Call(code.co_name, path, callers, source, definition, {})
+        call = Call(
+            code.co_name, path, callers, source, definition, {}, qualified_name=code.co_qualname
+        )
         if frame.f_lineno > definition.lineno:
             call.resumed_at = frame.f_lineno
         else:

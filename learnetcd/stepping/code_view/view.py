@@ -12,10 +12,10 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
-from learnetcd.etcd.tracing import Verdict
+from learnetcd.etcd.tracing import TraceEvent, Verdict
 from learnetcd.stepping.code_view.abridging import FOLDED, abridge, omitted_statements
 from learnetcd.stepping.code_view.conditions import describe_condition
 from learnetcd.stepping.code_view.tracer import Call, own_lines
@@ -40,7 +40,19 @@ class CodeLine:
     """`(1, 1) >= (2, 2) is False`; empty for most lines."""
     is_decisive: bool = False
     clauses: tuple[tuple[bool, str], ...] = ()
-    """If the line is a clause of a rule: whether it held, and why."""
+    """The conditions that the line checks: whether each held, and why."""
+
+
+@dataclass(frozen=True, slots=True)
+class TracedStep:
+    """Where the full edition's code ran, so that the tiny edition can repeat it."""
+
+    step: int
+    member: int
+    symbol: str
+    event: TraceEvent | None = None
+    box: str = ""
+    """The lit box's name, if the picture shows only that part of the step."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +67,11 @@ class CodeView:
     lines: tuple[CodeLine, ...]
     summary: str = ""
     """The first paragraph of the docstring, which `lines` omits."""
+    traced_step: TracedStep | None = field(default=None, compare=False, repr=False)
+
+    def at_box(self, name: str) -> CodeView:
+        """The same code, as that of one box of a picture."""
+        return replace(self, traced_step=self.traced_step and replace(self.traced_step, box=name))
 
 
 def most_relevant(calls: Sequence[Call], about: str = "") -> Call | None:

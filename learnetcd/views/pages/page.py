@@ -165,6 +165,12 @@ class Page:
     starts_over: bool = False
     """Whether a view returns to the top when the run moves."""
     outline: Outline | None = None
+    note: str = ""
+    """A remark below the heading, which does not scroll either."""
+    method: str = ""
+    """If the tiny edition has repeated the step: the method shown, which a chapter may fold."""
+    full: Page | None = None
+    """In that case, the full edition's code, to which a view can switch."""
 
     def add(self, item: Block | TableRow) -> None:
         """Append a block. A row continues the table at the end of the page, or starts one."""

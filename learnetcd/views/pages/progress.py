@@ -35,7 +35,7 @@ def build_events(subject: Subject, page: Page) -> None:
 
 
 def _event_style(event: Narration, *, is_new: bool) -> Style:
-    if event.text.startswith("VIOLATED"):
+    if event.is_violation:
         return "bad"
     if event.landmark:
         return "strong"

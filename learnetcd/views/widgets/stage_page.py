@@ -15,6 +15,7 @@ from typing import Any
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Beat, Stage, to_json
 from learnetcd.views.controller.acts.excerpt import MAX_BEATS, omission, page_beats, page_notice
+from learnetcd.views.pages.editions import page_of_beat
 from learnetcd.views.widgets import scripts
 from learnetcd.views.widgets.stage_script import (
     build_film_script,
@@ -86,7 +87,7 @@ def render_shown_page(stage: Stage) -> str:
         script["stops"][0]["label"] = f"step {stops[0].step:,}"
     script["is_scene"] = bool(stage.session.view().scene)
     script["layers"] = sorted({*view.layers, "logs"})
-    script["code"] = [to_json(stage.code(beat)) for beat in beats]
+    script["code"] = [to_json(page_of_beat(stage, beat)) for beat in beats]
     return render_page(script, light=False)
 
 

@@ -23,6 +23,7 @@ from learnetcd.views.controller.play import acting_at
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_lectures.lecturer.projector import (
     Cover,
+    Edition,
     Overlays,
     explain_beat,
     explain_rejected_logs,
@@ -36,7 +37,7 @@ VOTING_NOTICE = "The vote is open. Press → to close it."
 LONG_RUN_NOTICE = "Paused, because the cluster has run for a long time."
 LEFT_RUNNING = Note("From here on, the cluster runs by itself.")
 
-REVEALING = ("advance", "play", "why", "outlook", "show_loss")
+REVEALING = ("advance", "play", "why", "code", "edition", "outlook", "show_loss")
 """The actions and commands that wait until the vote has closed."""
 
 AFTER_RACE = ("undo", "deliver", "why", "outlook", "show_loss", "logs", "new_cluster")
@@ -56,6 +57,7 @@ class Presenter:
         self.address = address
         self.cover: Cover = "address" if address else ""
         self.shows_why = False
+        self._edition: Edition = ""
         self.publisher = Publisher(presentation, address)
         self._bridge = StageBridge(presentation.controller)
         presentation.controller.boxes.is_enabled = False  # a class goes by beat, even on a detour
@@ -156,6 +158,12 @@ class Presenter:
                 presentation.return_to_lecture()
             case "why":
                 self.shows_why = not was_explaining
+            case "code":
+                self._edition = "" if self._edition and not was_explaining else "tiny"
+            case "edition":
+                self._edition = "tiny" if self._edition == "full" else "full"
+            case "close" if not was_explaining:
+                self._edition = ""
 
     def execute(self, command: PageCommand) -> None:
         """Execute a click or some text from one of the lecturer's pages."""
@@ -274,7 +282,9 @@ class Presenter:
             has_moved = True  # an interruption can end at the same step of another branch
         if has_moved or self.shows_why or self.presentation.is_on_script:
             self.playback.race_step = None
-        overlays = Overlays(self.cover, self.explanation, self._page_notice, undo.is_enabled)
+        overlays = Overlays(
+            self.cover, self.explanation, self._page_notice, undo.is_enabled, self._edition
+        )
         self.publisher.publish(overlays)
 
     def poll(self) -> bool:

@@ -18,8 +18,9 @@ from learnetcd.stepping.session.explain.subjects import Explanation
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.log_tables.impossibility import offending_entries
 from learnetcd.stepping.simulator.log_tables.table import parse_table
-from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage import Beat, to_json
 from learnetcd.views.controller.controller import Controller
+from learnetcd.views.pages.editions import page_of_beat
 from learnetcd.views.widgets.stage_script import build_recorded_script
 from learnetcd_lectures.emphasis import split_spans
 from learnetcd_lectures.lecturer.cues import (
@@ -50,6 +51,9 @@ from learnetcd_lectures.spoilers import LectureStage
 Cover = Literal["", "blank", "address"]
 """A slide that is not part of the lecture, and hides it."""
 
+Edition = Literal["", "tiny", "full"]
+"""Whose code is beside the picture, if any."""
+
 DETOUR_ADVICE = ("Next, Back and Play now move the cluster.", "Backspace returns to the lecture.")
 SIGNS = {"+": "✓ ", "-": "✕ "}
 """The marks of an explanation's met and unmet conditions."""
@@ -62,6 +66,7 @@ class Overlays(NamedTuple):
     explanation: Explanation | None = None
     notice: str = ""
     can_undo: bool = False
+    edition: Edition = ""
 
 
 def build_screen(presentation: Presentation, address: str, overlays: Overlays) -> dict[str, Any]:
@@ -91,7 +96,11 @@ def build_screen(presentation: Presentation, address: str, overlays: Overlays) -
         return screen | {"kind": overlays.cover}
     if overlays.explanation:
         return screen | {"kind": "stage", "why": build_why(overlays.explanation)}
-    return screen | _build_slide(presentation)
+    screen |= _build_slide(presentation)
+    if overlays.edition and screen["kind"] == "stage" and not presentation.is_voting:
+        page = page_of_beat(controller.stage, controller.stage.view().beat)
+        screen["code"] = to_json(page.full if page.full and overlays.edition == "full" else page)
+    return screen
 
 
 def _build_slide(presentation: Presentation) -> dict[str, Any]:

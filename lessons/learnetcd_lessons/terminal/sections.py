@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import dropwhile, takewhile
 from pathlib import Path
 
@@ -13,6 +14,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.unnumbered import ERRORS, HOUR, V2, UnnumberedPage
+from learnetcd_lessons.grading.folds import unwritten_methods
 from learnetcd_lessons.search.entries import plain, split_sections
 from learnetcd_lessons.terminal.pages import guide, played, unnumbered_guide
 from learnetcd_tui.guide import Guide, GuidePage
@@ -79,7 +81,9 @@ def open_section(
     chapter: Chapter | UnnumberedPage, heading: str, lessons_dir: Path | None
 ) -> tuple[Session, Guide]:
     """Return a chapter's pages, open at a heading, and the cluster that belongs next to them."""
+    folds: Callable[[], Mapping[str, str]] = dict
     if isinstance(chapter, Chapter):
+        folds = partial(unwritten_methods, chapter, lessons_dir)
         pages = guide(chapter, lessons_dir).pages
         scene = chapter.scene(chapter.referenced_scenes()[0])
     else:
@@ -93,8 +97,8 @@ def open_section(
         pages = (*pages[:position], annotated, *pages[position + 1 :])
     if position > 0 and openers:
         open_latest_cluster = openers[-1]
-        return open_latest_cluster(), Guide(pages, position)
-    return played(scene), Guide(pages, position)
+        return open_latest_cluster(), Guide(pages, position, folds)
+    return played(scene), Guide(pages, position, folds)
 
 
 def find_page(pages: Sequence[GuidePage], all_headings: list[str], heading: str) -> int:

@@ -69,15 +69,15 @@ def function(controller):
 def test_each_press_adds_one_box_with_its_data_its_part_and_its_function():
     controller = walking(snapshot_entries=1, keep_entries=0)
     expected = [
-        ("put x=1", "HTTP server", "_execute"),
-        ("entry 2: x=1", "Raft", "append_as_leader"),
-        ("entry 2 is on disk", "WAL", "save"),
-        ("in flight", "WAL", "save"),
-        ("copies: 1 counted, 2 needed", "WAL", "save"),
+        ("put x=1", "HTTP server", "handle_key"),
+        ("entry 2: x=1", "Raft", "propose"),
+        ("entry 2 is on disk", "WAL", "write_and_sync"),
+        ("in flight", "WAL", "write_and_sync"),
+        ("copies: 1 counted, 2 needed", "WAL", "write_and_sync"),
         ("2 of 3 copies counted", "Raft", "advance_commit"),
         ("store: x=1", "store", "put"),
-        ("snapshot: due now", "HTTP server", "respond_if_waiting"),
-        ("snapshot: x=1", "snapshot", "take_if_due"),
+        ("snapshot: due now", "HTTP server", "handle_key"),
+        ("snapshot: x=1", "snapshot", "take_snapshot"),
     ]
     seen = []
     for tile, (data, part, name) in zip(boxes(controller), expected, strict=True):
@@ -373,10 +373,4 @@ def test_idle_time_ahead_does_not_swallow_the_last_boxes():
 def test_the_code_of_an_idle_picture_is_that_of_its_heartbeats():
     controller = walking()
     press_next(controller, len(WRITE) + 3)
-    assert function(controller) == "follow"
-
-
-def test_the_code_of_an_fsync_says_who_runs_it():
-    controller = walking()
-    press_next(controller, 2)
-    assert "Wal.sync" in str(catalog.build("code", Subject.of(controller)))
+    assert function(controller) == "Raft.follow"

@@ -43,11 +43,11 @@ def test_each_press_draws_one_arrow_with_its_function_and_nothing_else_moves():
         layouts.add((beat.board.columns, tuple(row.id for row in beat.board.rows)))
     assert seen == [
         ("database 2", "store 2", "recover"),
-        ("WAL 3", "log 3", "recover"),
-        ("peer 3", "log 3", "update_commit_index"),
-        ("log 3", "store 3", "put"),
-        ("peer 4", "log 4", "append_entries"),
-        ("log 4", "store 4", "put"),
+        ("WAL 3", "log 3", "Wal.recover"),
+        ("peer 3", "log 3", "Raft.handle_append"),
+        ("log 3", "store 3", "Store.put"),
+        ("peer 4", "log 4", "Raft.handle_append"),
+        ("log 4", "store 4", "Store.put"),
     ]
     assert len(layouts) == 1
 

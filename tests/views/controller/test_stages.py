@@ -36,8 +36,9 @@ def follow(controller):
     receipt, *rows = rows_of(controller)
     controller.select(receipt.target)
     handler = code_of(controller)
-    assert (handler.path, handler.function) == ("learnetcd/tiny/server.py", "handle_key")
-    assert not any(line.ran for line in handler.lines)
+    uses_read_index = "ask" in tiles.values()
+    assert handler.function == ("V3Api._execute_read" if uses_read_index else "handle_key")
+    assert any(line.ran for line in handler.lines) != uses_read_index
     for row in rows:
         if row.target:
             controller.select(row.target)
@@ -51,14 +52,14 @@ def test_a_write_passes_through_all_five_parts():
     controller = after("put S1 color=green", "settle")
     controller.do("more", "take snapshot")
     assert follow(controller) == [
-        ("append", "S1", "append_as_leader"),
-        ("fsync", "S1", "save"),
-        ("fsync", "S2", "save"),
-        ("fsync", "S3", "save"),
-        ("commit", "S1", "advance_commit"),
-        ("apply", "S1", "put"),
-        ("respond", "S1", "respond_if_waiting"),
-        ("save", "S1", "capture_snapshot"),
+        ("append", "S1", "Raft.propose"),
+        ("fsync", "S1", "write_and_sync"),
+        ("fsync", "S2", "write_and_sync"),
+        ("fsync", "S3", "write_and_sync"),
+        ("commit", "S1", "Raft.advance_commit"),
+        ("apply", "S1", "Store.put"),
+        ("respond", "S1", "handle_key"),
+        ("save", "S1", "Member.take_snapshot"),
     ]
     forms = ["POST /etcdserverpb.KV/Put", "entry 1", *["bytes, synced"] * 3]
     forms += ["S1 and S2", "revision 2"]
@@ -127,7 +128,7 @@ def test_a_crash_names_the_lost_entry_and_a_restart_what_it_loads():
     assert controller.stage.view().beat.caption == "S2 crashes before its fsync, and loses y=2."
     controller.session.restart(2)
     assert "restarts. Entry 1 is still committed" in controller.stage.view().beat.caption
-    assert code_of(controller).function == "recover"
+    assert code_of(controller).function == "Raft.__init__"
 
 
 @pytest.mark.parametrize("picture", ["raft", "member", "disk", "logs", "store"])
@@ -135,7 +136,7 @@ def test_code_shows_the_snapshot_that_the_caption_reports(picture):
     controller = after("put S1 x=1", "settle", "crash S1", "elect S2", "settle", picture=picture)
     controller.do("more", "take snapshot")
     code = code_of(controller)
-    assert (code.member, code.function) == ("S2", "take_if_due")
+    assert (code.member, code.function) == ("S2", "Member.take_snapshot")
 
 
 def test_a_restart_right_after_taking_a_snapshot_loads_it():

@@ -64,7 +64,7 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
         is_dim = has_run and not (line.ran or line.is_decisive)
         start = len(lines)
         lines += _draw_line(line, width, is_dim=is_dim)
-        continued += range(start if line.clauses else start + 1, len(lines))
+        continued += range(start + 1 if line.number else start, len(lines))
         if line.ran or line.is_decisive or line in comments:
             ran += range(start, len(lines))
         if line.is_decisive:
@@ -95,14 +95,28 @@ def _draw_line(line: CodeLine, width: int, *, is_dim: bool) -> list[Line]:
         for span in word.spans:
             fits = rows[-1].width + width_of(span.text) <= width
             rows[-1].add(span.text if fits else span.text.rstrip(), span.style)
-    value = line.value or "; ".join(reason for _, reason in line.clauses)
-    if not value:
-        return rows
     style = "key" if line.is_decisive else "warn"
-    if rows[-1].width + width_of(f"  ← {value}") <= width:
-        rows[-1].add(f"  ← {value}", style)
+    if not line.number:  # a rule's clause has its name, so its values say enough
+        reasons = "; ".join(reason for _, reason in line.clauses)
+        _add_remark(rows, "←", line.value or reasons, style, indent, width)
         return rows
-    return rows + item(f"{indent}  ← ", value, width, style)
+    _add_remark(rows, "←", line.value, style, indent, width)
+    for holds, reason in line.clauses:
+        symbol, style = ("✓", "good") if holds else ("✗", "warn")
+        _add_remark(rows, symbol, reason, style, indent, width)
+    return rows
+
+
+def _add_remark(
+    rows: list[Line], symbol: str, text: str, style: str, indent: str, width: int
+) -> None:
+    if not text:
+        return
+    remark = printable(f"  {symbol} {text}")
+    if rows[-1].width + width_of(remark) <= width:
+        rows[-1].add(remark, style)
+    else:
+        rows += item(f"{indent}  {symbol} ", text, width, style)
 
 
 def _words(pieces: list[tuple[str, str]], width: int) -> list[Line]:

@@ -117,7 +117,7 @@ def _add_block(block: Block, layout: PageLayout, page: Page) -> None:
         case Bytes():
             lines += hex_dump(block, width)
         case Code():
-            code = draw_code(block.code, width, shows_callers=page.outline is None)
+            code = draw_code(block.code, width, shows_callers=not (page.outline or page.note))
             top = len(lines)
             if not layout.ran:  # do not start in the middle of the summary
                 layout.continued.update(range(1, top))

@@ -160,7 +160,7 @@ class StepNarrator:
         new = world_queries.violations(self.world)[known_violations:]
         for number, violation in enumerate(new, VIOLATION_ID_BASE):
             text = f"VIOLATED: {violation.title}: {violation}."
-            yield replace(self._narrate_outside(text, number), landmark=True)
+            yield replace(self._narrate_outside(text, number), landmark=True, is_violation=True)
 
     def _landmarks(
         self, decision: Decision, action_text: str, known_violations: int

@@ -26,6 +26,8 @@ class Narration:
     """(member, input number, ordinal)."""
     aside: bool = False
     """Whether this sentence is among the first to omit when space is short."""
+    is_violation: bool = False
+    """Whether it reports a violated invariant."""
 
 
 @dataclass(frozen=True, slots=True)

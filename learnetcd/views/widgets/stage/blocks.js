@@ -11,7 +11,7 @@ const look = (style) => (style ? `style-${style}` : "");
 
 /** @type {(page: Page, select: (target: Target) => void) => HTMLElement[]} */
 export function renderBlocks({ blocks, cursor }, select) {
-  const isSource = blocks.some(({ kind }) => kind === "code");
+  const source = blocks.find(({ kind }) => kind === "code");
   /** @type {(block: PageBlock) => HTMLElement} */
   const render = (block) => {
     switch (block.kind) {
@@ -22,11 +22,7 @@ export function renderBlocks({ blocks, cursor }, select) {
           block.text,
         );
       case "paragraph":
-        return html(
-          "p",
-          { className: look(block.style) },
-          ...(isSource ? withCode(block.text) : [block.text]),
-        );
+        return html("p", { className: look(block.style) }, ...(source ? withCode(block.text) : [block.text]));
       case "clause":
         return html("p", { className: `clause ${block.holds ? "holds" : "fails"}` }, block.text);
       case "divider":
@@ -34,7 +30,7 @@ export function renderBlocks({ blocks, cursor }, select) {
       case "table":
         return table(block.rows, cursor, select);
       case "code":
-        return codeListing(block.code);
+        return codeListing(block.code, block === source);
       case "command":
         return html("p", { className: "shell-command" }, block.text);
       case "listing":

@@ -147,7 +147,11 @@ function blockShape(item, opacity, scale = 1) {
   };
   const shortened = new Set(spans.flatMap(({ whole }) => whole ?? []));
   return shape("g", { key: id, ...attributes, transform: place(item, scale), opacity }, [
-    rectangle(width, height, Math.min(/^(pill|step)/.test(look) ? 10 : /^held/.test(look) ? 3 : 7, width / 2)),
+    rectangle(
+      width,
+      height,
+      Math.min(/^(pill|step)/.test(look) ? 10 : /^held/.test(look) ? 3 : 7, width / 2),
+    ),
     look.startsWith("hatched") && hatching(width, height - AXIS),
     look.includes("crossed") && cross({ x: 0, y: 0 }, 4),
     ...lines,

@@ -6,17 +6,46 @@ import { div, html, span } from "./shapes.js";
 const TOKEN =
   /(#.*|"[^"]*"|'[^']*'|\b(?:and|async|await|break|case|continue|def|elif|else|except|finally|for|if|in|is|match|not|or|raise|return|try|while|with)\b)/;
 
-/** The page for code that a script carries. @type {(view?: CodeView) => Page} */
+/** The page for code that a script carries. @type {(view?: CodeView | Page) => Page} */
 export function codePage(view) {
+  if (view && "blocks" in view) return view;
   /** @type {PageBlock[]} */
   const blocks = [{ kind: "paragraph", text: view?.summary ?? "This step has no code to show.", style: "" }];
   if (view?.function) blocks.push({ kind: "code", code: view });
   return { blocks, starts_over: true };
 }
 
+/** A method's signature and its reasons, as in `pages/editions.py`. @type {(page: Page, note: string) => Page} */
+export function foldedPage(page, note) {
+  const [{ code }] = page.blocks.filter((block) => block.kind === "code");
+  const signature = { ...code.lines[0], text: `${code.lines[0].text} …` };
+  /** @type {PageBlock[]} */
+  const blocks = [{ kind: "code", code: { ...code, lines: [signature] } }];
+  for (const [holds, text] of code.lines.flatMap(({ clauses }) => clauses))
+    blocks.push({ kind: "clause", holds, text });
+  blocks.push({ kind: "paragraph", text: note, style: "comment" });
+  return { ...page, blocks };
+}
+
+/** What stays above a page's code: the function with its file, and any note. @param {Page} page */
+export function codeHeading({ blocks, method, note }) {
+  const code = blocks.find((block) => block.kind === "code")?.code;
+  if (!code) return [];
+  const title = method ? tinyTitle(code) : codeTitle(note ? { ...code, callers: [] } : code);
+  return note ? [title, html("p", { className: "code-note" }, note)] : [title];
+}
+
 /** @param {CodeView} view */
-export function codeListing(view) {
+function tinyTitle({ member, path, function: name }) {
+  const place = ` in ${path.replace("learnetcd/", "")}, the course's tiny etcd`;
+  const words = html("span", {}, html("strong", { title: path }, name), place);
+  return html("p", { className: "code-title" }, html("b", {}, member), words);
+}
+
+/** @param {CodeView} view */
+export function codeListing(view, isAnchored = true) {
   const lines = div("code-lines", ...view.lines.map(row));
+  if (!isAnchored) return lines;
   const anchor = [...lines.querySelectorAll(".ran"), ...lines.querySelectorAll(".decisive")].at(-1);
   lines.querySelector(".decisive")?.setAttribute("data-anchor", "start");
   anchor?.setAttribute("data-anchor", "bottom");
@@ -24,7 +53,7 @@ export function codeListing(view) {
 }
 
 /** `S1  raft.py: step › handle_vote_request` @param {CodeView} view */
-export function codeTitle({ member, path, callers, function: name }) {
+function codeTitle({ member, path, callers, function: name }) {
   const files = ["", ...[...callers, path].map((place) => place.split(":")[0].split("/").at(-1))];
   const steps = [...callers.map((caller) => caller.split(": ")[1]), name].map((called, index) =>
     files[index + 1] === files[index] ? called : `${files[index + 1]}: ${called}`,

@@ -55,5 +55,7 @@ export function bindKeys(stage, popup, pane, actions) {
     if (key === "Escape" && script.selected) return () => actions.request({ do: "select" });
     if (key === "Escape" && pane.name) return () => actions.closePane();
     if (key === "?") return () => actions.openNextTab();
+    if (key === "*" && (script.interactive ? !script.is_tiny : script.code))
+      return () => pane.switchEdition();
   }
 }

@@ -47,11 +47,16 @@ def method_exercises() -> dict[Method, Chapter]:
     }
 
 
+def fold_note(exercise: Method) -> str:
+    """Return what Code shows in place of an exercise's method."""
+    return f"This method is folded, because you write it in “{exercise.title}”."
+
+
 def fold_notes(exercises: Iterable[Method]) -> dict[str, dict[str, str]]:
     """Return what Code shows in place of these methods, by file and name."""
     notes: dict[str, dict[str, str]] = {}
     for exercise in exercises:
-        note = f"This method is folded, because you write it in “{exercise.title}”."
+        note = fold_note(exercise)
         notes.setdefault(f"{exercise.module}.py", {})[exercise.qualified_name] = note
     return notes
 

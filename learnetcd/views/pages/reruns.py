@@ -1,57 +1,22 @@
-"""The tiny edition's code for what the simulator skips: the HTTP handler, and the WAL's file.
-
-A page only lists it. It runs when the user steps in, with the request that `plan_rerun` gives.
-"""
+"""The request with which Enter steps from a box of Inside into the tiny edition."""
 
 from __future__ import annotations
 
 import posixpath
-from dataclasses import replace
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import KeyRequest, Method, ReadKind
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest
-from learnetcd.stepping.code_view.replay import listing
 from learnetcd.stepping.code_view.rerun import Rerun
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
-from learnetcd.views.pages.page import Code, Heading, Page
 
-SKIPS_HTTP = "The simulator skips HTTP. The tiny edition, a small etcd, runs this code:"
-SKIPS_FILES = "The simulator skips files, so these lines have not run."
-FSYNC_FOLLOWS = "Further down is the fsync itself, from the tiny edition, a small etcd."
 SUBSTITUTE = Rerun("put", "x", "1", is_substitute=True)
 TINY_MEMBERS = 3
 
 MAX_REQUEST_CHARACTERS = 2000
 """A rerun must fit in an environment variable, also on Windows."""
-
-
-def add_handler(page: Page) -> None:
-    """List the HTTP handler, and the method with which it hands a request to the member."""
-    page.heading, handler = _listing("server:handle_key")
-    page.say(SKIPS_HTTP, "comment")
-    heading, submit = _listing("member:Member.submit")
-    page.blocks += [handler, Heading(heading), submit]
-
-
-def add_fsync(page: Page) -> None:
-    """List the function that writes and syncs the WAL's file, and then its caller."""
-    heading, write = _listing("wal:write_and_sync")
-    page.add(Heading(heading))
-    page.say(SKIPS_FILES, "comment")
-    heading, save = _listing("wal:Wal.save")
-    page.blocks += [write, Heading(heading), save]
-
-
-def _listing(symbol: str) -> tuple[str, Code]:
-    """A function's heading, and its lines without a class's indentation."""
-    code = listing("", f"learnetcd.tiny.{symbol}", reason="")
-    first = code.lines[0].text
-    indent = len(first) - len(first.lstrip())
-    lines = tuple(replace(line, text=line.text[indent:]) for line in code.lines)
-    return f"The tiny edition's {code.function} in {code.path}", Code(replace(code, lines=lines))
 
 
 def plan_rerun(world: World, record: ClientRecord, leader: int) -> Rerun:

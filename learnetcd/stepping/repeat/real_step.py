@@ -1,0 +1,98 @@
+"""What one member of the full edition did in one step: its state before and after, and between."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TypeVar
+
+from learnetcd.etcd.member.effects import Effect, SendMessage
+from learnetcd.etcd.member.inputs import Input, MessageReceived
+from learnetcd.etcd.member.member import Member
+from learnetcd.etcd.raft.messages import Message
+from learnetcd.etcd.tracing import TraceEvent, member_name
+from learnetcd.stepping.code_view.view import TracedStep
+from learnetcd.stepping.simulator.timeline import Timeline
+from learnetcd.stepping.simulator.world import World
+
+Event = TypeVar("Event", bound=TraceEvent)
+
+READ_INDEX = "shortcut for reads (ReadIndex)"
+
+
+class CannotRepeatError(Exception):
+    """The tiny edition cannot stand in for a step. The text follows "the tiny edition"."""
+
+
+def lacks(feature: str = "such step") -> CannotRepeatError:
+    """The error for something that only the full edition has."""
+    return CannotRepeatError(f"has no {feature}")
+
+
+def differs(what: str) -> CannotRepeatError:
+    """The error for a step that the editions end differently."""
+    return CannotRepeatError(f"would end with another {what}")
+
+
+@dataclass(frozen=True)
+class RealStep:
+    """One member's part in a step. Its states share data with the run, so only read them."""
+
+    name: str
+    before: Member
+    """For a member that starts in this step, the same as `after`."""
+    after: Member
+    inputs: list[Input]
+    sent: list[Message]
+    events: list[TraceEvent]
+    event: TraceEvent | None
+    """The one that the caption reports, if any."""
+    box: str
+    world_before: World
+    world: World
+
+    @staticmethod
+    def replay(timeline: Timeline, traced: TracedStep) -> RealStep:
+        """Replay a step on a copy of the world, without tracing its lines."""
+        member = traced.member
+        inputs: list[Input] = []
+        sent: list[Message] = []
+        events: list[TraceEvent] = []
+
+        def on_event(emitter: int, event: TraceEvent) -> None:
+            if emitter == member:
+                events.append(event)
+
+        def on_input(_world: World, receiver: int, item: Input, effects: list[Effect]) -> None:
+            if receiver == member:
+                inputs.append(item)
+                sent.extend(each.message for each in effects if isinstance(each, SendMessage))
+
+        earlier = timeline.world_at(traced.step - 1)
+        world = earlier.fork(tracer=on_event)
+        world.observer = on_input
+        world.decide(timeline.decision(traced.step))
+        if not world.alive(member):
+            raise CannotRepeatError("would not stop here")
+        was_running = member in earlier.member_ids and earlier.alive(member)
+        return RealStep(
+            name=member_name(member),
+            before=(earlier if was_running else world).member(member),
+            after=world.member(member),
+            inputs=inputs,
+            sent=sent,
+            events=events,
+            event=traced.event,
+            box=traced.box,
+            world_before=earlier,
+            world=world,
+        )
+
+    @property
+    def message(self) -> Message | None:
+        """The message that the member has received, if any."""
+        received = (each.message for each in self.inputs if isinstance(each, MessageReceived))
+        return next(received, None)
+
+    def all(self, kind: type[Event]) -> list[Event]:
+        """The member's events of one kind."""
+        return [event for event in self.events if isinstance(event, kind)]

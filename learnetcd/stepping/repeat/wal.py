@@ -1,0 +1,111 @@
+"""Writing and recovering a `tiny.wal.Wal`, in a temporary folder and with a real fsync.
+
+Its format is not etcd's, which Disk shows. So the values are records, and never bytes or sizes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager
+from functools import lru_cache, partial
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from learnetcd.etcd.raft.messages import AppendEntriesReply, Message
+from learnetcd.etcd.tracing import storage
+from learnetcd.stepping.code_view import Call, record
+from learnetcd.stepping.repeat import raft_copy
+from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt, listed
+from learnetcd.stepping.repeat.member import run_trio
+from learnetcd.stepping.repeat.raft import describe_saved
+from learnetcd.stepping.repeat.real_step import CannotRepeatError, RealStep, differs, lacks
+from learnetcd.stepping.simulator.disks.disk_faults import SOUND
+from learnetcd.stepping.simulator.disks.file_disk import FileDisk
+from learnetcd.tiny import wal as tiny
+from learnetcd.tiny.raft import HardState, Record
+
+TORN_RECORD = b'1979a938 {"type": "Ent'
+
+
+class _TracedWal(tiny.Wal):
+    """trio calls `append` in a worker thread, which needs a tracer of its own."""
+
+    def append(self, data: bytes) -> None:
+        """Keep the calls of `write_and_sync`."""
+        with record([tiny.__file__], "write_and_sync") as self.writes:
+            super().append(data)
+
+
+@contextmanager
+def _temporary_wal() -> Iterator[_TracedWal]:
+    try:
+        with TemporaryDirectory() as folder, closing(_TracedWal(Path(folder))) as wal:
+            yield wal
+    except (ImportError, OSError):  # Windows has no `fcntl`
+        raise CannotRepeatError("cannot write its WAL on this machine") from None
+
+
+def _write_and_sync(real: RealStep) -> Excerpts:
+    """Save what the real member has written or synced in this step."""
+    if real.world.machine(real.after.id).disk_fault != SOUND:
+        raise lacks("faulty disks")
+    is_synced = not isinstance(real.event, storage.LogWritten)
+    pending, other = (real.before, real.after) if is_synced else (real.after, real.before)
+    batches = [each for each in pending.unsaved if each not in other.unsaved and each.must_sync]
+    if not batches:
+        raise CannotRepeatError("does not save its commit index")
+    if any(each.snapshot for each in batches):
+        raise lacks("snapshot files")
+    records: list[Record] = [raft_copy.entry_of(one) for each in batches for one in each.entries]
+    if not records:
+        states = [each.hard_state for each in batches if each.hard_state]
+        records = [HardState(state.term, raft_copy.name_of(state.vote)) for state in states]
+    save, write = _traced_save(tuple(records))
+    state = f"done: it is on {real.name}'s disk" if is_synced else "this has not returned yet"
+    if is_synced and any(map(_is_ack, real.sent)):
+        state = f"done, so {real.name} can send its ack"
+    notes = Note("file.write(", listed(records)), Note("os.fsync(", state)
+    thread = Note("await trio.to_thread", "runs write_and_sync, above", is_decisive=False)
+    return excerpt(write, real.name, *notes), excerpt(save, real.name, thread)
+
+
+def _is_ack(message: Message) -> bool:
+    return isinstance(message, AppendEntriesReply) and not message.rejected
+
+
+@lru_cache(maxsize=8)  # every member saves the same entry, and a real fsync is slow
+def _traced_save(records: tuple[Record, ...]) -> tuple[Call, Call]:
+    async def save(wal: _TracedWal) -> tuple[Call, Call]:
+        with record([tiny.__file__], "save") as calls:
+            await wal.save([*records])
+        return calls[0], wal.writes[0]
+
+    with _temporary_wal() as wal:
+        return run_trio(partial(save, wal))
+
+
+def _recover(real: RealStep) -> Excerpts:
+    """Read a tiny WAL that holds the records that the real member has read."""
+    raft = raft_copy.copy_of(real.after.raft)
+    records = raft_copy.records_of(raft)
+    earlier = real.world_before
+    disk = earlier.disk(real.after.id) if real.after.id in earlier.member_ids else None
+    is_torn = isinstance(disk, FileDisk) and disk.has_torn_record()
+    with _temporary_wal() as wal:
+        if records:
+            run_trio(partial(wal.save, records))
+        if is_torn:
+            wal.append(TORN_RECORD)
+        with record([tiny.__file__], "recover") as calls:
+            if wal.recover() != records:
+                raise differs("log")
+    notes = [Note("return [decode(", "", [(True, f"it finds {describe_saved(raft)}")])]
+    if is_torn:
+        notes.append(Note("self.replace(", "", [(False, "the last record is torn, so it is cut")]))
+    return (excerpt(calls[0], real.name, *notes),)
+
+
+STEPS: dict[str, Callable[[RealStep], Excerpts]] = {
+    "write_and_sync": _write_and_sync,
+    "recover": _recover,
+}

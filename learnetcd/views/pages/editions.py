@@ -1,0 +1,78 @@
+"""A step's code as a page: the tiny edition's if possible, or else the full edition's."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.code_view.abridging import FOLDED
+from learnetcd.stepping.repeat import CannotRepeatError, repeat
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Beat, Stage
+from learnetcd.stepping.stage.run import Beats
+from learnetcd.views.pages.page import Clause, Code, Heading, Page
+
+TINY = "the course's tiny etcd"
+FULL = "Full edition: the complete etcd, which runs this cluster."
+EARLIER = "This ran in an earlier step."
+
+
+def page_of_beat(stage: Stage, beat: Beat) -> Page:
+    """The code of a beat, for a view that has no selection."""
+    page = Page(starts_over=True)
+    add_code(page, stage, stage.code(beat))
+    return page
+
+
+def add_code(page: Page, run: Beats, code: CodeView, *, is_earlier: bool = False) -> None:
+    """Fill a page, given the code that the run itself has executed."""
+    try:
+        excerpts = _repeat(run, code)
+    except CannotRepeatError as error:
+        excerpts = ()
+        page.note = f"Full edition: {TINY} {error}."
+    if excerpts:
+        first, *others = excerpts
+        page.heading = f"{first.member}: {_title(first)}, {TINY}"
+        page.say(first.summary, "comment")
+        page.add(Code(first))
+        for view in others:
+            page.blocks += [Heading(_title(view)), Code(view)]
+        page.method = first.function
+        page.full = Page(note=FULL, starts_over=True)
+    _add_own_code(page.full or page, code)
+    if is_earlier:
+        for each in filter(None, (page, page.full)):
+            each.note = f"{EARLIER} {each.note}".strip()
+
+
+def fold(page: Page, note: str) -> Page:
+    """Reduce a method to its signature and its reasons. `code.js` does the same in a browser."""
+    code = next(block.code for block in page.blocks if isinstance(block, Code))
+    signature = replace(code.lines[0], text=code.lines[0].text + FOLDED)
+    reasons = [Clause(*clause) for line in code.lines for clause in line.clauses]
+    folded = replace(page, blocks=[Code(replace(code, lines=(signature,))), *reasons])
+    folded.say(note, "comment")
+    return folded
+
+
+def _repeat(run: Beats, code: CodeView) -> tuple[CodeView, ...]:
+    if not (code.traced_step and isinstance(run, Stage) and isinstance(run.session, Session)):
+        return ()
+    history = run.session.history
+    if history.origin.hides_rules:  # falling back at some steps only would reveal the rule
+        raise CannotRepeatError("cannot switch a rule off")
+    with run.session.lock:
+        return repeat(history.timeline, code.traced_step)
+
+
+def _add_own_code(page: Page, code: CodeView) -> None:
+    page.say(code.summary, "comment")
+    if code.lines:
+        member = f"{code.member} ran " if code.member else ""
+        page.heading = f"{member}{code.function} in {code.path}"
+        page.add(Code(code))
+
+
+def _title(code: CodeView) -> str:
+    return f"{code.function} in {code.path.removeprefix('learnetcd/')}"

@@ -1,0 +1,111 @@
+"""Which steps the tiny edition repeats, and what Code says if it cannot."""
+
+import subprocess
+import sys
+from dataclasses import replace
+
+import pytest
+
+from learnetcd.stepping.repeat import counterparts
+from learnetcd.stepping.stage import Stage
+from learnetcd.tiny import raft, store
+from learnetcd.views.pages.editions import fold, page_of_beat
+from learnetcd.views.pages.page import Clause, Code
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.terminal.pages import played
+
+pytestmark = [pytest.mark.plain("the compiled core cannot be traced"), pytest.mark.outside]
+
+
+def pages_of(stage, kind=None):
+    beats = [beat for beat in stage.beats() if kind in (None, beat.kind)]
+    return [page for beat in beats if (page := page_of_beat(stage, beat)).heading]
+
+
+def first_page(scene, kind):
+    return pages_of(Stage.open(scene, api="scene"), kind)[0]
+
+
+def code_of(page):
+    return next(block.code for block in page.blocks if isinstance(block, Code))
+
+
+def line_with(page, text):
+    return next(line for line in code_of(page).lines if text in line.text)
+
+
+def test_a_vote_has_its_values_its_reasons_and_the_full_edition():
+    page = first_page("first-leader", "vote")
+    line = line_with(page, "up_to_date =")
+    assert code_of(page).path == "learnetcd/tiny/raft.py"
+    assert line.value == "(0, 0) >= (0, 0) is True"
+    assert line.clauses == ((True, "both logs are empty"),)
+    assert code_of(page.full).path == "learnetcd/etcd/raft/election.py"
+
+
+def test_a_folded_method_keeps_only_its_signature_and_its_reasons():
+    page = fold(first_page("first-leader", "vote"), "Later.")
+    assert len(code_of(page).lines) == 1
+    assert Clause(True, "both logs are empty") in page.blocks
+
+
+def test_a_no_op_that_the_scene_lacks_is_not_marked_as_run():
+    line = line_with(first_page("first-leader", "elected"), 'self.propose("")')
+    assert line.value
+    assert not line.ran
+
+
+def test_a_torn_record_is_cut_off():
+    pages = pages_of(Stage(played(chapter_by_number(6).scene("torn-write"))))
+    (page,) = (page for page in pages if page.method == "Wal.recover")
+    assert line_with(page, "removesuffix(tail)").is_decisive
+
+
+@pytest.mark.parametrize(
+    ("scene", "owner", "broken", "method"),
+    [
+        ("first-leader", raft.Raft, "send", "Raft.handle_vote_request"),
+        ("first-leader", raft.Raft, "save", "Raft.start_election"),
+        ("one-write", raft.Log, "term_at", "Raft.advance_commit"),
+        ("one-write", store.Store, "put", "Member.execute"),
+    ],
+)
+def test_another_outcome_is_never_shown(monkeypatch, scene, owner, broken, method):
+    stage = Stage.open(scene, api="scene")
+    beat = next(beat for beat in stage.beats() if page_of_beat(stage, beat).method == method)
+    monkeypatch.setattr(owner, broken, lambda *_: None)
+    page = page_of_beat(stage, beat)
+    assert page.note
+    assert code_of(page).path.startswith("learnetcd/etcd/")
+
+
+def test_a_method_whose_rule_is_off_is_not_shown_even_if_it_agrees():
+    stage = Stage(played(chapter_by_number(3).scene("yes-to-everybody")))
+    assert {page.method for page in pages_of(stage, "vote")} == {""}
+    assert any(page.method for page in pages_of(stage))
+    history = stage.session.history
+    history.origin = replace(history.origin, hides_rules=True)
+    assert len({page.note for page in pages_of(stage)}) == 1
+
+
+def test_four_in_five_steps_of_the_first_chapters_are_repeated():
+    chapters = map(chapter_by_number, range(1, 9))
+    scenes = {name: each.scene(name) for each in chapters for name in each.referenced_scenes()}
+    pages = [page for scene in scenes.values() for page in pages_of(Stage(played(scene)))]
+    assert sum(bool(page.method) for page in pages) >= 0.8 * len(pages)
+    assert all(page.method or page.note for page in pages)
+
+
+def test_raft_and_the_store_need_no_trio():
+    program = f"""
+import sys
+sys.modules["trio"] = sys.modules["h11"] = None
+import {counterparts.__name__} as counterparts
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.pages.editions import page_of_beat
+counterparts.HAS_TRIO = False
+stage = Stage.open("one-write", api="scene")
+methods = {{page_of_beat(stage, beat).method for beat in stage.beats()}}
+assert {{"Raft.propose", "Raft.advance_commit", "Store.put"}} <= methods
+"""
+    subprocess.run([sys.executable, "-c", program], check=True)
