@@ -106,8 +106,17 @@ def test_a_message_that_outlives_its_leader_says_so():
 def test_a_caption_returns_to_a_request_only_while_its_client_waits():
     writes = (6, "put S2 x=1", "put S2 x=2")
     assert words(played(*writes, 1))[0].startswith("Back to put x=1: ")
-    assert words(played(*writes, "crash S2", 1))[0].startswith("Back to entry 2: ")
+    assert words(played(*writes, "crash S2", 1))[0].startswith("Back to x=1: ")
     assert "Back to" not in words(played(6, "put S2 x=1", 1))[0]
+
+
+def test_a_remark_names_every_member_that_has_yet_to_save_an_entry():
+    run = open_run()
+    play_until(run, "Only heartbeats")
+    run.perform(Command("put", "S1", key="x", value="1"))
+    beat = [run.next().beat for _ in range(4)][-1]
+    assert [one.log[-1].state for one in beat.after.members] == ["disk", "memory", "memory"]
+    assert re.findall(r"S\d", Player(run).state().captioned_beat.aside) == ["S2", "S3"]
 
 
 def test_the_tiny_editions_player_has_the_same_context_and_opens_on_the_logs():
@@ -146,15 +155,15 @@ def test_an_unfinished_story_stays_on_the_page(steps, cause):
     assert any(cause in row for row in rows[CARD_ROWS:])
 
 
-def test_the_indexes_appear_on_request_and_while_a_log_catches_up():
+def test_the_indexes_appear_on_request_and_at_a_rejection():
     def has_indexes(stage, **changes):
         return any("commit match next" in row for row in rows_of(stage, (120, 34), **changes))
 
     stage = played(7, "put S2 x=1", 1)
     assert not has_indexes(stage)
     assert has_indexes(stage, selected_member=1)
-    stage = played(7, "crash S3", "put S2 x=1", 5, "restart S3")
-    assert any(stage.next().beat.kind == "stored" for _ in range(5))
+    stage = played(7, "crash S3", "put S2 x=1", 5, "elect S1", "restart S3")
+    assert any(stage.next().beat.kind == "mismatch" for _ in range(9))
     assert has_indexes(stage)
 
 

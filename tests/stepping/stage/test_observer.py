@@ -75,16 +75,10 @@ def check_remark(remark, world):
         return "in no store"
     if match := re.search(r"put (.*) is committed, but S(.) has yet to learn that", remark):
         assert world.member(int(match[2])).raft.log.commit_index < committed[match[1]]
-    if match := re.match(r"At (.*), (.*=.*) is in memory", remark):
-        logs = {one: world.member(one).raft.log for one in world.alive_ids}
-        holders = [
-            f"S{one}"
-            for one, log in logs.items()
-            for index in range(log.durable_index + 1, log.last_index + 1)
-            if entry_label(log.entry(index)) == match[2]
-        ]
-        assert re.findall(r"S\d", match[1]) == holders
-        return "in memory"
+    if match := re.match(r"Whether (.*=.*) commits", remark):
+        assert match[1] not in committed
+        assert not GroundTruth(world).leader
+        return "leaderless"
     if match := re.match(r"At .*, (.*=.*) conflicts", remark):
         assert match[1] not in committed
     return None
@@ -139,7 +133,7 @@ def repair(reader):
 def test_the_stores_and_needs_of_random_runs_are_true():
     seen = sum(map(check_run, (1, 5, 7, 9, 10, 12, 13, 20)), Counter())
     assert {"behind", "erased", "(request lost)", "for a leader", "for a majority"} <= set(seen)
-    assert {"in no store", "in memory"} <= set(seen)
+    assert {"in no store", "leaderless"} <= set(seen)
 
 
 def stage_after(*commands):
@@ -249,4 +243,4 @@ def test_the_plain_picture_has_stores_beside_short_and_long_logs(writes):
     for number in range(writes):
         cluster.put("x", str(number))
     svg = cluster.draw().svg
-    assert svg.count(">store<") == svg.count(">memory erased<") == 1
+    assert svg.count(">Stores<") == svg.count(">memory erased<") == 1

@@ -27,14 +27,9 @@ def describe_indexes(member: Member, frame: Frame) -> str:
 
 
 def lagging_member(beat: Beat) -> int:
-    """The follower that rejects entries in a beat, or that catches up; 0 if there is none."""
-    committed = max((member.commit_index for member in beat.before.members), default=0)
+    """The follower for which a beat moves the next index back, or will; 0 if there is none."""
     for item in beat.occurrences:
         match item:
             case Transit(kind="reject", sender=int(follower)) if item.content.purpose != "old-term":
                 return follower
-            case Transit(phase="arrived", receiver=int(follower)):
-                indexes = item.content.indexes
-                if item.kind == "snapshot" or (indexes and indexes[0] <= committed):
-                    return follower
     return 0

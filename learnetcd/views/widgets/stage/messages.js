@@ -227,9 +227,12 @@ function restingPlaces(frame, layout, beat) {
   fixed.push(...obstacles(frame, layout));
   const others = visible(frame).filter(({ position }) => position !== 1);
   for (const message of others.sort((a, b) => rank(b) - rank(a))) {
-    const queue = frame.messages.filter(
-      ({ label, sender, receiver }) => label && sender === message.sender && receiver === message.receiver,
+    const onLink = frame.messages.filter(
+      ({ sender, receiver }) => sender === message.sender && receiver === message.receiver,
     );
+    const labeled = onLink.filter(({ label }) => label);
+    // In the user's own run, a dot is often a commit, so it keeps its turn too.
+    const queue = frame.stores && labeled.length ? onLink : labeled;
     const turn = queue.indexOf(message);
     const pile = pileOf(message, queue, subjects);
     const shared = places.get(pile[0].id);
@@ -237,7 +240,7 @@ function restingPlaces(frame, layout, beat) {
       places.set(message.id, shared);
       continue;
     }
-    const copies = pile.length > 1 ? pile.length : undefined;
+    const copies = message.label && pile.length > 1 ? pile.length : undefined;
     const position =
       turn < 0 || queue.length < 2 ? message.position : 0.9 - (0.8 * turn) / (queue.length - 1);
     /** @param {Point} point */
@@ -266,7 +269,7 @@ function restingPlaces(frame, layout, beat) {
         .map((point) => ({ ...point, ...size }))
         .find((box) => keepsOrder(box) && isFree(box, gap) && isFree(headOf(message, box, layout), 0));
     // Heartbeats that travel the same way share one dot.
-    const way = labelOf(named, false) ? message.id : `${message.sender} ${message.receiver}`;
+    const way = labelOf(named, false) || turn >= 0 ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };
     const box = dots.get(way) ??
       search(usual, 20, ALONG) ??
