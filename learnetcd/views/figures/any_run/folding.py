@@ -12,6 +12,7 @@ from collections.abc import Collection, Hashable, Iterator, Sequence
 from learnetcd.stepping.stage.diagram.causes import with_causes
 from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurrence, Party, Transit
 from learnetcd.views.figures.any_run.editing import has_request
+from learnetcd.views.figures.any_run.repetition import is_dropped
 from learnetcd.views.figures.whole_scene.sheet import Step
 from learnetcd.views.figures.whole_scene.thinning import AFTERMATH
 
@@ -109,8 +110,7 @@ def _first_losses(items: Sequence[Occurrence]) -> Iterator[str]:
     for item in items:
         if not isinstance(item, Transit) or item.phase != "lost":
             continue
-        is_dropped = not item.causes and not item.is_routine
-        if is_dropped or item.kind == "ballot":
+        if is_dropped(item) or item.kind == "ballot":
             yield item.id
         elif item.kind in ("entry", "snapshot", "other") and has_request(item):
             attempt = (item.link, item.kind, item.content)

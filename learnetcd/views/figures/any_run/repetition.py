@@ -111,6 +111,13 @@ def is_notification(item: Occurrence) -> bool:
     return isinstance(item, Transit) and item.phase == "arrived" and item.id.startswith("event-")
 
 
+def is_dropped(item: Occurrence) -> bool:
+    """Whether a member's message is lost, although no crash or cut link explains that."""
+    if not isinstance(item, Transit) or item.phase != "lost":
+        return False
+    return isinstance(item.sender, int) and not item.causes and not item.is_routine
+
+
 def find_folds(drafts: Sequence[Draft], exchanges: Sequence[Exchange]) -> Iterator[range]:
     """The positions of each series of drafts that has nothing but repeats."""
     is_news = _find_news(drafts)
@@ -156,8 +163,6 @@ def _is_news(item: Occurrence) -> bool:
     match item:
         case Change():
             return item.kind not in (*ROUTINE, *VOTING)
-        case Transit(phase="lost", sender=int()):
-            return not item.causes and not item.is_routine  # no known fault explains it
         case Transit():
             return item.phase in ("held", "duplicated") or item.kind == "reject"
         case _:
@@ -189,7 +194,7 @@ def _first_of_their_kinds(drafts: Sequence[Draft], is_news: Sequence[bool]) -> I
                     sent_at_ms[item.id] = item.at_ms
                 case Transit() if not item.is_routine:
                     is_late = item.at_ms - sent_at_ms.get(item.id, item.at_ms) >= LONG_FLIGHT_MS
-                    if is_late or is_notification(item) or item.kind in VOTING:
+                    if is_late or is_dropped(item) or is_notification(item) or item.kind in VOTING:
                         kinds.add((item.kind, item.link, item.phase))
         if is_news[position]:
             seen.clear()

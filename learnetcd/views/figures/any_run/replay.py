@@ -10,7 +10,7 @@ from operator import attrgetter
 
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.table_runs import table_of
-from learnetcd.stepping.simulator import decisions
+from learnetcd.stepping.simulator import decisions, load
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
 from learnetcd.stepping.stage import Beat, Frame
@@ -41,7 +41,7 @@ from learnetcd.views.figures.any_run.skimming import (
 from learnetcd.views.figures.whole_scene.sheet import Step
 
 GIVING_UP = (decisions.Cancel, decisions.Expire)
-CONDITIONS = (decisions.Delay, decisions.SetWeather, decisions.SlowApply)
+CONDITIONS = (decisions.Delay, decisions.SetWeather, decisions.SlowApply, decisions.SetLoad)
 """A player gives these no beat, but a figure must show from where on they hold."""
 MAX_LISTED = 2
 
@@ -69,7 +69,7 @@ class Replay:
 
     def _replay(self, steps: range) -> Iterator[Draft]:
         outline = self._outline
-        starts = [next(group) for _, group in groupby(steps, self._sets_condition)]
+        starts = [next(group) for _, group in groupby(steps, self._lacks_beat)]
         for start, stop in pairwise([*(starts or [steps.start]), steps.stop]):
             outline.cover(range(start, stop))
             # An author's captions belong to the scene's own picture.
@@ -77,8 +77,12 @@ class Replay:
             opening, *passages = outline.lazy_beats(picture)
             yield from map(self._draft, passages or [opening])
 
-    def _sets_condition(self, step: int) -> bool:
-        return step > self._written_until and isinstance(self._timeline.decision(step), CONDITIONS)
+    def _lacks_beat(self, step: int) -> tuple[bool, bool]:
+        """Whether a step sets a condition, and whether it is a write of a steady load."""
+        if step <= self._written_until:
+            return False, False
+        decision = self._timeline.decision(step)
+        return isinstance(decision, CONDITIONS), load.is_write(decision)
 
     def _draft(self, passage: Passage) -> Draft:
         context = passage.context
@@ -188,6 +192,8 @@ def _text_of(passage: Passage) -> BeatText:
         if others := steps[MAX_LISTED:]:
             sentences.append(f"({count(len(others), 'more such change')})")
         return text._replace(kind="action", caption=" ".join(sentences))
+    if load.is_write(steps[0].decision):
+        return text._replace(kind="request", caption="The load sends a write.")
     # One step can apply many entries, and the caption is about the first.
     events = (step.cause.event or step.decision for step in steps if step.cause)
     told = getattr(next(events, None), "request_id", 0)

@@ -12,7 +12,12 @@ from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS
 from learnetcd.stepping.stage.frames.clients import NOT_FOUND
 from learnetcd.util.text import count
 from learnetcd.views.figures.any_run.draft import Draft
-from learnetcd.views.figures.any_run.repetition import Exchange, is_notification, timeouts_in
+from learnetcd.views.figures.any_run.repetition import (
+    Exchange,
+    is_dropped,
+    is_notification,
+    timeouts_in,
+)
 from learnetcd.views.figures.whole_scene.sheet import Fold, Step
 
 MAX_LISTED_REQUESTS = 4
@@ -77,6 +82,8 @@ def _count_requests(exchanges: Sequence[Exchange], fold: range) -> Iterator[str]
 def _count_others(drafts: Sequence[Draft], end: Frame) -> Iterator[str]:
     if events := sum(is_notification(item) for draft in drafts for item in draft.occurrences):
         yield f"Watchers get {count(events, 'more notification')}."
+    if drops := sum(is_dropped(item) for draft in drafts for item in draft.occurrences):
+        yield f"The network loses {count(drops, 'more message')}."
     timeouts = Counter(change.party for draft in drafts for change in timeouts_in(draft))
     for member in end.members:
         if number := timeouts[member.id]:
