@@ -384,7 +384,7 @@ BOARD_PLACE = """board => {
 }"""
 
 
-def projected_frames(name: str, page: Page) -> Iterator[Presentation]:
+def projected_frames(name: str, page: Page, first: str = "#title") -> Iterator[Presentation]:
     """Give a lecture at 1280x720, and stop at each frame between its first and last card."""
     presentation = start_presentation(name)
     presenter = Presenter(presentation)
@@ -393,7 +393,7 @@ def projected_frames(name: str, page: Page) -> Iterator[Presentation]:
     with serve_room(presentation.room, port=0) as address:
         presenter.publish()
         page.goto(projector_address(presentation.room, address))
-        expect(page.locator("#title")).to_be_visible()
+        expect(page.locator(first)).to_be_visible()
         for _ in presentation.parts[2:]:
             presenter.act("next")
             beat = presentation.spoilers.remove_from_beat(presenter.controller.stage.view().beat)
@@ -431,6 +431,12 @@ def test_the_boards_of_a_scene_share_one_large_scale(name, page, tmp_path, monke
         assert board.evaluate(SMALLEST_TEXT) >= 20
         expect(page.locator("#answers")).to_be_hidden()  # nobody has voted
     assert len(places) == len(presentation.rehearsed.scenes)
+
+
+def test_the_logs_are_enlarged_on_the_projector(page, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    frames = projected_frames("previous-term", page, first=".log-grid")
+    assert min(page.locator(".log-grid").evaluate(SMALLEST_TEXT) for _ in frames) >= 24
 
 
 def test_the_presenter_page_jumps_to_a_card(

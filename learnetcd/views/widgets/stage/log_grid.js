@@ -12,6 +12,7 @@ const LINE = 17;
 const BADGE_HEIGHT = 40;
 const SIDE_WIDTH = 176;
 const MIN_COLUMN = 21;
+const PROJECTED_COLUMN = 56;
 const ROOMY_COLUMN = 92;
 const MIN_CELL_HEIGHT = 20;
 const MAX_CELL_HEIGHT = 52;
@@ -49,6 +50,15 @@ export function stillGrid(grid, width) {
   element.style.height = `${height}px`;
   patch(element, [logGrid(grid, { width, height })]);
   return element;
+}
+
+/** On a projector, a grid is laid out for the least room that it needs, and then enlarged.
+ * @param {LogGrid} grid @param {{width: number, height: number}} size */
+export function projectedSize(grid, { width, height }) {
+  const needed = BADGE_HEIGHT + grid.rows.length * (MAX_CELL_HEIGHT + MARKS_HEIGHT + MARGIN) + 2 * LINE;
+  const leastWidth = Math.max(NARROW, SIDE_WIDTH + (grid.indexes.length + 1) * PROJECTED_COLUMN);
+  const zoom = Math.max(1, Math.min(width / leastWidth, height / needed));
+  return { width: Math.ceil(width / zoom), height: height / zoom };
 }
 
 /**
