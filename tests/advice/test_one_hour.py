@@ -23,6 +23,8 @@ def test_the_listing_starts_three_members(machine):
         machine.open_terminal().start(peers + program + own)
     client = machine.open_terminal()
     wait_until(lambda: client.repeat("etcdctl endpoint health --cluster").count("is healthy") == 3)
+    status = client.run(span("hour", "Deploying one member, and three", "etcdctl endpoint status"))
+    assert status.count("true") == 1
 
 
 def test_each_command_of_the_table_does_its_task(machine):

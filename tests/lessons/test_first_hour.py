@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+from learnetcd.stepping.cluster.guesses.python_errors import hint_for
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.widgets.stage_script import build_poster
 from learnetcd_lessons.content import claims
@@ -41,6 +42,13 @@ def test_the_tours_experiment_finds_that_a_minority_may_fail():
     table, *_ = run_chapter(HOUR.subfolder()).values()
     rows = [[*map(int, line.split())] for line in table.text.splitlines()[1:]]
     assert rows == [[size, size // 2 + 1, (size - 1) // 2] for size in range(1, 6)]
+
+
+def test_a_bare_etcdctl_command_in_the_tour_is_directed_to_its_real_members():
+    with pytest.raises(SyntaxError) as raised:
+        compile("etcdctl get x", "cell", "exec")
+    hint = hint_for(raised.value, "", {"lesson": Lesson(HOUR.name)})
+    assert hint.endswith('lesson.terminal("etcdctl get x")')
 
 
 def test_the_notebook_of_claims_opens_their_scenes():

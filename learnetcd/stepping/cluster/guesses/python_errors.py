@@ -23,7 +23,11 @@ def hint_for(error: Exception, line: str, variables: Mapping[str, object]) -> st
     match error:
         case SyntaxError(text=str(text)) if typed := TYPED_COMMAND.fullmatch(text.strip()):
             command = literal(typed[1]).text
-            return f"This is a typed command, not Python. Write:\n    cluster.act({command})"
+            # A lesson without a simulated cluster has only real members to send it to.
+            has_terminal = hasattr(type(variables.get("lesson")), "terminal")
+            is_for_real = typed[1].startswith("etcdctl") and has_terminal and not clusters
+            method = "lesson.terminal" if is_for_real else "cluster.act"
+            return f"This is a typed command, not Python. Write:\n    {method}({command})"
         case NameError(name=str(name)):
             return _undefined_name(name, line, uses_cluster)
         case AttributeError(obj=learnetcd.Change() | learnetcd.Entry() as value):

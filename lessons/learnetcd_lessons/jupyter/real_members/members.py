@@ -37,6 +37,7 @@ WATCHDOG = f"trap '' HUP; while read -t {IDLE_TIMEOUT_S}; do :; done; kill -KILL
 A kernel may be killed without warning, and it keeps running after its notebook is closed.
 """
 ELECTION_LINE = re.compile(r" \| ((?:elected|lost|changed) leader.*)")
+TERM = re.compile(r", term: \d+")
 MEMBER_ID = re.compile(r"(?<=leader: )\w+")
 
 
@@ -124,6 +125,8 @@ class Members:
             lines = ELECTION_LINE.findall(self._log_path(name).read_text("utf-8", "replace"))
             for line in lines[self._reported_lines.get(name, 0) :]:
                 named = MEMBER_ID.sub(lambda id_: self._names.get(id_[0], id_[0]), line)
+                if line.startswith("lost"):  # it has the new term, which that leader never led
+                    named = TERM.sub("", named)
                 yield f"    {name}'s server log: {named}"
             self._reported_lines[name] = len(lines)
 
