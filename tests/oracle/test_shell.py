@@ -36,6 +36,7 @@ seq 12 | grep -w 1; echo 'a_b ab a-b' | grep -ow 'a.'; echo 'ab A' | grep -iwE '
 printf ' a  b c\n\nd\n' | awk '{print $2, $NF,$0}'; echo '1, x, S1' | awk -F', ' '{ print $3 }'
 echo 'a|b||' | awk -F'|' '{print $2, $NF, $9}'
 echo a b | wc; echo a b > f; wc f; wc -l f; wc -c < f; cat f missing - < f; echo $?
+echo a > f; sha256sum f missing - < f; echo $?
 echo YQ==Yg== | base64 --decode; echo; echo '!' | base64 -d; echo $?
 [ a = a; echo $?; test a = a; echo $?; [ ! ]; echo $?; [ ! = x ]; echo $?; [ $u -eq 1 ]; echo $?
 echo a > /dev/stdout; echo b > /dev/stderr; echo c >&2; cat /dev/null

@@ -177,7 +177,8 @@ class Cluster:
             return
         if records:
             member.check_disk_shrank()
-        if method == "tick" and self.setup.adds_empty_heartbeats:
+        # Only a script uses timeouts, so the healthy network has just the design's own messages.
+        if event.kind == "timeout" and self.setup.adds_empty_heartbeats:
             messages = [*messages, *empty_copies(messages, self.messages.values())]
         self._send(member, step, messages)
         if messages:

@@ -18,6 +18,8 @@ ADDED_LAB_TESTS = {
     "the retry comes much later": "0.4.0",
     "many other clients append before the retry": "0.4.0",
     "a request arrives after a thousand later ones": "0.4.0",
+    "a heartbeat also arrives without its entries": "0.15.0",
+    "an old request is rejected after the leader's log has shrunk": "0.15.0",
 }
 """Each test that was added to a released stage of the Raft lab, and in which version."""
 
