@@ -1,6 +1,7 @@
 // Switching between the pictures of a run. Without Python, the script carries the other picture.
 
 import { pictureMenu } from "./badge.js";
+import { button } from "./shapes.js";
 
 export class PictureSwitch {
   #stage;
@@ -22,10 +23,15 @@ export class PictureSwitch {
     this.#switchedAt = undefined;
   }
 
-  /** @param {Element} beside */
-  openMenu(beside) {
+  /** @param {Element} beside @param {() => void} openDiagram */
+  openMenu(beside, openDiagram) {
     if (!this.#stage.script) return;
     const items = pictureMenu(this.#stage.script, (picture) => this.#switchPicture(picture));
+    const showDiagram = () => {
+      this.#popup.close();
+      openDiagram();
+    };
+    if (this.#stage.script.interactive) items.push(button("Diagram", showDiagram));
     this.#popup.open("Pictures", items, beside);
   }
 
