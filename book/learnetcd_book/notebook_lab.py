@@ -38,11 +38,20 @@ EXTRA_PACKAGES = {
 }
 """The additional packages that a cluster widget needs, with their dependencies."""
 KERNEL = "@jupyterlite/pyodide-kernel-extension:kernel"
-WORKSPACE = {
-    "data": {"layout-restorer:data": {"left": {"collapsed": True, "visible": True}}},
-    "metadata": {"id": "default"},
-}
-"""The first layout. It closes the file list, which would take most of a phone's width."""
+CLOSE_FILE_LIST = """<script>
+if (innerWidth < 700) Object.defineProperty(window, "jupyterapp", { set(app) {
+  app.commands.commandExecuted.connect(function close(_, { id, result }) {
+    if (id !== "docmanager:show-in-file-browser") return;
+    app.commands.commandExecuted.disconnect(close);
+    const isShown = Promise.allSettled([result, app.restored]);
+    isShown.then(() => setTimeout(() => app.shell.collapseLeft()));
+  });
+} });
+</script>"""
+"""On a phone, the file list leaves no room for the notebook.
+
+A stored layout would not help, because JupyterLite opens the list for each link to a notebook.
+"""
 NEEDS_INSTALLATION = "*This code cannot run in a browser. To run it, use `learnetcd lab`.*"
 ONLY_OUTPUT = "*This shows the chapter's original settings. To redraw it, use `learnetcd lab`.*"
 STORED_OUTPUT = "*With the chapter's original settings, it shows:*"
@@ -61,6 +70,7 @@ def install_jupyterlite(folder: Path, python: str, notebooks: dict[str, str]) ->
             "appName": "How etcd works",
             # Its button opens Notebook 7, which this site does not include.
             "disabledExtensions": ["@jupyter-notebook/lab-extension"],
+            "exposeAppInBrowser": True,  # for CLOSE_FILE_LIST
             "litePluginSettings": {KERNEL: kernel},
         },
     }
@@ -70,12 +80,13 @@ def install_jupyterlite(folder: Path, python: str, notebooks: dict[str, str]) ->
         work = Path(name)
         (work / "jupyter-lite.json").write_text(json.dumps(settings), encoding="utf-8")
         write_notebooks(work / "notebooks", notebooks)
-        write(work / "workspaces" / "default.jupyterlab-workspace", json.dumps(WORKSPACE))
         args = ["build", "--lite-dir", str(work), "--output-dir", str(folder.resolve())]
         args += ["--contents", str(work / "notebooks"), "--no-sourcemaps", "--apps", "lab"]
         result = run_program([sys.executable, "-m", "jupyterlite_core", *args], work)
         if result.returncode:
             raise UserError(f"JupyterLite could not be built:\n{result.stdout}{result.stderr}")
+    page = folder / "lab" / "index.html"
+    write(page, page.read_text("utf-8").replace("</head>", f"{CLOSE_FILE_LIST}</head>"))
 
 
 def update(folder: Path, pyodide: Path, notebooks: dict[str, str]) -> None:

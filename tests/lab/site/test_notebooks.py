@@ -29,7 +29,9 @@ def test_on_a_phone_the_notebook_has_most_of_the_width(site: str, page: Page):
     page.set_viewport_size({"width": 390, "height": 800})
     page.goto(f"{site}/lab/lab/index.html?path={CLUSTER_NOTEBOOK}")
     expect(page.locator(".jp-CodeCell").first).to_be_visible(timeout=PYTHON_MS)
-    assert page.locator(".jp-NotebookPanel").bounding_box()["width"] > 300
+    expect(page.locator(".jp-DirListing-item.jp-mod-selected")).to_be_attached(timeout=PYTHON_MS)
+    expect(page.locator("#filebrowser")).to_be_hidden()
+    page.wait_for_function("document.querySelector('.jp-NotebookPanel').clientWidth > 300")
 
 
 def test_a_notebook_without_a_server_continues_after_a_reload(site: str, page: Page):
