@@ -170,6 +170,7 @@ export function clickableStage(box, onRest) {
       send(command);
     },
     onRest() {
+      explanation.classList.remove("early");
       toolbar?.followStage();
       onRest?.();
     },
@@ -185,6 +186,7 @@ export function clickableStage(box, onRest) {
   const show = (script) => {
     if (script.is_jump) stage.script = undefined; // or the old run's caption would stay during an animation
     if (!script.play_speed) whatIf.close(); // it is about the last picture
+    explanation.classList.add("early");
     stage.show({ ...script, interactive: true });
     toolbar?.followStage();
   };

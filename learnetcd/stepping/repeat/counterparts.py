@@ -108,7 +108,7 @@ def repeat(timeline: Timeline, traced: TracedStep) -> Excerpts:
 def _counterpart(real: RealStep, symbol: str) -> str:
     if real.box == "receive":
         return "handle_key"
-    if real.box in RECOVERY_BOXES and real.all(storage.MemberStarted):
+    if real.box in RECOVERY_BOXES and real.has(storage.MemberStarted):
         return RECOVERY_BOXES[real.box]
     if isinstance(real.event, clients.RequestAnswered) and not real.box:
         store.request_of(real.event.request)  # or else it says what the tiny edition lacks

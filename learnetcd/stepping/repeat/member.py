@@ -102,7 +102,7 @@ def _serve(real: RealStep) -> Handling:
                 nursery.start_soon(handle)
                 await wait_all_tasks_blocked()
                 if is_applied:
-                    member.execute(member.inputs.receive_nowait())
+                    member.execute(str(member.inputs.receive_nowait()))
                 elif times_out:
                     with suppress(trio.WouldBlock):
                         member.inputs.receive_nowait()
@@ -119,8 +119,9 @@ def _original_request(real: RealStep) -> object:
     """The request of the caption's event, or else the one that has arrived in this step."""
     if isinstance(real.event, clients.RequestAnswered | clients.RequestTimedOut):
         return real.event.request
-    for event in real.all(clients.RequestReceived) or real.all(clients.RequestAnswered):
-        return event.request
+    for event in real.events:
+        if isinstance(event, clients.RequestReceived | clients.RequestAnswered):
+            return event.request
     raise lacks()
 
 
@@ -237,7 +238,7 @@ def _load_snapshot(real: RealStep) -> Excerpts:
     log = member.raft.log
     index = log.snapshot.index
     keys = _whole_store(real)
-    has_started = bool(real.all(storage.MemberStarted))
+    has_started = real.has(storage.MemberStarted)
     has_database = has_started and real.world.machine(real.after.id).loaded
     if has_database and not real.after.v3.store.consistent_index == index > 0:
         raise lacks("database")  # which holds something other than the snapshot

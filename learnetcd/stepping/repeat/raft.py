@@ -65,7 +65,7 @@ def repeat(real: RealStep, function: str) -> CodeView:
         raft.election_elapsed = 0  # a tiny leader's timer stands still
     else:
         raft.election_elapsed = real.after.raft.now - real.before.raft.election_started_at
-    if function == "handle_vote_request" and real.all(elections.TermRaised):
+    if function == "handle_vote_request" and real.has(elections.TermRaised):
         # With etcd's timers, the new term has restarted it. That is no part of this method.
         raft.election_elapsed = real.after.raft.election_elapsed
     message = raft_copy.message_of(real, raft)
@@ -94,7 +94,7 @@ def repeat(real: RealStep, function: str) -> CodeView:
 
 
 def _lacks_no_op(real: RealStep) -> bool:
-    return bool(real.all(elections.BecameLeader)) and not real.after.config.empty_entry
+    return real.has(elections.BecameLeader) and not real.after.config.empty_entry
 
 
 # -- elections -----------------------------------------------------------------------------------
@@ -111,8 +111,8 @@ def _start_election(step: TinyStep) -> CodeView:
 
 
 def _handle_vote_request(step: TinyStep) -> CodeView:
-    real = step.real
-    (event,) = real.all(elections.VoteGranted) or real.all(elections.VoteRefused)
+    event = step.real.event
+    assert isinstance(event, elections.VoteGranted | elections.VoteRefused)
     granted = event.verdict.allowed
     (can_vote, about_vote), (up_to_date, about_log) = event.verdict.reasons()
     if can_vote != (step.raft.voted_for in ("", step.sender)):
@@ -166,7 +166,7 @@ def _step(step: TinyStep) -> CodeView:
     if real.message is None:
         raise lacks()
     arguments = f"from {step.sender}, in term {real.message.term}"
-    if real.all(elections.OldTermIgnored):
+    if real.has(elections.OldTermIgnored):
         outcome = f"replies with term {step.raft.term}" if step.raft.outbox else "sends nothing"
         return step.show(
             "step",
@@ -174,7 +174,7 @@ def _step(step: TinyStep) -> CodeView:
             Note("self.reject_old_request(", outcome),
             arguments=arguments,
         )
-    if not real.all(elections.TermRaised):
+    if not real.has(elections.TermRaised):
         return _follow(step)
     return step.show(
         "step",
@@ -223,7 +223,7 @@ def _propose(step: TinyStep) -> CodeView:
     # In Inside, later boxes do the sending. And flow control may hold an entry back.
     receivers = {name_of(each.member) for each in real.all(replication.AppendSent)}
     is_sent = bool(receivers) and receivers == set(raft.peers) and not real.box
-    sending = f"to {join_with_and(raft.peers)}" if is_sent else "comes next"
+    sending = f"to {join_with_and(raft.peers)}" if is_sent else "comes later"
     return step.show(
         "propose",
         Note("if self.role", f"{raft.name} is a {raft.role}", is_decisive=False),
@@ -270,10 +270,10 @@ def _handle_append_reply(step: TinyStep) -> CodeView:
     arguments = f"from {peer}: {step.body}"
     if step.body.success:
         if isinstance(real.message, messages.HeartbeatReply):
-            if real.all(replication.AppendSent) or real.all(replication.SnapshotSent):
+            if real.has(replication.AppendSent) or real.has(replication.SnapshotSent):
                 raise CannotRepeatError("retries with its next heartbeat instead")
             arguments = f"from {peer}: the reply to a heartbeat"
-        has_moved = bool(real.all(replication.MatchAdvanced))
+        has_moved = real.has(replication.MatchAdvanced)
         index = step.raft.match_index[peer]
         value = f"{peer}'s match index is {'now' if has_moved else 'still'} {index}"
         return step.show(
@@ -341,7 +341,7 @@ def _handle_append(step: TinyStep) -> CodeView:
         value = f"from {old} to {step.raft.commit_index}"
         note = Note("self.commit_index =", value, [(True, reason)])
         return step.show("handle_append", note, arguments=arguments)
-    if real.all(replication.AppendNotNeeded):
+    if real.has(replication.AppendNotNeeded):
         reason = f"it has already committed entry {step.raft.commit_index}"
         return step.show(
             "handle_append",
@@ -353,7 +353,7 @@ def _handle_append(step: TinyStep) -> CodeView:
     overlap = [(True, each.verdict.because()) for each in real.all(replication.EntriesRemoved)]
     if not saved:
         overlap = [(False, "it already has these entries")]
-    is_rejected = bool(real.all(replication.AppendRefused))
+    is_rejected = real.has(replication.AppendRefused)
     ack = f"acknowledges entry {step.body.previous_index + len(step.body.entries)}"
     return step.show(
         "handle_append",
@@ -364,7 +364,7 @@ def _handle_append(step: TinyStep) -> CodeView:
         Note(
             "self.send(self.leader, AppendEntriesReply(True",
             f"{ack}, once it is on disk" if saved else ack,
-            is_decisive=not real.all(replication.EntriesRemoved),
+            is_decisive=not real.has(replication.EntriesRemoved),
         ),
         arguments=arguments,
     )

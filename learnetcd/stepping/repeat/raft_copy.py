@@ -130,7 +130,7 @@ def feed_local_inputs(real: RealStep, raft: tiny.Raft) -> None:
 def proposals(real: RealStep) -> list[str]:
     """The commands that the member has appended, forwarded or dropped."""
     appended = real.all(replication.LeaderAppended)
-    if real.all(elections.BecameLeader):  # a tiny leader proposes its own no-op
+    if real.has(elections.BecameLeader):  # a tiny leader proposes its own no-op
         appended = [each for each in appended if not each.empty]
     log = real.after.raft.log
     entries = [entry for each in appended for entry in log.entries(each.first, each.last)]
@@ -184,12 +184,12 @@ def _has_other_news(real: RealStep) -> bool:
 
 def compare(real: RealStep, raft: tiny.Raft) -> None:
     """Raise an error unless the tiny Raft has ended in the real one's state, with its reply."""
-    if real.all(elections.ElectionLost):
+    if real.has(elections.ElectionLost):
         raise CannotRepeatError("does not count denied votes")
-    if real.all(elections.QuorumChecked) and real.all(elections.LeaderSteppedDown):
+    if real.has(elections.QuorumChecked) and real.has(elections.LeaderSteppedDown):
         raise lacks("CheckQuorum")
     log = real.after.raft.log
-    if real.all(storage.SnapshotSaved) and log.first_index <= log.snapshot.index:
+    if real.has(storage.SnapshotSaved) and log.first_index <= log.snapshot.index:
         raise CannotRepeatError(KEEPS_NONE)
     expected = _state(copy_of(real.after.raft))
     for what, value in _state(raft).items():
@@ -207,7 +207,8 @@ def _state(raft: tiny.Raft) -> dict[str, object]:
         "term": raft.term,
         "vote": raft.voted_for,
         "leader": raft.leader,
-        "log": [(each.index, each.term) for each in (raft.log.snapshot, *raft.log.entries)],
+        "snapshot": (raft.log.snapshot.index, raft.log.snapshot.term),
+        "log": [(each.index, each.term) for each in raft.log.entries],
         "commit index": raft.commit_index,
     }
     if raft.role == "leader":

@@ -93,6 +93,10 @@ class RealStep:
         received = (each.message for each in self.inputs if isinstance(each, MessageReceived))
         return next(received, None)
 
+    def has(self, kind: type[TraceEvent]) -> bool:
+        """Whether the member has emitted such an event."""
+        return bool(self.all(kind))
+
     def all(self, kind: type[Event]) -> list[Event]:
         """The member's events of one kind."""
         return [event for event in self.events if isinstance(event, kind)]

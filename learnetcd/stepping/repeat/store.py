@@ -40,7 +40,10 @@ MAX_TEXT_LENGTH = 32
 
 def applied_requests(real: RealStep) -> list[storage.EntryApplied]:
     """The entries that a step has applied, except for no-ops."""
-    return [event for event in real.all(storage.EntryApplied) if event.command is not None]
+    if isinstance(real.event, storage.EntryApplied) and real.event.is_skipped:
+        raise lacks("consistent index")
+    events = real.all(storage.EntryApplied)
+    return [event for event in events if event.command is not None and not event.is_skipped]
 
 
 def repeat(real: RealStep) -> CodeView:
@@ -72,8 +75,6 @@ def repeat(real: RealStep) -> CodeView:
 def store_before_request(real: RealStep) -> tuple[tiny.Store, storage.EntryApplied]:
     """Compare all that a step has applied. Return the caption's entry, and the store before it."""
     events = applied_requests(real)
-    if any(event.is_skipped for event in events):
-        raise lacks("consistent index")
     requests = [request_of(event.command) for event in events]
     keys = {request.key for request in requests}
     is_v3 = isinstance(events[-1].command, V3Request)

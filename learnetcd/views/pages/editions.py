@@ -6,7 +6,6 @@ from dataclasses import replace
 
 from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.code_view.abridging import FOLDED
-from learnetcd.stepping.repeat import CannotRepeatError, repeat
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Beat, Stage
 from learnetcd.stepping.stage.run import Beats
@@ -26,11 +25,9 @@ def page_of_beat(stage: Stage, beat: Beat) -> Page:
 
 def add_code(page: Page, run: Beats, code: CodeView, *, is_earlier: bool = False) -> None:
     """Fill a page, given the code that the run itself has executed."""
-    try:
-        excerpts = _repeat(run, code)
-    except CannotRepeatError as error:
-        excerpts = ()
-        page.note = f"Full edition: {TINY} {error}."
+    excerpts, obstacle = _repeat(run, code)
+    if obstacle:
+        page.note = f"Full edition: {TINY} {obstacle}."
     if excerpts:
         first, *others = excerpts
         page.heading = f"{first.member}: {_title(first)}, {TINY}"
@@ -56,14 +53,20 @@ def fold(page: Page, note: str) -> Page:
     return folded
 
 
-def _repeat(run: Beats, code: CodeView) -> tuple[CodeView, ...]:
+def _repeat(run: Beats, code: CodeView) -> tuple[tuple[CodeView, ...], str]:
+    """The tiny edition's calls, or else the reason why there are none."""
     if not (code.traced_step and isinstance(run, Stage) and isinstance(run.session, Session)):
-        return ()
+        return (), ""
+    from learnetcd.stepping.repeat import CannotRepeatError, repeat  # lazy: only Code needs it
+
     history = run.session.history
     if history.origin.hides_rules:  # falling back at some steps only would reveal the rule
-        raise CannotRepeatError("cannot switch a rule off")
-    with run.session.lock:
-        return repeat(history.timeline, code.traced_step)
+        return (), "cannot switch a rule off"
+    try:
+        with run.session.lock:
+            return repeat(history.timeline, code.traced_step), ""
+    except CannotRepeatError as error:
+        return (), str(error)
 
 
 def _add_own_code(page: Page, code: CodeView) -> None:

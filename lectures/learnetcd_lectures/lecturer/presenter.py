@@ -30,6 +30,7 @@ from learnetcd_lectures.lecturer.projector import (
 )
 from learnetcd_lectures.lecturer.publisher import Publisher
 from learnetcd_lectures.page_commands import Action, PageCommand, PlayAction
+from learnetcd_lectures.parts import AnswerPart
 from learnetcd_lectures.presentation import Presentation
 
 NEW_CLUSTER_NOTICE = "This is a new cluster. Undo returns to the previous one."
@@ -58,6 +59,7 @@ class Presenter:
         self.cover: Cover = "address" if address else ""
         self.shows_why = False
         self._edition: Edition = ""
+        self._code_asked_at = 0
         self.publisher = Publisher(presentation, address)
         self._bridge = StageBridge(presentation.controller)
         presentation.controller.boxes.is_enabled = False  # a class goes by beat, even on a detour
@@ -159,9 +161,11 @@ class Presenter:
             case "why":
                 self.shows_why = not was_explaining
             case "code":
-                self._edition = "" if self._edition and not was_explaining else "tiny"
+                self._edition = "" if self._shown_edition and not was_explaining else "tiny"
+                self._code_asked_at = presentation.position
             case "edition":
-                self._edition = "tiny" if self._edition == "full" else "full"
+                self._edition = "tiny" if self._shown_edition == "full" else "full"
+                self._code_asked_at = presentation.position
             case "close" if not was_explaining:
                 self._edition = ""
 
@@ -269,6 +273,15 @@ class Presenter:
             return None
         return self.controller.explanation or explain_beat(self.controller.stage.view().beat)
 
+    @property
+    def _shown_edition(self) -> Edition:
+        """The code stays open from step to step, but covers an answer only on request."""
+        presentation = self.presentation
+        is_answer = presentation.is_on_script and isinstance(presentation.part, AnswerPart)
+        if presentation.open_question and presentation.is_on_script:
+            return ""
+        return "" if is_answer and presentation.position != self._code_asked_at else self._edition
+
     def publish(self) -> None:
         """Save the class, and update all pages."""
         undo = self._bridge.undo
@@ -283,7 +296,7 @@ class Presenter:
         if has_moved or self.shows_why or self.presentation.is_on_script:
             self.playback.race_step = None
         overlays = Overlays(
-            self.cover, self.explanation, self._page_notice, undo.is_enabled, self._edition
+            self.cover, self.explanation, self._page_notice, undo.is_enabled, self._shown_edition
         )
         self.publisher.publish(overlays)
 

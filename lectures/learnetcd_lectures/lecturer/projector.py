@@ -97,7 +97,8 @@ def build_screen(presentation: Presentation, address: str, overlays: Overlays) -
     if overlays.explanation:
         return screen | {"kind": "stage", "why": build_why(overlays.explanation)}
     screen |= _build_slide(presentation)
-    if overlays.edition and screen["kind"] == "stage" and not presentation.is_voting:
+    if overlays.edition and screen["kind"] in ("stage", "question"):
+        screen["kind"] = "stage"
         page = page_of_beat(controller.stage, controller.stage.view().beat)
         screen["code"] = to_json(page.full if page.full and overlays.edition == "full" else page)
     return screen

@@ -13,6 +13,7 @@ from learnetcd.views.pages.editions import fold, page_of_beat
 from learnetcd.views.pages.page import Clause, Code
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
+from tests.lectures.helpers import start_presentation
 
 pytestmark = [pytest.mark.plain("the compiled core cannot be traced"), pytest.mark.outside]
 
@@ -94,6 +95,14 @@ def test_four_in_five_steps_of_the_first_chapters_are_repeated():
     pages = [page for scene in scenes.values() for page in pages_of(Stage(played(scene)))]
     assert sum(bool(page.method) for page in pages) >= 0.8 * len(pages)
     assert all(page.method or page.note for page in pages)
+
+
+def test_nine_in_ten_steps_of_the_first_lecture_are_repeated(monkeypatch, tmp_path):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    runs = start_presentation("election").rehearsed.runs
+    pages = [page for run in runs for page in pages_of(Stage(run))]
+    print("SHARE", sum(bool(page.method) for page in pages), len(pages))
+    assert sum(bool(page.method) for page in pages) >= 0.9 * len(pages) > 0
 
 
 def test_raft_and_the_store_need_no_trio():
