@@ -1,6 +1,7 @@
 """A class in real browsers: three telephones answer, lose the server, and look back."""
 
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -437,6 +438,18 @@ def test_the_logs_are_enlarged_on_the_projector(page, tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     frames = projected_frames("previous-term", page, first=".log-grid")
     assert min(page.locator(".log-grid").evaluate(SMALLEST_TEXT) for _ in frames) >= 24
+
+
+@pytest.mark.parametrize(
+    ("name", "place"),
+    [("architecture", ".board"), ("snapshots", ".board"), ("snapshots", ".miniature")],
+)
+def test_a_click_on_a_member_of_a_board_opens_its_menu(name, place, page, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    with closing(projected_frames(name, page)) as frames:
+        next(one for one in frames if one.room.screen["kind"] == "stage")
+        page.locator(f'{place} [data-target="member 2"]').first.click()
+        expect(page.locator(".menu").get_by_role("button", name="Crash").first).to_be_visible()
 
 
 def test_the_presenter_page_jumps_to_a_card(

@@ -65,6 +65,23 @@ def request_label(request: Request, learners: Collection[int] = ()) -> Label:
             return value_label(str(request))
 
 
+def is_local_read(request: Request) -> bool:
+    """Whether a request is a get that its member serves without asking any other."""
+    match request:
+        case V3Request(kv.RangeRequest() as message):
+            return message.serializable
+        case KeyRequest():
+            return request.method is Method.GET and request.read is ReadKind.LOCAL
+        case _:
+            return False
+
+
+def with_locality(label: str, request: Request) -> Label:
+    """`local get x` in a picture, which would otherwise teach that every get skips Raft."""
+    label = Label(label)
+    return Label("local ", label, verb=label.verb) if is_local_read(request) else label
+
+
 def v2_operand(request: KeyRequest) -> Label:
     """The key of a v2 request without its leading slash, and any value."""
     key = key_label(request.path.lstrip("/") or "/")

@@ -30,7 +30,7 @@ def draw_five_parts() -> Figure:
         session.act(command)
     board = Stage(session).show(MEMBER.name).beat.board
     assert board is not None
-    plan = plan_image(board, TALL)  # an image cannot adapt to a phone, so it must be narrow
+    plan = plan_image(board, "tall")  # an image cannot adapt to a phone, so it must be narrow
     sprites = board_sprites(board, lay_out_map(plan, plan.width, ON_PAPER), None)
     note = (
         text(MARGIN, TALL.disk_line + TALL.line_height * row, line, DIM, text_anchor="start")

@@ -74,7 +74,7 @@ def test_each_press_adds_one_box_with_its_data_its_part_and_its_function():
         ("entry 2 is on disk", "WAL", "write_and_sync"),
         ("in flight", "WAL", "write_and_sync"),
         ("copies: 1 counted, 2 needed", "WAL", "write_and_sync"),
-        ("2 of 3 copies counted", "Raft", "advance_commit"),
+        ("2 of 3 copies", "Raft", "advance_commit"),
         ("store: x=1", "store", "put"),
         ("snapshot: due now", "HTTP server", "handle_key"),
         ("snapshot: x=1", "snapshot", "take_snapshot"),

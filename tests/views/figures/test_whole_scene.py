@@ -34,7 +34,7 @@ def drawn_text(chapter, name):
         (3, "split", ["1 of 3 votes, needs 2", "loses: no majority"]),
         (4, "nearest-two", ["2 of 5 copies, needs 3", "commits x=1: 3 of 5"]),
         (9, "lease-pause", ["linearizable get x", "trusts its clock", "x=1 (stale)"]),
-        (9, "deposed-leader", ["serializable get x", "partition: S1 | S2 S3"]),
+        (9, "deposed-leader", ["local get x", "partition: S1 | S2 S3"]),
         (14, "grow-from-one", ["“add S2”: 1 of 1", "a majority is 2 of 2"]),
         (14, "joint-commit", ["old members: 1 of 3 copies", "2 of 3 old, 3 of 3 new"]),
         (24, "one-loop", ["busy applying"]),

@@ -10,15 +10,15 @@ from learnetcd.stepping.stage.member_map.places import (
     MAX_COLUMNS,
     MIN_COLUMNS,
     NORMAL_COLUMNS,
-    Area,
 )
 from learnetcd.stepping.stage.member_map.plan import MapFrame, MapTile, lit_rows, plan_map
 from learnetcd.stepping.stage.member_map.words import Word
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.board_arrows import draw_arrows, path_cells
-from learnetcd_tui.stage.board_styles import BORDERS, FILLS, TONES
-from learnetcd_tui.stage.grid import Box, Grid, center_text
+from learnetcd_tui.stage.board_styles import FILLS, TONES
+from learnetcd_tui.stage.grid import Grid, center_text
 
+FRAMES = {"client": "", "member": "in-member"}
 FONTS = {"title": "strong", "heading": "title"}
 ON_FILL = TONES | {"muted": "past"}
 ITEMS = {"plain": "held", "muted": "past", "good": "held good", "active": "held durable"}
@@ -41,7 +41,7 @@ def draw_map(
     plan = plan_map(shown, form, columns)
     grid = Grid(columns, plan.height)
     member, disk, *frames = plan.frames
-    _draw_outline(grid, member.area, disk.area.top, has_border=has_room)
+    grid.put(disk.area.left, disk.area.top, "╌" * disk.area.width, "faint")
     for word in plan.words:
         if not word.owner:  # it may interrupt a line
             grid.put(word.x - 1, word.y, " " * (1 + min(width_of(word.text) + 1, word.width)))
@@ -51,32 +51,24 @@ def draw_map(
         style = "trail" if subjects and arrow.id not in subjects else "entry"
         if (progress := traveled.get(arrow, 1)) >= 0:
             arrows.append((grid, path_cells(route.points), style, progress))
-    draw_arrows(sorted(arrows, key=lambda arrow: arrow[2] == "entry"))
+    # The lit arrow is on top. Of the others, an earlier one is, so that the way down is unbroken.
+    draw_arrows(sorted(arrows[::-1], key=lambda arrow: arrow[2] == "entry"))
 
     for word in plan.words:
         _draw_word(grid, word)
     for tile, place in zip(shown.tiles_in_focus(subjects), plan.tiles, strict=True):
         _draw_tile(grid, tile, place, is_passed=bool(subjects) and tile.id not in subjects)
     lit = lit_rows(shown, subjects)
-    for frame in frames:
+    for frame in (*frames, member):  # each fill goes beneath the earlier ones
         _fill(grid, frame, is_lit=frame.id in lit)
     indent = " " * ((width - columns) // 2)
     above = [Line()] * ((height - form.member.bottom + 1) // 3)
     return [*above, *(Line(indent).append(line) for line in grid.lines())][:height]
 
 
-def _draw_outline(grid: Grid, member: Area, disk_y: int, *, has_border: bool) -> None:
-    line = "╌" * member.width
-    if has_border:
-        box = Box(member.left, member.top, member.width, member.bottom - member.top + 1)
-        grid.box(box, BORDERS["outline"], "faint", "")
-        line = f"├{line[2:]}┤"
-    grid.put(member.left, disk_y, line, "faint")
-
-
 def _fill(grid: Grid, frame: MapFrame, *, is_lit: bool) -> None:
     """The frames are filled, because borders would be hard to tell from the arrows."""
-    style = "lit-part" if is_lit else "part"
+    style = "lit-part" if is_lit else FRAMES.get(frame.kind, "part")
     if frame.tone == "bad":
         style = "cut-off"
     area = frame.area

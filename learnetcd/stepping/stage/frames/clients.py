@@ -21,7 +21,7 @@ from learnetcd.etcd.wire.rpcpb.kv import (
 )
 from learnetcd.stepping.labels import Label, join_labels, option, value_label
 from learnetcd.stepping.labels.entries import learners_after
-from learnetcd.stepping.labels.requests import request_label
+from learnetcd.stepping.labels.requests import request_label, with_locality
 from learnetcd.stepping.labels.responses import event_labels, range_response_label
 from learnetcd.stepping.session.build_views.cluster_view import (
     MAX_VISIBLE_EVENTS,
@@ -93,7 +93,7 @@ def is_drawn(record: ClientRecord) -> bool:
 
 def client_from_record(record: ClientRecord) -> Client:
     """A client's request, and a short form of the response."""
-    request = request_label(record.request)
+    request = with_locality(request_label(record.request), record.request)
     if outcome := _outcome_of_transaction(record):
         state, response = outcome
     else:

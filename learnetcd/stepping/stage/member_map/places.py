@@ -67,11 +67,18 @@ def verb_of(tile: Tile) -> str:
 def _widths(columns: int, *, is_image: bool) -> Widths:
     if columns < NORMAL_COLUMNS:
         return Widths(peer=16, gap=2, tile=9, snapshot=16, margin=1, padding=1)
+    if is_image and columns < ROOMY_COLUMNS:
+        return Widths(peer=19, gap=3, tile=10, snapshot=18, margin=1, padding=1)
     if is_image:
-        return Widths(peer=19, gap=3, tile=10, snapshot=20, margin=1, padding=1)
+        return Widths(peer=22, gap=5, tile=11, snapshot=25, margin=2, padding=2)
     if columns < ROOMY_COLUMNS:
         return Widths(peer=20, gap=2, tile=11, snapshot=16, margin=2, padding=1)
     return Widths(peer=26, gap=4, tile=13, snapshot=28, margin=2, padding=2)
+
+
+def _detour(start: Area, y: int, x: int, end: Area) -> list[Point]:
+    """Down from a tile to the line `y`, along that to the column `x`, and on to another tile."""
+    return [(start.middle, start.top), (start.middle, y), (x, y), (x, end.top)]
 
 
 class Places:
@@ -91,13 +98,18 @@ class Places:
         self._inner = Area(left + widths.margin, 0, columns - 1 - widths.margin, 0)
         left = self._inner.left + widths.padding
         self.down = Area(left, 0, left + widths.tile - 1, 0)
-        right = self._inner.right - 2 - widths.padding
-        self.up = Area(right - max(widths.tile, len("4 catch up")) + 1, 0, right, 0)
+        self.between_files = self._inner.right - widths.snapshot
+        """The column between the WAL and the snapshot, in which the WAL's reply goes up."""
+        width = max(widths.tile, len("4 catch up"))
+        left = self._inner.right - 1 - widths.padding - width
+        if form.disk.reply:
+            left = self.between_files - (1 if columns < ROOMY_COLUMNS else width // 2)
+        self.up = Area(left, 0, left + width - 1, 0)
         self.text_left = self.down.right + widths.padding + 1
         self.indent = 2 if form.is_image else 1
         """From the left edge of a frame to its text."""
-        self.fan_out = 2 if form.is_image else widths.padding
-        """The column in which a leading peer sends an entry up and down."""
+        self.peer_lane = widths.padding
+        """The column in which the far peer's ack goes down to a leading peer."""
 
         rows = (self.client, *self.parts, *self.peers)
         bands = (form.client, form.server, form.store, form.raft, form.disk, form.disk)
@@ -113,17 +125,18 @@ class Places:
     def _frame(self, row: BoardRow) -> Area:
         band = self.bands[row.id]
         frame = self._inner._replace(top=band.top, bottom=band.bottom)
-        split = frame.right - self._widths.snapshot + 1
         if row in self.peers:
             return frame._replace(left=0, right=self._widths.peer - 1)
         if row is self.store:  # a write passes it on the way down
             return frame._replace(left=self.text_left - self.indent)
         if row is self.raft:  # a snapshot passes it on the way to the disk
-            return frame._replace(right=frame.right - 2)
+            return frame._replace(right=self.up.right + self._widths.padding)
         if row is self.wal:
-            return frame._replace(right=split - self._widths.margin)
+            return frame._replace(
+                right=self.between_files - (1 if self.form.disk.reply else 2 - self.indent)
+            )
         if row is self.snapshot:
-            return frame._replace(left=split)
+            return frame._replace(left=self.between_files + 1)
         return frame
 
     def _tile(self, tile: Tile) -> Area:
@@ -131,21 +144,26 @@ class Places:
         verb = verb_of(tile)
         if tile.row == self.client.id:
             width = max(self.up.width, min(width_in_cells(tile.text) + 2, self._inner.width // 3))
-            return self.up._replace(left=self.up.right - width + 1).at(band.tile)
+            right = min(self.up.right + (width - self.up.width) // 2, self._inner.right - 1)
+            return Area(right - width + 1, band.tile, right, band.tile)
         if tile.row == self.snapshot.id:  # beside its title, to leave room for its keys
             right = self._inner.right - (self.indent - 1)
-            return Area(right - len("save") - 1, band.title, right, band.title)
+            y = self.form.disk_label if band.texts else band.title  # a narrow frame has it on top
+            return Area(right - len("save") - 1, y, right, y)
         if self._is_peer(tile.row):
             return self._peer_tile(verb, band)
         if verb == "ack":  # it has left for the leader
-            return self._peer_tile(verb, band).at(self.form.disk_line)
+            right = self.member.left - 2
+            return Area(right - self.down.width + 1, band.tile, right, band.tile)
         if verb in UPWARD:
             return self.up.at(band.reply or band.tile)
         return self.down.at(band.tile)
 
     def _peer_tile(self, verb: str, band: Band) -> Area:
         widths = self._widths
-        left = widths.padding if verb == "append" else widths.peer - 2 - widths.tile
+        left = widths.peer - 2 - widths.tile
+        if verb == "ack":  # clear of the arrow that has brought the entry
+            left -= 3
         y = band.reply if verb in ("commit", "ack") else band.tile
         return Area(left, y, left + widths.tile - 1, y)
 
@@ -167,12 +185,14 @@ class Places:
         if is_failure or (source.row, target.row) == (self.server.id, self.store.id):
             return self._shortcut(end)
         if target.row == self.snapshot.id:
-            x = self._inner.right - 1
+            x = end.middle if self.form.disk.reply else self._inner.right - 1
             return [(start.right, start.top), (x, start.top), (x, end.top)]
+        if (source.row, target.row) == (self.wal.id, self.raft.id) and self.form.disk.reply:
+            return _detour(start, self.form.disk.reply, self.between_files, end)
         if target.row == self.raft.id and verb_of(target) in UPWARD:
             return [*self._to_reply_line(source), (end.left, end.top)]
-        if self._is_peer(source.row) and verb_of(source) == "append":
-            return [(self.fan_out, start.top), (self.fan_out, end.top), (end.left, end.top)]
+        if self._is_peer(source.row) and target.row == self.wal.id:  # through this member's Raft
+            return _detour(start, (start.top + self.form.raft.reply) // 2, end.middle, end)
         if self._is_peer(target.row):
             return self._to_peer(source, end)
         return [(start.middle, start.top), (start.middle, end.top)]
@@ -180,9 +200,7 @@ class Places:
     def _shortcut(self, end: Area) -> list[Point]:
         """From `receive` to the way up."""
         start = self.down.at(self.form.server.tile)
-        x = end.left + 1
-        y = self.form.shortcut
-        return [(start.middle, start.top), (start.middle, y), (x, y), (x, end.top)]
+        return _detour(start, self.form.shortcut, end.left + 1, end)
 
     def _to_reply_line(self, source: Tile) -> list[Point]:
         """The start of an arrow that Raft waits for. They all join on one line."""
@@ -200,12 +218,13 @@ class Places:
 
     def _to_peer(self, source: Tile, end: Area) -> list[Point]:
         start = self.tiles[source.id]
-        if source.row == self.wal.id:  # below Raft, to the leader's commit
-            y = self.form.disk_label
-            corners = [(start.middle, y), (end.middle, y)]
-            return [(start.middle, start.top), *corners, (end.middle, end.top)]
+        if source.row == self.wal.id:  # the ack for the leader's commit
+            return [(start.left, start.top), (end.middle, start.top), (end.middle, end.top)]
+        if self._is_peer(source.row) and verb_of(source) == "append":
+            return [(start.right - 1, start.top), (start.right - 1, end.top)]
         if self._is_peer(source.row):
-            return [(end.right - 1, start.top), (end.right - 1, end.top)]
+            x = self.peer_lane
+            return [(start.left, start.top), (x, start.top), (x, end.top), (end.left, end.top)]
         if start.top == end.top:
             return [(start.left, start.top), (end.right, end.top)]
         x = self._widths.peer + min(2, self._widths.gap - 1)

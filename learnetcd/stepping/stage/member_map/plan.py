@@ -13,7 +13,8 @@ from learnetcd.stepping.stage.member_map.formats import TALL, WIDE, Format
 from learnetcd.stepping.stage.member_map.places import Area, Places, Point, verb_of
 from learnetcd.stepping.stage.member_map.words import Typesetter, Word
 
-IMAGE_COLUMNS = {WIDE: 80, TALL: 60}
+IMAGES = {"roomy": (WIDE, 106), "wide": (WIDE, 80), "tall": (TALL, 60)}
+"""The format and the columns of each size. A browser takes the first that fits."""
 
 # In pixels.
 COLUMN = 7.8
@@ -21,7 +22,7 @@ TILE_HEIGHT = 22
 MARGIN = 4
 BRIDGE = 6
 
-FrameKind = Literal["client", "member", "disk", "in-memory", "on-disk", "peer"]
+FrameKind = Literal["client", "member", "disk", "in-memory", "store", "on-disk", "peer"]
 
 
 class MapFrame(NamedTuple):
@@ -90,6 +91,8 @@ def _frame(places: Places, row: BoardRow) -> MapFrame:
         return MapFrame(row.id, "peer" if row.member else "client", area, row.card.tone, row.member)
     assert row.holds is not None
     kind: FrameKind = "on-disk" if area.top > places.form.disk_line else "in-memory"
+    if row is places.store:
+        kind = "store"
     return MapFrame(row.id, kind, area, "bad" if row.holds.if_empty.tone == "bad" else "plain", 0)
 
 
@@ -100,7 +103,9 @@ def _tiles(places: Places) -> Iterator[MapTile]:
         verb = verb_of(tile)
         if tile.text != verb:  # a response, or a lost entry
             text = fit_label(tile.text, area.width - 2, places.board.labels)
-        elif verb in ("ack", "save"):
+        elif verb == "ack":
+            text = "ack sent"
+        elif verb == "save":
             text = tile.text
         else:
             text = f"{tile.first + 1} {tile.text}"
@@ -110,9 +115,9 @@ def _tiles(places: Places) -> Iterator[MapTile]:
 # -- images ---------------------------------------------------------------------------------------
 
 
-def plan_image(board: Board, form: Format = WIDE) -> Plan:
+def plan_image(board: Board, size: str = "wide") -> Plan:
     """Place a board, with everything in pixels."""
-    plan = plan_map(board, form, IMAGE_COLUMNS[form])
+    plan = plan_map(board, *IMAGES[size])
     frames = [one._replace(area=_scaled(one.area, 0, 0)) for one in plan.frames]
     tiles = [one._replace(area=_scaled(one.area, 0.4, TILE_HEIGHT // 2)) for one in plan.tiles]
     words = [one._replace(x=_x(one.x - 0.5), width=int(one.width * COLUMN)) for one in plan.words]

@@ -21,7 +21,16 @@ IMAGE_WIDTHS = {"title": 1, "heading": 0.9, "prose": 0.8}
 MEMORY = ("memory: lost in a crash", "memory")
 DISK = ("disk: survives a crash", "disk")
 BOTH_SIDES = ("↑ memory (lost in a crash)  ↓ disk", "↑ memory  ↓ disk")
-DATABASE = ("etcd 3 also keeps the store in a database file", "etcd 3 also saves its store")
+DATABASE = (
+    "real etcd 3 also keeps the store in a database file",
+    "etcd 3 also keeps the store in a database file",
+    "etcd 3 also saves its store",
+)
+DISK_AND_DATABASE = (
+    "↑ memory  ↓ disk, where etcd 3 also keeps the store",
+    "↓ disk: etcd 3 also saves the store",
+    "↓ disk (etcd 3: +store)",
+)
 """Each in its longest form first."""
 
 VERBS_WITH_NEWS = ("commit", "ask", "confirm", "catch up")
@@ -88,18 +97,22 @@ class Typesetter:
         x = places.text_left
         heading = Text(places.server.group)
         self._put("", "heading", heading, x, form.member.title, places.up.middle)
-        end = self._end_of_line(x, form.disk_line, places.member.right - 1)
+        end = self._end_of_line(x, form.disk_label, places.member.right - 1)
+        if form.disk.reply:
+            end = places.between_files
         if form.memory_label != form.disk_label:
             self._put_longest("", MEMORY, x, form.memory_label, end)
             self._put_longest("", DISK, x, form.disk_label, end)
         else:
-            self._put_longest("", BOTH_SIDES, x, form.disk_line, end)
+            forms = BOTH_SIDES if form.store.items else DISK_AND_DATABASE
+            self._put_longest("", forms, x, form.disk_line, end)
         x = places.member.left + 2
         (y,) = form.member.texts
         for note in self._footnotes:
             self._put("", "prose", note, x, y, places.member.right)
             y += form.line_height
-        self._put_longest("", DATABASE, x, y, places.member.right)
+        if form.store.items:  # the low map has no line to spare
+            self._put_longest("", DATABASE, x, y, places.member.right)
 
     # -- parts ----------------------------------------------------------------------------------
 
@@ -140,10 +153,15 @@ class Typesetter:
             down = places.down
             self._put(row.id, "prose", notes[0], down.left + 1, band.tile, down.right + 1)
             return notes[1:]
-        end = places.frames[row.id].right
-        is_free = band.reply and places.up.at(band.reply) not in places.tiles.values()
-        if is_free and self._fits(notes[0], end - places.text_left):
-            self._put(row.id, "prose", notes[0], places.text_left, band.reply, end)
+        if row is not places.raft:
+            return notes
+        x, y = places.text_left, band.reply
+        end = self._edge(row)
+        if places.up.at(y) in places.tiles.values():  # below that tile instead
+            x, y = places.between_files + 2, min(self._form.memory_label, self._form.disk_line - 1)
+            end = self._end_of_line(x, y, places.member.right) if self._form.disk.reply else x
+        if x < end and self._fits(notes[0], end - x):
+            self._put(row.id, "prose", notes[0], x, y, end)
             return notes[1:]
         return notes
 
@@ -194,14 +212,19 @@ class Typesetter:
         places = self._places
         band = places.bands[row.id]
         right = self._edge(row)
-        left = places.fan_out + (1 if self._form.is_image else 2)
+        left = places.peer_lane + 2
         end = self._end_of_line(left, band.title, right)
         x = self._put_title(row, left, end)
         if row.label == row.id:
             self._put_longest(row.id, ("peer",), x, band.title, end)
         lines = list(band.texts)
         if not any(tile.row == row.id for tile in places.board.tiles):
-            lines += [band.tile, band.reply]
+            lines.append(band.tile)
+        corners = (corner for route in places.routes.values() for corner in route)
+        taken = {y for x, y in corners if x < right}
+        taken |= {area.top for area in places.tiles.values() if area.left < right}
+        if band.reply not in taken:
+            lines.append(band.reply)
         # Its store is the first to give way, and the low map has no contents at all.
         stores = [text for text in row.card.lines if text.style == "code"]
         texts = [*(text for text in row.card.lines if text not in stores), *self._notes(row)]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from learnetcd.stepping.labels import Label, join_labels, option
-from learnetcd.stepping.labels.requests import brief_label, short_request_label
+from learnetcd.stepping.labels.requests import brief_label, short_request_label, with_locality
 from learnetcd.stepping.labels.responses import event_labels
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.clients import ClientRecord
@@ -21,7 +21,7 @@ FAULTS: dict[type[decisions.Decision], ChangeKind] = {
     decisions.CutClient: "cut-off",
     decisions.HealClient: "reconnected",
 }
-READ_KINDS = {"read": "linearizable", "quorum-read": "linearizable", "local-read": "serializable"}
+READ_KINDS = {"read": "linearizable", "quorum-read": "linearizable"}
 
 
 def report_request(report: Report, names: Mapping[int, str]) -> None:
@@ -43,7 +43,7 @@ def report_request(report: Report, names: Mapping[int, str]) -> None:
         kind="request",
         sender=names.get(record.request_id, "client"),
         receiver=record.member,
-        label=request_summary(record, report.span.after),
+        label=with_locality(request_summary(record, report.span.after), record.request),
         content=Content(read_kind=READ_KINDS.get(request_kind(record.request), "")),
     )
     end: Phase = "lost" if record.is_connection_refused else "arrived"

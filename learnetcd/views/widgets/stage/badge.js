@@ -8,7 +8,7 @@ export class Badge {
 
   /** @param {() => void} onPress */
   constructor(onPress) {
-    this.element = button("", onPress, "plain switch");
+    this.element = button("", () => this.#label.textContent && onPress(), "plain switch");
     this.element.append(this.#icon, this.#label);
     this.element.ariaHasPopup = "dialog";
     this.element.hidden = true;
@@ -20,8 +20,12 @@ export class Badge {
     this.#label.textContent = label;
     const hidesRing = Boolean(board || after.log_grid);
     this.#icon.hidden = !hidesRing || after.members.length === 1; // one dot would not read as a cluster
-    Object.assign(this.element, { hidden: !hidesRing && !label, inert: !label });
-    if (hidesRing) patch(this.#icon, [miniature(after)]);
+    // On a projector, this is the only place where some pictures show a member to click.
+    const hasTargets = !label && Boolean(this.element.closest(".clickable"));
+    Object.assign(this.element, { hidden: !hidesRing && !label, inert: !label && !hasTargets });
+    this.element.ariaLabel = hasTargets ? "The members" : null;
+    this.element.tabIndex = label ? 0 : -1;
+    if (hidesRing) patch(this.#icon, [miniature(after, hasTargets)]);
   }
 }
 
@@ -37,8 +41,8 @@ export const pictureMenu = (script, choose) =>
 const picturesOf = ({ pictures = {}, picture, other, interactive }) =>
   Object.entries(pictures).filter(([name]) => interactive || name === picture || name === other?.picture);
 
-/** @type {(frame: Frame) => Shape} */
-function miniature({ members, links }) {
+/** @type {(frame: Frame, hasTargets: boolean) => Shape} */
+function miniature({ members, links }, hasTargets) {
   const points = new Map(
     members.map(({ id }, index) => {
       const angle = (2 * Math.PI * index) / members.length;
@@ -52,5 +56,9 @@ function miniature({ members, links }) {
   const discs = members.map(({ id, up, role }) =>
     up ? shape("circle", { cx: at(id).x, cy: at(id).y, r, class: `is-${role}` }) : cross(at(id), r - 1.5),
   );
-  return shape("svg", { viewBox: "-20 -17 40 34" }, [...wires, ...discs]);
+  const style = "cursor: pointer; opacity: 0; pointer-events: all";
+  const targets = (hasTargets ? members : []).map(({ id, name }) =>
+    shape("circle", { cx: at(id).x, cy: at(id).y, r: 2 * r, style, "aria-label": name, "data-target": `member ${id}` }, [shape("title", {}, name)]),
+  );
+  return shape("svg", { viewBox: "-20 -17 40 34" }, [...wires, ...discs, ...targets]);
 }

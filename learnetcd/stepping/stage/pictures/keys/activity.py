@@ -7,6 +7,7 @@ from collections.abc import Container, Iterable
 from learnetcd.etcd.member.request import KeyRequest
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
 from learnetcd.stepping.labels import Label, join_labels
+from learnetcd.stepping.labels.requests import with_locality
 from learnetcd.stepping.stage.board import (
     MAX_NOTES,
     BoardArrow,
@@ -121,10 +122,10 @@ class ClientActivityDrawing:
     def _draw_read(self, read: Exchange) -> None:
         """Point from what was read to the client, and name the member if it is behind."""
         store = self._run.store
-        label = "read"
+        label: str = with_locality("read", read.record.request)
         tone: Tone = "active"
         if not read.requested_revision and read.revision < store.revision:
-            label = f"read from S{read.record.member}"
+            label = f"{label} from S{read.record.member}"
             self._evidence.append(f"member {read.record.member}")
             if any(beliefs.is_superseded(store, version) for version in read.seen):
                 tone = "bad"
