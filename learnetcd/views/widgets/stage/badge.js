@@ -58,7 +58,11 @@ function miniature({ members, links }, hasTargets) {
   );
   const style = "cursor: pointer; opacity: 0; pointer-events: all";
   const targets = (hasTargets ? members : []).map(({ id, name }) =>
-    shape("circle", { cx: at(id).x, cy: at(id).y, r: 2 * r, style, "aria-label": name, "data-target": `member ${id}` }, [shape("title", {}, name)]),
+    shape(
+      "circle",
+      { cx: at(id).x, cy: at(id).y, r: 2 * r, style, "aria-label": name, "data-target": `member ${id}` },
+      [shape("title", {}, name)],
+    ),
   );
   return shape("svg", { viewBox: "-20 -17 40 34" }, [...wires, ...discs, ...targets]);
 }

@@ -140,7 +140,10 @@ function blockShape(item, opacity, scale = 1) {
     const ink = span.look.includes("refusal") && { class: "ink", d: `M${x + 4},${y}H${-x - 4}` };
     const squeezed = span.length ? { textLength: span.length, lengthAdjust: "spacingAndGlyphs" } : {};
     const style = span.size && `font-size: ${span.size}px`;
-    return [ink && shape("path", ink), shape("text", { x, y, class: span.look, style, ...squeezed }, span.text)];
+    return [
+      ink && shape("path", ink),
+      shape("text", { x, y, class: span.look, style, ...squeezed }, span.text),
+    ];
   });
   const attributes = {
     class: `part ${look}${indent === undefined ? "" : " flush"}`,
