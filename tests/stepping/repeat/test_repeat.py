@@ -101,7 +101,6 @@ def test_nine_in_ten_steps_of_the_first_lecture_are_repeated(monkeypatch, tmp_pa
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     runs = start_presentation("election").rehearsed.runs
     pages = [page for run in runs for page in pages_of(Stage(run))]
-    print("SHARE", sum(bool(page.method) for page in pages), len(pages))
     assert sum(bool(page.method) for page in pages) >= 0.9 * len(pages) > 0
 
 
