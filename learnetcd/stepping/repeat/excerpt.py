@@ -14,6 +14,8 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+from itertools import groupby
 from pathlib import Path
 from typing import NamedTuple
 
@@ -28,6 +30,7 @@ Reasons = Sequence[tuple[bool, str]]
 
 MAX_VALUE_LENGTH = 200
 MAX_LISTED = 3
+GAP = CodeLine(0, "    …")
 
 
 class Note(NamedTuple):
@@ -76,8 +79,10 @@ def excerpt(
             starts_paragraph = not text_of(number - len(comment) - 1)
             if comment and (starts_paragraph or (note.is_decisive and not note.reasons)):
                 lines.append(CodeLine(number - len(comment), "".join(comment)))
+            if number in folded or note.reasons or (note.value and not note.is_decisive):
+                text, _, _ = text.partition("  # ")  # it would run into what follows
             if number in folded:
-                text = text.partition("  # ")[0] + FOLDED
+                text += FOLDED
             has_run = number in taken or text.strip() in ("else:", "finally:")
             value = _brief(note.value or "")
             lines.append(CodeLine(number, text, has_run, value, note.is_decisive, (*note.reasons,)))
@@ -85,6 +90,15 @@ def excerpt(
     path = f"learnetcd/tiny/{Path(call.path).name}"
     summary = ast.get_docstring(definition) or ""
     return CodeView(member, path, (), call.qualified_name, tuple(lines), summary)
+
+
+def only_noted(view: CodeView) -> CodeView:
+    """Reduce an excerpt to its noted lines, if the others do work that the picture leaves out."""
+    signature, *body = view.lines
+    lines = [signature]
+    for is_noted, group in groupby(body, lambda line: bool(line.value or line.is_decisive)):
+        lines += group if is_noted else [GAP]
+    return replace(view, lines=tuple(lines))
 
 
 def listed(values: Iterable[object]) -> str:

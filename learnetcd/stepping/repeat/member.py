@@ -21,7 +21,7 @@ from learnetcd.etcd.member.request import KeyRequest, Outcome, ReadKind
 from learnetcd.etcd.tracing import clients, storage
 from learnetcd.stepping.code_view import Call, CodeView, record
 from learnetcd.stepping.repeat import raft_copy, store
-from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt
+from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt, only_noted
 from learnetcd.stepping.repeat.real_step import CannotRepeatError, RealStep, differs, lacks
 from learnetcd.tiny import member as tiny
 from learnetcd.tiny import server
@@ -163,8 +163,12 @@ def _handle_key(real: RealStep) -> Excerpts:
 
 
 def _waiting(real: RealStep, handling: Handling) -> CodeView:
-    note = Note("await self.inbox.send(", "hands the request to Raft", is_decisive=False)
-    return excerpt(handling.calls["submit"], real.name, note)
+    steps = {
+        "await self.stepped.wait(": "waits for a leader",
+        "await self.inbox.send(": "hands the request to Raft",
+    }
+    notes = (Note(start, value, is_decisive=False) for start, value in steps.items())
+    return only_noted(excerpt(handling.calls["submit"], real.name, *notes))
 
 
 def _submit(real: RealStep) -> Excerpts:
@@ -256,8 +260,9 @@ def _load_snapshot(real: RealStep) -> Excerpts:
         Note("if self.applied_index <", reasons=[(index > 0, reason)]),
         Note("self.store.restore(", store.describe_keys(member.store)),
     )
+    cause = f"{real.name} has just started" if has_started else ""
     until = 'self.trace(self, "applies", snapshot)' if index else "if self.applied_index <"
-    return (excerpt(calls[0], real.name, *notes, until=until),)
+    return (excerpt(calls[0], real.name, *notes, arguments=cause, until=until),)
 
 
 def _take_snapshot(real: RealStep) -> Excerpts:

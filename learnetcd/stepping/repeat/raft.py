@@ -18,7 +18,7 @@ from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT
 from learnetcd.etcd.tracing import elections, replication
 from learnetcd.stepping.code_view import Call, CodeView, record
 from learnetcd.stepping.repeat import raft_copy
-from learnetcd.stepping.repeat.excerpt import Note, Reasons, excerpt, listed
+from learnetcd.stepping.repeat.excerpt import Note, Reasons, excerpt, listed, only_noted
 from learnetcd.stepping.repeat.raft_copy import name_of
 from learnetcd.stepping.repeat.real_step import (
     READ_INDEX,
@@ -176,14 +176,14 @@ def _step(step: TinyStep) -> CodeView:
         )
     if not real.has(elections.TermRaised):
         return _follow(step)
-    return step.show(
+    view = step.show(
         "step",
         Note("if message.term >", reasons=[(True, f"{step.sender} is in a later term")]),
         Note("self.save(", f"enters term {step.raft.term}"),
-        Note("self.role,", ""),
-        Note("self.follow(", f"its leader is now {step.sender}", is_decisive=False),
+        Note("self.role,", "steps down" if real.has(elections.LeaderSteppedDown) else ""),
         arguments=arguments,
     )
+    return only_noted(view)
 
 
 def _follow(step: TinyStep) -> CodeView:
@@ -223,13 +223,14 @@ def _propose(step: TinyStep) -> CodeView:
     # In Inside, later boxes do the sending. And flow control may hold an entry back.
     receivers = {name_of(each.member) for each in real.all(replication.AppendSent)}
     is_sent = bool(receivers) and receivers == set(raft.peers) and not real.box
+    place = ", so far in memory" if real.box else ""
     sending = f"to {join_with_and(raft.peers)}" if is_sent else "comes later"
     return step.show(
         "propose",
         Note("if self.role", f"{raft.name} is a {raft.role}", is_decisive=False),
-        Note("self.save(", f"appends {listed(step.new_entries[-1:])}, first in memory"),
+        Note("self.save(", f"appends {listed(step.new_entries[-1:])}{place}"),
         Note("self.broadcast_append(", sending, is_decisive=is_sent),
-        Note("self.advance_commit(", "no majority yet" if is_sent else "", is_decisive=False),
+        Note("self.advance_commit(", "nothing to commit yet" if is_sent else "", is_decisive=False),
         Note("self.send(", f"to {raft.leader}"),
         arguments=f"command = {commands[0]!r}",
         until="self.save(" if raft.role == "leader" and not is_sent else "",
@@ -320,7 +321,9 @@ def _advance_commit(step: TinyStep) -> CodeView:
         ),
         Note("index =", f"{on_majority}, the last on a majority", is_decisive=False),
         Note("if index >", reasons=reasons),
-        Note("self.commit_index =", f"commits entry {raft.commit_index}"),
+        Note(
+            "self.commit_index =", f"commits {replication.describe_entries(committed + 1, index)}"
+        ),
         until="self.commit_index =" if real.box else "",
     )
 
@@ -340,7 +343,7 @@ def _handle_append(step: TinyStep) -> CodeView:
         reason = f"the leader has committed entry {step.raft.commit_index}"
         value = f"from {old} to {step.raft.commit_index}"
         note = Note("self.commit_index =", value, [(True, reason)])
-        return step.show("handle_append", note, arguments=arguments)
+        return only_noted(step.show("handle_append", note, arguments=arguments))
     if real.has(replication.AppendNotNeeded):
         reason = f"it has already committed entry {step.raft.commit_index}"
         return step.show(

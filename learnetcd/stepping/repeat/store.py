@@ -65,6 +65,7 @@ def repeat(real: RealStep) -> CodeView:
     return excerpt(
         call,
         real.name,
+        Note("key, index =", f"the store's next {counter}: {store.index}", is_decisive=False),
         Note("self.nodes[key] =", f"the store now has {contents}, at {counter} {store.index}"),
         Note("del self.nodes", f"at {counter} {store.index}"),
         Note('return Event("get"', contents),
@@ -75,6 +76,8 @@ def repeat(real: RealStep) -> CodeView:
 def store_before_request(real: RealStep) -> tuple[tiny.Store, storage.EntryApplied]:
     """Compare all that a step has applied. Return the caption's entry, and the store before it."""
     events = applied_requests(real)
+    if real.has(storage.DeadlineSet):
+        raise lacks("TTLs")
     requests = [request_of(event.command) for event in events]
     keys = {request.key for request in requests}
     is_v3 = isinstance(events[-1].command, V3Request)

@@ -99,7 +99,7 @@ def check_run(subjects):
 def check_lines(view):
     source = (ROOT / view.path).read_text("utf-8").splitlines()
     for line in view.lines:
-        if not line.text.lstrip().startswith("#"):
+        if line.number and not line.text.lstrip().startswith("#"):
             assert line.text.removesuffix(FOLDED) in source[line.number - 1]
         assert line.ran or not line.is_decisive
 
@@ -126,7 +126,7 @@ def check_values(view, member):
             assert raft.term == int(term)
     for candidate in re.findall(r"votes? for S(\d)", values):
         assert raft.vote == int(candidate)
-    for index in re.findall(r"(?:commits entry|from \d+ to) (\d+)", values):
+    for index in re.findall(r"(?:commits entry|commits entries \d+ \w+|from \d+ to) (\d+)", values):
         assert raft.log.commit_index == int(index)
     for peer, index in re.findall(r"S(\d): (\d+)", values):
         assert raft.role.progress[int(peer)].match_index == int(index)

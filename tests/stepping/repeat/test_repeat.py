@@ -56,6 +56,15 @@ def test_a_no_op_that_the_scene_lacks_is_not_marked_as_run():
     assert not line.ran
 
 
+@pytest.mark.parametrize(
+    ("scene", "method"),
+    [("snapshot-and-replay", "Raft.compact"), ("deleted-everywhere", "Member.apply_committed")],
+)
+def test_a_written_caption_about_a_snapshot_has_its_code(scene, method):
+    pages = pages_of(Stage(played(chapter_by_number(12).scene(scene))))
+    assert method in [page.method for page in pages]
+
+
 def test_a_torn_record_is_cut_off():
     pages = pages_of(Stage(played(chapter_by_number(6).scene("torn-write"))))
     (page,) = (page for page in pages if page.method == "Wal.recover")

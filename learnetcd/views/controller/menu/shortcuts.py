@@ -21,7 +21,7 @@ LABELS = {
     Group.TIMING: "V W",
     Group.SETTINGS: "O F",
     Group.QUESTIONS: "? Q Y A E p g !",
-    Group.VIEWS: "s S J 0 B w x o v d b h k i j t F1 q",
+    Group.VIEWS: "s S J 0 B w x o v d b h k i * j t F1 q",
 }
 
 KEYWORDS = {
@@ -48,6 +48,7 @@ KEYWORDS = {
     "w": "run file",
     "o": "load file",
     "k": "store list value revision",
+    "*": "full edition",
     "t": "theme mode",
     "F1": "help shortcut legend",
     "q": "exit",
@@ -83,6 +84,8 @@ def _is_relevant(label: str, controller: Controller) -> bool:
         case "v":
             return session.is_live or controller.live_session is not None
         case "s" | "S" | "J" | "0" | "o":  # these would leave the attached servers
+            return isinstance(session, Session)
+        case "*":  # their code is not traced
             return isinstance(session, Session)
         case _:
             return True
