@@ -106,7 +106,7 @@ def describe_lost_entry(step: Step) -> Finding | str:
         return ""  # an unconfirmed record survived the crash and truncated it
     return Finding(
         f"entry {last} of term {disk.term_at(last)} was durable, but is missing after the restart",
-        f"{member_name(step.id)} lost an entry that it had saved",
+        f"{member_name(step.id)} lost an entry that it had reported as saved",
     )
 
 

@@ -109,6 +109,13 @@ def check_notifications(step: Step, watcher: Watcher, first: int, keys: KeySpace
     records = keys.changes(first, last)
     changes = (build_event(record) for record in records if record.kv.key in watcher.keys)
     expected = [(event.type, event.kv) for event in changes if event.type not in watcher.unwanted]
+    # One step can apply some changes, and then the compaction that discards them.
+    compacted = range(first, keys.compact_revision + 1)
+    notified = [
+        (kind, kv)
+        for kind, kv in notified
+        if kv is None or kv.mod_revision not in compacted or (kind, kv) in expected
+    ]
     if notified == expected:
         return ""
     return (
