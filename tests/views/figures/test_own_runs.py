@@ -274,3 +274,54 @@ def test_a_wide_figure_shrinks_to_fit_a_notebook():
     bundle = started(5).draw("space-time")._repr_mimebundle_()
     assert "max-width: 100%" in bundle["text/html"]
     assert "<svg" in bundle["image/svg+xml"]
+
+
+def test_a_slightly_slow_write_is_seen_to_be_overtaken():
+    cluster = started()
+    cluster["S2"].configure(latency_ms=80)
+    for name in ("S2", "S3"):
+        cluster[name].put("x", name, wait=False)
+    cluster.run(ms=500)
+    strokes = diagram_of(cluster).strokes
+    fast, slow = (one.points for one in strokes if one.arrow.content.purpose == "forward")
+    assert slow[0][1] < fast[0][1] <= fast[-1][1] < slow[-1][1]
+
+
+def test_a_read_shows_whom_it_waits_for():
+    cluster = started()
+    cluster["S2"].get("x")
+    cluster.isolate("S1")
+    cluster["S1"].get("x", wait=False)
+    cluster.run(ms=300)
+    diagram = diagram_of(cluster)
+    assert [(one.sender, one.receiver) for one in drawn(diagram, "other")] == [(2, 1), (1, 2)]
+    assert {one.receiver for one in drawn(diagram, "heartbeat") if one.ending == "lost"} == {2, 3}
+
+
+def test_a_watcher_may_get_changes_in_the_step_that_compacts_them():
+    cluster = started()
+    cluster.run(ms=100)
+    watch = cluster["S2"].watch("x")
+    cluster.isolate("S2")
+    cluster.put("x", "2")
+    cluster.compact(cluster.put("x", "3"))
+    cluster.heal()
+    cluster.run(ms=400)
+    assert [change.value for change in watch.changes] == ["2", "3"]
+    assert not cluster.violations
+
+
+@pytest.mark.parametrize("cause", ["load", "drops"])
+def test_writes_are_folded_under_a_load_or_with_repeated_drops(cause):
+    cluster = started()
+    if cause == "load":
+        cluster.act("load 20")
+        cluster.run(ms=540)
+    else:
+        cluster.on(
+            events.MessageSent,
+            lambda sent: sent.message.drop(),
+            where=lambda sent: sent.message.receiver == "S3",
+        )
+        write(cluster, 10)
+    assert len(drawn(diagram_of(cluster), "request")) <= 3

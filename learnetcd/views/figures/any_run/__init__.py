@@ -4,6 +4,6 @@ A scene has an author, who chooses its steps. For any other run, `repetition` ch
 are only counted, `editing` those that keep their captions, and `folding` the arrows and notes. All
 decide by the run's occurrences.
 
-Modules, in reading order: `draft`, `skimming`, `replay`, `repetition`, `summary`, `excerpt`,
-`editing`, `folding`, `series`, `bands`, `wording`, `state`, `drawing`.
+Modules, in reading order: `draft`, `skimming`, `captions`, `replay`, `repetition`, `summary`,
+`excerpt`, `editing`, `folding`, `series`, `departures`, `bands`, `wording`, `state`, `drawing`.
 """

@@ -8,15 +8,13 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import groupby, pairwise
 from operator import attrgetter
 
-from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.causes import ENDS
-from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS, reasons_for_delay
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Mark, Note
 from learnetcd.stepping.stage.diagram.packing import pack
 from learnetcd.stepping.stage.diagram.rows import BeatSection, rows_by_beat
 from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.occurrences import Occurrence, Party, Transit
+from learnetcd.views.figures.any_run.departures import late_messages
 from learnetcd.views.figures.any_run.editing import CAUSES, has_request
 from learnetcd.views.figures.any_run.folding import CAMPAIGNS, story_of
 from learnetcd.views.figures.any_run.series import backlog_of, without_folded, without_series
@@ -54,7 +52,7 @@ def build_bands(
     wanted = [_select(rows, step, story) for step, rows in zip(steps, all_rows, strict=True)]
     backlog = backlog_of(steps)
     selected, footnotes = zip(*(without_series(rows, backlog) for rows in wanted), strict=True)
-    late = _late_messages(beats, [row.marks[0] for rows in selected for row in rows], now)
+    late = late_messages(beats, [row.marks[0] for rows in selected for row in rows], now)
     clock = _Clock(steps, late)
     bands: list[Band] = []
     for step, section, rows, footnote in zip(steps, sections, selected, footnotes, strict=True):
@@ -70,31 +68,6 @@ def build_bands(
     for previous, band in pairwise(bands):
         _move_leftovers(band, previous)
     return bands, {message.id: message.step for message in late}
-
-
-def _late_messages(beats: Sequence[Beat], marks: Sequence[Mark], now: Frame) -> list[Transit]:
-    """The departures that a level arrow would misplace."""
-    arrows = [mark for mark in marks if isinstance(mark, Arrow) and mark.repeats == 1]
-    drawn = {arrow.id for arrow in arrows}
-    items = (item for beat in beats for item in beat.occurrences)
-    visible = (item for item in items if item.id in drawn or not isinstance(item, Transit))
-    late = set(reasons_for_delay(visible, Backdrop.of(beats[0].before)))
-    under_way = (arrow for arrow in arrows if arrow.ending in UNDER_WAY)
-    late.update(one.id for one in under_way if now.now_ms - one.sent_at_ms >= LONG_FLIGHT_MS)
-    for action in (beat for beat in beats if beat.kind == "action"):  # its only trace in the rows
-        ended = {
-            item.id
-            for item in action.occurrences
-            if isinstance(item, Transit) and item.phase in ENDS
-        }
-        late.update(
-            one.id for one in sent_in(action) if one.kind == "other" and one.id not in ended
-        )
-    # A level arrow would cross the slanted ones of its own broadcast.
-    broadcast = attrgetter("sender", "step", "kind")
-    sent = [message for message in sent_in(*beats) if message.id in drawn]
-    late_broadcasts = {broadcast(message) for message in sent if message.id in late}
-    return [message for message in sent if broadcast(message) in late_broadcasts]
 
 
 def _section(step: Step, story: Collection[str], everyone: Frame) -> BeatSection:
@@ -146,7 +119,8 @@ def _move_leftovers(band: Band, previous: Band) -> None:
     """A beat can begin with the last messages and fsyncs of the step before it."""
     if band.step.is_current or band.step.is_written or previous.step.is_current:
         return
-    if told := TOLD_MESSAGES.get(previous.step.beat.kind):
+    told = TOLD_MESSAGES.get(previous.step.beat.kind)
+    if told and band.step.beat.kind != "lost":
         while band.rows and any(
             isinstance(mark, Arrow) and mark.kind == told for mark in band.rows[0].marks
         ):
@@ -211,7 +185,8 @@ class _Clock:
         """A message that leaves in the middle of a wait divides it."""
         while self._departures and self._departures[0].step < step:
             sent = self._departures.popleft()
-            yield from self._wait(sent.at_ms, sent.step)
+            if sent.at_ms - self._now_ms >= MIN_DRAWN_WAIT_MS:
+                yield from self._wait(sent.at_ms, sent.step)
 
     def _wait(self, at_ms: int, step: int) -> Iterator[DiagramRow]:
         if at_ms - self._now_ms >= MIN_DRAWN_WAIT_MS:

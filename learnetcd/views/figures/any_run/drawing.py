@@ -9,6 +9,7 @@ from math import inf
 from typing import NamedTuple
 
 from learnetcd.old_names.scenes import current_scene_name
+from learnetcd.stepping.labels.requests import brief_label
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Frame, scripts
@@ -18,6 +19,7 @@ from learnetcd.stepping.stage.run import Beats
 from learnetcd.views.figures.any_run.bands import build_bands
 from learnetcd.views.figures.any_run.excerpt import Excerpt, excerpt_of, excerpt_of_history
 from learnetcd.views.figures.any_run.state import StatePanel
+from learnetcd.views.figures.any_run.summary import MAX_LISTED_REQUESTS
 from learnetcd.views.figures.any_run.wording import RunWording
 from learnetcd.views.figures.figure import Figure
 from learnetcd.views.figures.stage.colors import DIM
@@ -113,6 +115,8 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
             lanes.repeat_names()
         diagram.add_band(band, previous)
         rows_left -= len(band.rows)
+    if not excerpt.is_played:  # a player has a card for them
+        sheet.add_remark(_waiting_requests(end), lanes.middle, DIM)
     if sheet.y > sizes.names_every:
         lanes.add_names()
     lanes.add_roles(end)
@@ -125,6 +129,13 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
         sheet.key[OMISSIONS] = Markup()
     diagram.finish()
     return diagram
+
+
+def _waiting_requests(frame: Frame) -> str:
+    waiting = [brief_label(one.request) for one in frame.clients if one.state == "waiting"]
+    if len(waiting) > MAX_LISTED_REQUESTS:
+        return f"no response yet: {waiting[-1]}, and earlier requests"
+    return f"no response yet: {', '.join(waiting)}" if waiting else ""
 
 
 def _has_no_write(member: Member) -> bool:

@@ -21,6 +21,7 @@ from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES, MIN_WAIT_MS
 from learnetcd.stepping.stage.frames.clients import OK
 from learnetcd.stepping.stage.occurrences import Change, Occurrence, Transit
 from learnetcd.stepping.stage.sentence import ElapsedTime, Sentence, without_suggestion
+from learnetcd.views.figures.any_run.repetition import is_dropped
 from learnetcd.views.figures.whole_scene.sheet import Step
 from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
 
@@ -187,6 +188,8 @@ def _has_outcome(beat: Beat, groups: Sequence[_Group]) -> bool:
     match beat.kind:
         case "mismatch" | "snapshot-sent":  # further attempts need no caption
             return latest is None or (latest.kind, latest.focus) != (beat.kind, beat.focus)
+        case "lost" if any(map(is_dropped, beat.occurrences)):
+            return latest is None or latest.kind != "lost"
         case "expire":  # only this caption names the keys, but the followers' would repeat it
             return latest is not None and latest.kind == "commit"
         case _:

@@ -65,10 +65,24 @@ def _news_in(step: Step) -> Iterator[str]:
     for item in step.beat.occurrences:
         if _is_news(item) or _withholds_commit(item, waiting):
             yield item.id
+    yield from _read_attempts(step)
     if step.beat.kind == "lost":  # its caption names them
         yield from (item.id for item in step.beat.occurrences if _is_lost_news(item))
     if step.is_written:
         yield from (subject.removeprefix("message-") for subject in step.beat.subjects)
+
+
+def _read_attempts(step: Step) -> Iterator[str]:
+    """A follower's question for a read, and a leader's check that is lost: once for each link."""
+    attempts: dict[Hashable, str] = {}
+    transits = [item for item in step.beat.occurrences if isinstance(item, Transit)]
+    lost = {item.id for item in transits if item.phase == "lost"}
+    for item in transits:
+        is_question = (item.kind, item.content.purpose, item.phase) == ("other", "", "arrived")
+        is_check = item.content.purpose == "read-check" and not item.is_routine
+        if is_question or (is_check and item.id in lost):
+            attempts.setdefault((item.kind, item.link), item.id)
+    yield from attempts.values()
 
 
 def _is_news(item: Occurrence) -> bool:

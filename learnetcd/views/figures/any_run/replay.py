@@ -15,8 +15,7 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
 from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.beats import build_still_beat
-from learnetcd.stepping.stage.captions import BeatText, opening_text
-from learnetcd.stepping.stage.captions.requests import describe_request
+from learnetcd.stepping.stage.captions import opening_text
 from learnetcd.stepping.stage.diagram.causes import condense
 from learnetcd.stepping.stage.frames import annotate_client, client_from_record, frame_from_world
 from learnetcd.stepping.stage.frames.marks import without_rule_marks
@@ -28,8 +27,7 @@ from learnetcd.stepping.stage.outline import Outline, Passage
 from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.stepping.stage.pictures.log_table import with_row_names
 from learnetcd.stepping.stage.reports.span import occurrences_in
-from learnetcd.stepping.stage.sentence import Sentence
-from learnetcd.util.text import count, join_with_and
+from learnetcd.views.figures.any_run.captions import CONDITIONS, text_of
 from learnetcd.views.figures.any_run.draft import SKIMMED, Draft
 from learnetcd.views.figures.any_run.skimming import (
     REPLAYED,
@@ -41,9 +39,6 @@ from learnetcd.views.figures.any_run.skimming import (
 from learnetcd.views.figures.whole_scene.sheet import Step
 
 GIVING_UP = (decisions.Cancel, decisions.Expire)
-CONDITIONS = (decisions.Delay, decisions.SetWeather, decisions.SlowApply, decisions.SetLoad)
-"""A player gives these no beat, but a figure must show from where on they hold."""
-MAX_LISTED = 2
 
 
 class Replay:
@@ -110,7 +105,7 @@ class Replay:
             before = self._frame(context.before, passage.parts[0].memory)
             after = self._frame(context.world, passage.parts[-1].memory_after)
             cause = next((step for step in context.steps if step.cause), context.steps[0])
-            beat = build_still_beat(after, _text_of(passage))
+            beat = build_still_beat(after, text_of(passage))
             beat = replace(beat, waited_ms=cause.at_ms - before.now_ms)
         if passage.last == self._timeline.step and (after.clients or not self._table):
             # The keys that a table's entries write are not the user's.
@@ -181,32 +176,6 @@ class Replay:
                 causes=(request.id,),
                 content=Content(result=client.response),
             )
-
-
-def _text_of(passage: Passage) -> BeatText:
-    """A player's caption, and what only its picture would show."""
-    text = passage.text
-    steps = passage.context.steps
-    if isinstance(steps[0].decision, CONDITIONS):
-        sentences = [step.sentence for step in steps[:MAX_LISTED]]
-        if others := steps[MAX_LISTED:]:
-            sentences.append(f"({count(len(others), 'more such change')})")
-        return text._replace(kind="action", caption=" ".join(sentences))
-    if load.is_write(steps[0].decision):
-        return text._replace(kind="request", caption="The load sends a write.")
-    # One step can apply many entries, and the caption is about the first.
-    events = (step.cause.event or step.decision for step in steps if step.cause)
-    told = getattr(next(events, None), "request_id", 0)
-    ended = (new for step in steps for old, new in step.client_updates if not old.watches)
-    failed = [
-        one for one in ended if one.request_id != told and client_from_record(one).state == "failed"
-    ]
-    if not failed:
-        return text
-    names = join_with_and(describe_request(one, passage.context.world) for one in failed)
-    subject = names if len(failed) <= MAX_LISTED else count(len(failed), "other request")
-    verb = "fails" if len(failed) == 1 else "fail"
-    return text._replace(caption=Sentence(text.caption, f" Then {subject} {verb}."))
 
 
 def _with_latest_snapshots(frame: Frame, world: World) -> Frame:

@@ -53,6 +53,7 @@ class StatePanel:
         frame = self._frame
         tiles = [tile for member in frame.members for tile in member.log]
         indexes = sorted({tile.index for tile in tiles if not is_housekeeping(tile.text)})
+        shows_indexes |= any(tile.is_no_op and tile.index in indexes for tile in tiles)
         if shows_indexes or frame.first_index > 1 or len(indexes) > MAX_COMMON_ENTRIES:
             shows_indexes = True
             indexes = sorted({tile.index for tile in tiles})

@@ -90,7 +90,7 @@ def _count_others(drafts: Sequence[Draft], end: Frame) -> Iterator[str]:
             times = count(number, "more time")
             yield f"{member.name} times out {times}, and is in term {member.term}."
     if timeouts:
-        yield "Nobody is elected."
+        yield "These elections have no winner."
 
 
 def _list_requests(exchanges: Sequence[Exchange], fold: range) -> str:

@@ -29,6 +29,7 @@ class RunWording(Wording):
     """Words the marks of a run without an author."""
 
     abbreviates = False
+    max_label_length = 52
 
     def __init__(
         self, beats: Sequence[Beat], bands: Sequence[Band], lanes: Lanes, excerpt: Excerpt
@@ -47,13 +48,14 @@ class RunWording(Wording):
         self.shows_indexes = (
             excerpt.starts_at_table
             or any(member.snapshot_index for member in beats[-1].after.members)
-            or any(mark.kind in ("reject", "has-newer-log") for mark in marks)
+            or any(mark.kind in ("reject", "has-newer-log", "violated") for mark in marks)
             or bool(self._ambiguous)
         )
         """Whether the story depends on the positions of entries."""
         if excerpt.starts_at_table:
             self._ambiguous |= self._labels
         self._subjects = dict(self._find_subjects(beats))
+        self._rejected = dict(_rejected_messages(beats))
         self._too_late = set(_late_acknowledgments(beats))
 
     def of_arrow(self, arrow: Arrow) -> str:
@@ -68,9 +70,11 @@ class RunWording(Wording):
         if entries := content.entries:
             # Only the label tells a promotion from an addition.
             entries = entries if len(entries) > 1 else (arrow.label,)
-            return self._list(self._numbered(entries, content.indexes), ARROW_ROOM)
+            return self._list(self._numbered(entries, content.indexes), content.indexes, ARROW_ROOM)
         if arrow.kind == "reject" and content.log_index:
             return f"no match at #{content.log_index}"
+        if arrow.id in self._rejected and arrow.kind == "heartbeat":  # its news has no effect
+            return f"have entry #{self._rejected[arrow.id]}?"
         if content.purpose == "probe":
             return f"have entry #{content.log_index}?"
         words = super()._of_content(arrow)
@@ -94,7 +98,7 @@ class RunWording(Wording):
             return super()._of_entries(note, change)
         is_copy = note.kind in ("appended", "saved")
         labels = self._numbered(change.entries, change.indexes)
-        entries = self._list(labels if is_copy else _named(labels), NOTE_ROOM)
+        entries = self._list(labels if is_copy else _named(labels), change.indexes, NOTE_ROOM)
         match note.kind:
             case "committed" if is_no_op(change.object) and has_request(change):
                 return f"commits its no-op, and so {entries}"
@@ -145,8 +149,10 @@ class RunWording(Wording):
                     if len(label) <= MAX_SUBJECT_LENGTH:
                         yield item.id, label
 
-    def _list(self, entries: Sequence[str], room: float) -> str:
+    def _list(self, entries: Sequence[str], indexes: range, room: float) -> str:
         """`no-op, x=1, x=2`. Without room, the no-ops go first, and then the middle."""
+        if self.shows_indexes and len(indexes) > 1 and width_of(", ".join(entries)) > room:
+            return f"entries #{indexes[0]} to #{indexes[-1]}"
         named = _named(entries)
         for listed in (", ".join(entries), ", ".join(named)):
             if width_of(listed) <= room:
@@ -170,6 +176,17 @@ def _ambiguous_labels(changes: Sequence[Change]) -> set[str]:
     entries = {pair for one in changes for pair in zip(one.entries, one.indexes, strict=False)}
     labels = Counter(label for label, _ in entries if not is_housekeeping(label))
     return {label for label, number in labels.items() if number > 1}
+
+
+def _rejected_messages(beats: Sequence[Beat]) -> Iterator[tuple[str, int]]:
+    """The ID of each, with the index at which the logs do not match."""
+    ids: dict[str, str] = {}
+    for item in (item for beat in beats for item in beat.occurrences):
+        match item:
+            case Transit(phase="arrived"):
+                ids |= dict.fromkeys(item.names, item.id)
+            case Transit(kind="reject", phase="sent"):
+                yield from ((ids[one], item.content.log_index) for one in item.causes if one in ids)
 
 
 def _late_acknowledgments(beats: Sequence[Beat]) -> Iterator[str]:
