@@ -257,7 +257,7 @@ def test_a_picture_that_has_only_a_title_is_described_by_its_labels(typeset):
 @pytest.mark.parametrize(
     ("number", "scene", "shown", "absent"),
     [
-        (2, "write-and-read", "Step 3.", "Step 4."),
+        (2, "write-and-read", "Step 5.", "Step 4."),
         (12, "snapshot-and-replay", "beside a member: its log", "a ring"),
         (14, "joint-commit", ">enter joint<", "…<"),
         (20, "registry-full", "the quota in use", "the time left"),

@@ -108,6 +108,15 @@ def test_a_part_changes_only_when_the_write_reaches_it():
         assert bool(held(controller, "store")) == ("store apply" in passed)
 
 
+def test_a_followers_log_has_an_entry_whenever_its_wal_does():
+    controller = walking(member=1)
+    for _ in boxes(controller):
+        beat = controller.boxes.view().beat
+        for board in (beat.board_before, beat.board):
+            sizes = {row.id: len(row.holds.items) for row in board.rows if row.holds}
+            assert sizes["Raft"] >= sizes["WAL"]
+
+
 def after_a_write(*commands):
     """A user who has watched a whole write in Cluster, and then opens Inside; and that step."""
     controller = Controller(Session(new_cluster()))

@@ -52,7 +52,8 @@ def draw_map(
         if (progress := traveled.get(arrow, 1)) >= 0:
             arrows.append((grid, path_cells(route.points), style, progress))
     # The lit arrow is on top. Of the others, an earlier one is, so that the way down is unbroken.
-    draw_arrows(sorted(arrows[::-1], key=lambda arrow: arrow[2] == "entry"))
+    arrows.sort(key=lambda arrow: arrow[2] == "trail")
+    draw_arrows(reversed(arrows))
 
     for word in plan.words:
         _draw_word(grid, word)

@@ -184,17 +184,21 @@ class Typesetter:
         padding = 1 if self._form.is_image else 2
         gap = padding - 1
         items = list(holds.items)
+        if end == self._places.up.left:  # an item fills its room, so it would touch the tile
+            end -= 1
 
         def fits(prefix: str) -> bool:
             widths = sum(width_in_cells(item.text) + 2 + gap for item in items) - 1
-            return x + widths + (self._width(prefix) + 1 if prefix else 0) <= end
+            start = x + self._width(prefix) + 1 if prefix else x
+            return start + widths <= end
 
         prefix = "…" if holds.has_earlier else ""
         while len(items) > 1 and not fits(prefix):
             items.remove(min(items, key=lambda item: item.is_own))
             is_log = row in (self._places.raft, self._places.wal)
             prefix = "…" if is_log else f"+{len(holds.items) - len(items)}"
-        if fits(named := f"{holds.name} {prefix}".strip()):
+        named = f"{holds.name} {prefix}".strip()
+        if fits(named):
             prefix = named
         if prefix:
             self._put(row.id, "prose", Text(prefix, "muted"), x, y, x + self._width(prefix) + 1)
@@ -217,14 +221,7 @@ class Typesetter:
         x = self._put_title(row, left, end)
         if row.label == row.id:
             self._put_longest(row.id, ("peer",), x, band.title, end)
-        lines = list(band.texts)
-        if not any(tile.row == row.id for tile in places.board.tiles):
-            lines.append(band.tile)
-        corners = (corner for route in places.routes.values() for corner in route)
-        taken = {y for x, y in corners if x < right}
-        taken |= {area.top for area in places.tiles.values() if area.left < right}
-        if band.reply not in taken:
-            lines.append(band.reply)
+        lines = self._free_lines(row)
         # Its store is the first to give way, and the low map has no contents at all.
         stores = [text for text in row.card.lines if text.style == "code"]
         texts = [*(text for text in row.card.lines if text not in stores), *self._notes(row)]
@@ -235,6 +232,17 @@ class Typesetter:
                 self._put(row.id, "prose", text, left, lines.pop(0), end)
             else:
                 self._add_footnotes(row, text)
+
+    def _free_lines(self, peer: BoardRow) -> list[int]:
+        places = self._places
+        band = places.bands[peer.id]
+        if not any(tile.row == peer.id for tile in places.board.tiles):
+            first = (*band.texts, band.tile)[0]
+            return list(range(first, band.reply + 1, self._form.line_height))
+        points = [corner for route in places.routes.values() for corner in route]
+        points += [(area.left, area.top) for area in places.tiles.values()]
+        has_reply = any(x < self._edge(peer) and y == band.reply for x, y in points)
+        return [*band.texts] if has_reply else [*band.texts, band.reply]
 
     # -- single words ---------------------------------------------------------------------------
 

@@ -208,7 +208,7 @@ def _explain_missing_commit(path: RequestPath, entry: Entry, write: Noun) -> Req
     members = world_queries.remaining_ids(world)
     saved = sum(is_on_disk(world, member, entry) for member in members)
     status = GroundTruth(world).status(entry, path.id)
-    note = Text(_describe_count(world, path.leader, entry), "active")
+    note = Text(_describe_count(world, path.id, entry), "active")
     if status is EntryStatus.COMMITTED and not world.alive(path.id):
         note = Text("survives", "good")
         template = "{member} is down, but {write} is committed."
@@ -254,11 +254,11 @@ def _as_overwritten(path: RequestPath, entry: Entry) -> RequestPath:
     return replace(path, stages=tuple(map(marked, path.stages)))
 
 
-def _describe_count(world: World, leader: int, entry: Entry) -> str:
-    """The note on an uncommitted entry: what its leader has counted."""
-    if not leads_in_term(world, leader, entry.term):
+def _describe_count(world: World, member: int, entry: Entry) -> str:
+    """The note on an uncommitted entry. Only its leader counts the copies."""
+    if not leads_in_term(world, member, entry.term):
         return "not committed"
-    facts = collect_commit_facts(world.member(leader).raft, entry.index)
+    facts = collect_commit_facts(world.member(member).raft, entry.index)
     return f"copies: {len(facts.copies)} counted, {facts.needed} needed"
 
 
