@@ -29,7 +29,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
 
 help:
 	@echo "make tui      open a cluster in the terminal (ARGS='--scene NAME' is passed on)"
-	@echo "make lab      open chapter 1 of the course in JupyterLab"
+	@echo "make lab      open the course in JupyterLab"
 	@echo "make class    give the lecture on elections (for another: ARGS=NAME)"
 	@echo "make book     typeset the course as book/how-etcd-works.pdf"
 	@echo "make site     build the course's website in build/site (needs npm)"

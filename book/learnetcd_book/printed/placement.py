@@ -21,6 +21,8 @@ FLOATING_FILE = "floating.json"
 
 MAX_GAP = 70
 """In points: five lines."""
+MAX_DELAY = 3
+"""In pages, from the text that introduces a figure."""
 
 
 class Place(TypedDict):
@@ -56,7 +58,7 @@ def next_to_float(places: Iterable[Place], floating: set[str]) -> set[str]:
         if previous_page > place["anchor_page"]:
             # Unless it fits below the figure that it waits for, the rest of that page is empty.
             # A longer queue must drain, or the figures would fall ever further behind their text.
-            leaves_gap = previous_page < place["page"] <= place["anchor_page"] + 2
+            leaves_gap = previous_page < place["page"] <= place["anchor_page"] + MAX_DELAY
         else:
             leaves_gap = place["page"] > place["anchor_page"] and place["gap"] > MAX_GAP
         if leaves_gap and place["can_float"] and place["key"] not in floating:
