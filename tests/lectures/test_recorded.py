@@ -74,12 +74,12 @@ def test_a_question_that_is_asked_again_shows_no_earlier_answers():
 def test_each_scene_is_saved_with_its_votes_and_can_be_compared(
     capsys: pytest.CaptureFixture[str],
 ):
-    lecture = present_with_counts("split-vote", [1, 2, 3], [4, 5, 6])
+    lecture = present_with_counts("raft-to-etcd", [1, 2, 3], [4, 5, 6])
     lecture.record.write()
     paths = save_recordings(lecture.rehearsed, lecture.record)
-    assert [path.name.split(".")[1] for path in paths] == ["1", "3"]
+    assert [path.name.split(".")[1] for path in paths] == ["1", "2"]
     assert [len(Session.load(path).recording().class_votes) for path in paths] == [1, 1]
-    print_comparison(["split-vote"])
+    print_comparison(["raft-to-etcd"])
     table = capsys.readouterr().out
     lecture.record.path.unlink()
     print_comparison([str(path) for path in paths])

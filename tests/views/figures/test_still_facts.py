@@ -52,7 +52,7 @@ def test_a_remembered_vote_is_visible_except_while_the_class_predicts_it():
 
 
 def test_a_slide_labels_the_heartbeats_and_the_new_term_of_its_caption():
-    assert slide("split-vote", "and follows S1").count(">heartbeat<") == 2
+    assert slide("election", "S2 sends heartbeats").count(">heartbeat<") == 2
     assert ">term 1→2<" in slide("split-vote", "S3 is first")
 
 

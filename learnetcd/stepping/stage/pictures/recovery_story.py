@@ -90,7 +90,7 @@ def _load(world: World, member: Member, box: TracedStage) -> Story:
         aside = "The database has no consistent index, so no entry will be skipped."
         if index := loaded.store.consistent_index:
             aside = f"Its consistent index says that this covers the entries up to {index}."
-        return Story(caption, disks.CONSISTENT_INDEX, "load the database", aside)
+        return Story(caption, disks.CONSISTENT_INDEX, "open the database", aside)
     loss = "The crash erased its memory, but not its disk."
     if restarts.lacks_database(world, member.id):
         loss = f"The crash erased its memory. {restarts.SAVED_KEYS}"

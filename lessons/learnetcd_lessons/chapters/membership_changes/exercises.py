@@ -298,8 +298,8 @@ THE_SECOND_MEMBER = Quiz(
     question="One of three members is down, and etcd's safety check is off. You add a fourth, "
     "which you plan to start tomorrow, and the change commits. What happens to writes tonight?",
     background=(
-        "etcd normally refuses to add a voter while another is down. This safety check can be "
-        "turned off.",
+        "With one of three members down, etcd normally refuses to add another. This safety check "
+        "can be turned off.",
     ),
     options=(
         Right(
