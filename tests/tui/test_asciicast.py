@@ -100,7 +100,7 @@ def test_the_tui_offers_a_cast_export(tmp_path: Path, monkeypatch: pytest.Monkey
     controller.do("export", "run.cast")
     assert controller.notice == "Wrote first-leader-25-run.cast. `asciinema play` plays it."
     cast = (tmp_path / "first-leader-25-run.cast").read_text(encoding="utf-8")
-    assert controller.stage.view().beat.caption in "\n".join(final_screen(cast))
+    assert f" {controller.stage.view().beat.after.now_ms / 1000:.2f} s" in final_screen(cast)[0]
 
 
 def test_the_first_export_is_a_page_with_the_captions_on_the_screen(tmp_path, monkeypatch):

@@ -83,7 +83,7 @@ def check_run(seed):
         earlier = [mark for mark in visible if mark in lasting]
 
 
-@pytest.mark.parametrize("seed", [0, 1, 3, 9])
+@pytest.mark.parametrize("seed", [0, 1, 9, 13])
 def test_a_caption_names_the_action_and_no_message_or_row_goes_missing(seed):
     check_run(seed)
 

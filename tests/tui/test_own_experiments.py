@@ -22,7 +22,7 @@ def tiny_app():
 def test_a_restart_says_how_etcd_differs_and_still_offers_the_recovery():
     screen = screen_after(new_app(), *WRITTEN, "K", "U", size=SMALL)
     assert restarts.SAVED_BOTH in screen
-    assert "Shift-Tab" in screen
+    assert "shift+tab Memory" in screen
 
 
 def test_why_is_wrapped_again_when_its_border_returns():
