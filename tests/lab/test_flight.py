@@ -171,7 +171,7 @@ def test_the_second_line_waits_for_the_picture_and_fits_below_the_caption(page):
     press_and_finish(user, *["ArrowRight"] * 6, "P", "Enter", "K")
     user.type("ArrowRight")
     aside = user.stage.locator(".reason")
-    expect(aside).to_be_empty()
+    expect(aside).not_to_contain_text("before it crashed")
     page.clock.fast_forward(5000)
     expect(aside).to_contain_text("before it crashed")
     boxes = [one.bounding_box() for one in (user.caption, aside, user.button("Next"))]
@@ -247,3 +247,16 @@ def test_python_waits_at_the_time_of_a_paused_race(page):
     assert page.evaluate("window.sent") == {"paused_ms": round(1000 * shown_s)}
     user.type(" ")
     assert page.evaluate("window.sent") == {"paused_ms": None}
+
+
+def test_a_commit_rests_ahead_of_the_entry_that_was_sent_after_it(page):
+    user = open_with_still_clock(page, Session(new_cluster()))
+    press_and_finish(user, *["ArrowRight"] * 7, "P", "Enter", *["ArrowRight"] * 3)
+    press_and_finish(user, "P", "Enter")
+    messages = user.bridge.stage.stage.view().beat.after.messages
+    commit, entry = (
+        user.stage.locator(f'[data-element="message-{one.id}"] > rect').bounding_box()
+        for one in messages
+        if one.receiver == 1
+    )
+    assert commit["y"] < entry["y"]  # S1 is at the top

@@ -104,7 +104,7 @@ def test_the_diagram_and_the_tally_keep_step_with_the_messages():
             assert "not yet delivered" not in drawn
             seen.add("votes")
         if "save the no-op" in words(state) and not state.is_in_flight:
-            assert "S1 S3 (on the way)" in drawn
+            assert "S1 S3 (acks on the way)" in drawn
             assert "not yet delivered" in drawn
             seen.add("acknowledgments")
     assert seen == {"votes", "acknowledgments"}

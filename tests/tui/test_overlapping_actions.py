@@ -155,6 +155,11 @@ def test_an_unfinished_story_stays_on_the_page(steps, cause):
     assert any(cause in row for row in rows[CARD_ROWS:])
 
 
+def test_a_restart_stays_below_the_write_that_its_member_has_missed():
+    rows = rows_of(played(7, "crash S3", "put S2 x=1", 6, "restart S3"), (80, 50))
+    assert any("put x=1" in row for row in rows[CARD_ROWS:])
+
+
 def test_the_indexes_appear_on_request_and_at_a_rejection():
     def has_indexes(stage, **changes):
         return any("commit match next" in row for row in rows_of(stage, (120, 34), **changes))

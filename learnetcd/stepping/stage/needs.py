@@ -129,6 +129,6 @@ DROPPED = _lost(
     "A crash or a change of leader has left no copy of it, and nobody resends it.",
 )
 READ_DROPPED = _lost(
-    "has reached no leader, and is not retried",
+    "reached no leader, and is not retried",
     "No leader has {member}'s request for a read index, and it does not ask again.",
 )

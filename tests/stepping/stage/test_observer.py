@@ -75,7 +75,7 @@ def check_remark(remark, world):
         return "in no store"
     if match := re.search(r"put (.*) is committed, but S(.) has yet to learn that", remark):
         assert world.member(int(match[2])).raft.log.commit_index < committed[match[1]]
-    if match := re.match(r"Whether (.*=.*) commits", remark):
+    if match := re.match(r"Entries such as (.*=.*) cannot commit", remark):
         assert match[1] not in committed
         assert not GroundTruth(world).leader
         return "leaderless"

@@ -380,4 +380,4 @@ def test_a_timers_heartbeat_is_not_caused_by_a_request_that_the_timer_retries():
 
 def test_an_append_names_only_the_followers_that_are_sent_a_copy():
     stage = played("crash S3", "time out S2", "run 150 ms", "put S1 x=1", "→")
-    assert stage.view().beat.caption == "S2 appends x=1 to its log and sends it to S1."
+    assert stage.view().beat.caption == "S2 saves x=1 in its log and sends it to S1."

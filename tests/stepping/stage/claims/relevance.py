@@ -70,7 +70,7 @@ CONCERNS = [
     Concern("A higher term means", "learns of term", "LeaderSteppedDown"),
     Concern("steps down unless", "not heard from a majority", "LeaderSteppedDown"),
     # The log
-    Concern("decides the order", "appends|saves it"),
+    Concern("decides the order", "appends|saves it|in its log"),
     Concern("only after syncing", "acknowledge", "EntriesAccepted"),
     Concern("An entry in memory", "receive", "EntriesAccepted"),
     Concern("committed only when", "cannot commit|no majority yet|awaits ack|no leader has"),

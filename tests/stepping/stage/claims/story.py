@@ -41,7 +41,7 @@ def check_story(beat, witness, expect):
         doers = {event.member.name for event in events if event.name in names}
         for members in re.findall(rf"(?:^|\. |so ){MEMBERS} {words}", beat.caption):
             expect("true of each", set(re.findall(r"S\d", members)) <= doers, beat.caption)
-    for members in re.findall(rf"to its log and sends \w+ to {MEMBERS}", beat.caption):
+    for members in re.findall(rf"its log and sends \w+ to {MEMBERS}", beat.caption):
         receivers = {event.receiver.name for event in named(events, "MessageSent")}
         expect("true of each", set(re.findall(r"S\d", members)) <= receivers, beat.caption)
     for member in re.findall(r"(S\d) restarts .* (?:replays|applies) ", beat.caption):
@@ -123,7 +123,7 @@ def check_causes(beat, witness, expect):
         commits = named(events, "EntryCommitted") + named(events, "CommitLearned")
         if re.search(r"arrives\. S\d applies", caption):
             expect("an arrival causes what follows", commits, caption)
-        if re.search(r"arrives\. S\d appends", caption):
+        if re.search(r"arrives\. S\d (appends|saves .* in its log)", caption):
             expect("an arrival causes what follows", "EntryAppended" in effects, caption)
         if "counts it" in caption:
             before, after = (counted_by(arrival.receiver, one) for one in (beat.before, beat.after))
