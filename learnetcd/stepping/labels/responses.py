@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from learnetcd.etcd.kubernetes.objects import format_object_name
 from learnetcd.etcd.kubernetes.writes import describe_watch_event
@@ -45,6 +45,15 @@ def event_labels(notices: Iterable[Event | WatchResponse]) -> list[Label]:
                 labels.append(Label("…"))
             labels += map(_v3_event_label, notice.events[-MAX_LISTED:])
     return labels
+
+
+def notification_label(notices: Sequence[Event | WatchResponse]) -> Label:
+    """The events that a watcher gets at once. Many would be illegible, so they are counted."""
+    labels = event_labels(notices)
+    if len(labels) <= MAX_LISTED:
+        return join_labels(labels)
+    changes = sum(1 if isinstance(one, Event) else len(one.events) for one in notices)
+    return Label(f"{changes} changes, up to ", labels[-1])
 
 
 def _key_value_label(pair: values.KeyValue) -> Label:

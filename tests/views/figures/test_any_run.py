@@ -63,7 +63,9 @@ def assert_each_outcome_is_drawn(diagram, beats):
             if kind == "committed":
                 writes -= committed
                 committed |= writes
-            assert writes <= set(WRITE.findall(drawn.get(item.id, ""))), item
+            words = drawn.get(item.id, "")
+            by_index = item.indexes and f"#{item.indexes[0]} to #{item.indexes[-1]}" in words
+            assert by_index or writes <= set(WRITE.findall(words)), item
 
 
 def assert_each_outcome_has_its_cause_above_it(diagram, size):

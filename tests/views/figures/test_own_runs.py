@@ -172,6 +172,7 @@ def test_entries_can_be_told_apart():
     cluster.run(ms=100)
     diagram = diagram_of(cluster)
     assert len(set(drawn(diagram, "committed").values())) == 4
+    assert "txn x=Ann; failed txn x=Bob" in text_of(cluster)
     assert_requests_are_drawn_or_counted(diagram, Truth(cluster))
 
 
@@ -325,3 +326,23 @@ def test_writes_are_folded_under_a_load_or_with_repeated_drops(cause):
         )
         write(cluster, 10)
     assert len(drawn(diagram_of(cluster), "request")) <= 3
+
+
+def test_a_slow_apply_is_drawn_from_where_it_was_set():
+    cluster = started()
+    cluster.run(ms=200)
+    cluster["S2"].configure(apply_ms=800)
+    cluster.put("x", "2")
+    cluster["S2"].get("x")
+    text = text_of(cluster)
+    story = ["commits x=1", "800", "put x=2", "read index", "S2: applies x=2", "to client: x=2"]
+    assert sorted(story, key=text.index) == story
+
+
+def test_a_fold_lists_the_requests_of_each_outcome_apart():
+    cluster = started()
+    for value in range(1, 5):
+        cluster.compare_and_swap("x", str(value), str(value + 1))
+        cluster.compare_and_swap("x", str(value), "lost")
+    (fold,) = (step.fold for step in steps_of(diagram_of(cluster)) if step.fold)
+    assert [line.count("x=lost") for line in fold.summary] == [0, 3]

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from learnetcd.stepping.labels import Label, join_labels, option
+from learnetcd.stepping.labels import Label, option
 from learnetcd.stepping.labels.requests import brief_label, short_request_label, with_locality
-from learnetcd.stepping.labels.responses import event_labels
+from learnetcd.stepping.labels.responses import notification_label
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage.frames.clients import client_from_record, is_drawn, request_summary
@@ -62,7 +62,7 @@ def report_responses(report: Report, names: Mapping[int, str]) -> None:
         elif new.is_connection_refused:
             report.add_change("refused", client, causes=[f"down-{new.member}"])
         elif notices := new.notices[len(old.notices) :]:
-            label = Label("event: ", join_labels(event_labels(notices)))
+            label = Label("event: ", notification_label(notices))
             _send(report, f"event-{new.request_id}-{len(new.notices)}", new, client, label)
         elif old.watches:
             report.add_change("watch-ended", client, causes=request)

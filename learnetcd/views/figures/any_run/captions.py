@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.simulator import decisions, load
+from learnetcd.stepping.simulator import decisions, load, world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions import BeatText
 from learnetcd.stepping.stage.captions.requests import describe_request
@@ -16,7 +16,14 @@ from learnetcd.stepping.stage.steps import Step
 from learnetcd.util.text import count, join_with_and
 from learnetcd.views.figures.any_run.summary import PREDICATES
 
-CONDITIONS = (decisions.Delay, decisions.SetWeather, decisions.SlowApply, decisions.SetLoad)
+CONDITIONS = (
+    decisions.Delay,
+    decisions.SetWeather,
+    decisions.SlowApply,
+    decisions.SetLoad,
+    decisions.ChangeSettings,
+    decisions.SetProfile,
+)
 """A player gives these no beat, but a figure must show from where on they hold."""
 MAX_NAMED_FAILURES = 2
 
@@ -27,7 +34,9 @@ def text_of(passage: Passage) -> BeatText:
     steps = passage.context.steps
     world = passage.context.world
     if isinstance(steps[0].decision, CONDITIONS):
-        return text._replace(kind="action", caption=" ".join(_conditions(steps)))
+        caption = " ".join(dict.fromkeys(_conditions(steps)))
+        members = tuple({world_queries.member_of(step.decision) for step in steps})
+        return text._replace(kind="action", caption=caption, focus=members)
     if load.is_write(steps[0].decision):
         return text._replace(kind="request", caption="The load sends a write.")
     return text._replace(caption=Sentence(text.caption, *_other_failures(steps, world)))

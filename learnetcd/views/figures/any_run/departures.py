@@ -40,7 +40,8 @@ def late_messages(beats: Sequence[Beat], marks: Sequence[Mark], now: Frame) -> l
             return True
         later = (one for one in departures if one.step in meanwhile and one.id in ends)
         if is_prompt:  # such as "take over", which explains why the next request waits
-            return sent.kind == "other" and any(isinstance(one.sender, str) for one in later)
+            is_action = sent.kind == "other" and not sent.causes
+            return is_action and any(isinstance(one.sender, str) for one in later)
         return any(ends[one.id].step in meanwhile for one in later)
 
     # A level arrow would cross the slanted ones of its own broadcast.

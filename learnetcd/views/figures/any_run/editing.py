@@ -22,6 +22,7 @@ from learnetcd.stepping.stage.frames.clients import OK
 from learnetcd.stepping.stage.occurrences import Change, Occurrence, Transit
 from learnetcd.stepping.stage.sentence import ElapsedTime, Sentence, without_suggestion
 from learnetcd.views.figures.any_run.repetition import is_dropped
+from learnetcd.views.figures.whole_scene.remarks import new_conditions
 from learnetcd.views.figures.whole_scene.sheet import Step
 from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
 
@@ -148,6 +149,8 @@ def _stands_alone(step: Step) -> bool:
 
 
 def _is_cause(beat: Beat) -> bool:
+    if new_conditions(beat.after, beat.before):  # they are written at the top of their step
+        return True
     if beat.kind in ("partition", "heal"):
         return beat.before.links != beat.after.links
     if beat.kind == "request":

@@ -14,7 +14,7 @@ from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurren
 from learnetcd.views.figures.any_run.editing import has_request
 from learnetcd.views.figures.any_run.repetition import is_dropped
 from learnetcd.views.figures.whole_scene.sheet import Step
-from learnetcd.views.figures.whole_scene.thinning import AFTERMATH
+from learnetcd.views.figures.whole_scene.thinning import AFTERMATH, sent_in
 
 CAMPAIGNS = ("timed-out", "forced", "pre-campaigned")
 ROUTINE = (*AFTERMATH, "queued", "dequeued")
@@ -66,6 +66,8 @@ def _news_in(step: Step) -> Iterator[str]:
         if _is_news(item) or _withholds_commit(item, waiting):
             yield item.id
     yield from _read_attempts(step)
+    if step.beat.kind == "timeout":  # nobody wins, so no effect would bring in the votes
+        yield from (sent.id for sent in sent_in(step.beat) if sent.kind == "ballot")
     if step.beat.kind == "lost":  # its caption names them
         yield from (item.id for item in step.beat.occurrences if _is_lost_news(item))
     if step.is_written:
@@ -96,7 +98,7 @@ def _is_news(item: Occurrence) -> bool:
         case Transit(phase="held" | "duplicated"):
             return True
         case Transit():
-            is_forwarded = item.content.purpose == "forward"
+            is_forwarded = item.content.purpose in ("forward", "read-index")
             return is_forwarded or item.kind in (
                 "request",
                 "response",

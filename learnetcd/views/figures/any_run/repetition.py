@@ -26,7 +26,7 @@ from learnetcd.views.figures.any_run.draft import OMITTED, SKIMMED, Draft
 MIN_REPEATS = 3
 """Fewer are probably what the user wants to compare."""
 
-COPIES = ("appended", "saved", "committed")
+COPIES = ("appended", "saved", "committed", "applied")
 ROUTINE = (
     *COPIES,
     "learned-commit",
@@ -130,8 +130,8 @@ def find_folds(drafts: Sequence[Draft], exchanges: Sequence[Exchange]) -> Iterat
         anchors[repeat.last].add(repeat.request.id)
     for original in originals:
         drawn.update((original.first, original.last))
-        if original.state not in ("waiting", "unknown"):  # how it is served
-            drawn.update(at for at in range(original.first, original.last) if not anchors[at])
+        if original.state not in ("waiting", "unknown"):
+            drawn.update(at for at in _serving(original, drafts) if not anchors[at])
     skimmed = {position for position, draft in enumerate(drafts) if draft.kind == SKIMMED}
     drawn -= skimmed
     for is_drawn, group in groupby(range(len(drafts)), drawn.__contains__):
@@ -139,7 +139,14 @@ def find_folds(drafts: Sequence[Draft], exchanges: Sequence[Exchange]) -> Iterat
         anchored = [at for at in positions if anchors[at] or at in skimmed]
         repeated = {id_ for at in anchored for id_ in anchors[at]}
         if not is_drawn and (len(repeated) >= MIN_REPEATS or skimmed.intersection(positions)):
-            yield range(anchored[0], _end_of_aftermath(drafts, anchored[-1], positions[-1]) + 1)
+            first = anchored[0]
+            # Of the commits that lead to a series of responses, one is enough.
+            while (
+                first > positions[0]
+                and drafts[first - 2].kind == drafts[first - 1].kind == "commit"
+            ):
+                first -= 1
+            yield range(first, _end_of_aftermath(drafts, anchored[-1], positions[-1]) + 1)
 
 
 def timeouts_in(draft: Draft) -> list[Change]:
@@ -224,6 +231,23 @@ def _find_repeats(
             originals.append(one)
         seen |= patterns
     return originals, repeats
+
+
+def _serving(exchange: Exchange, drafts: Sequence[Draft]) -> Iterator[int]:
+    """The positions of the drafts while a request waits, except those about later entries."""
+    last_own = 0
+    for position in range(exchange.first, exchange.last):
+        indexes = []
+        for item in drafts[position].occurrences:
+            match item:
+                case Change() if item.indexes:
+                    indexes.append(item.indexes[0])
+                    if item.kind == "appended" and exchange.request.id in item.causes:
+                        last_own = item.indexes[-1]
+                case Transit(kind="ack"):
+                    indexes.append(item.content.log_index)
+        if not last_own or any(index <= last_own for index in indexes):
+            yield position
 
 
 def _end_of_aftermath(drafts: Sequence[Draft], position: int, limit: int) -> int:

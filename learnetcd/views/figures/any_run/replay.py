@@ -5,9 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from itertools import groupby, pairwise
+from itertools import chain, groupby, pairwise
 from operator import attrgetter
 
+from learnetcd.etcd.tracing.storage import EntryApplied
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.labels.entries import entry_label
+from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
+from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.table_runs import table_of
 from learnetcd.stepping.simulator import decisions, load
@@ -20,12 +25,13 @@ from learnetcd.stepping.stage.diagram.causes import condense
 from learnetcd.stepping.stage.frames import annotate_client, client_from_record, frame_from_world
 from learnetcd.stepping.stage.frames.marks import without_rule_marks
 from learnetcd.stepping.stage.memory import Memory
-from learnetcd.stepping.stage.model import map_frames
+from learnetcd.stepping.stage.model import Tile, map_frames
 from learnetcd.stepping.stage.observer.stores import stores_in
 from learnetcd.stepping.stage.occurrences import Change, Content, Occurrence, Transit
 from learnetcd.stepping.stage.outline import Outline, Passage
 from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.stepping.stage.pictures.log_table import with_row_names
+from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.reports.span import occurrences_in
 from learnetcd.views.figures.any_run.captions import CONDITIONS, text_of
 from learnetcd.views.figures.any_run.draft import SKIMMED, Draft
@@ -39,6 +45,7 @@ from learnetcd.views.figures.any_run.skimming import (
 from learnetcd.views.figures.whole_scene.sheet import Step
 
 GIVING_UP = (decisions.Cancel, decisions.Expire)
+SLOW_APPLY_MS = 50
 
 
 class Replay:
@@ -82,7 +89,8 @@ class Replay:
     def _draft(self, passage: Passage) -> Draft:
         context = passage.context
         reports = (occurrences_in(part.span, context.client_names) for part in passage.parts)
-        occurrences = tuple(condense(item for report in reports for item in report))
+        items = sorted(chain(_slow_applies(context), *reports), key=attrgetter("step"))
+        occurrences = tuple(condense(items))
         records = (new for step in context.steps for _, new in step.client_updates)
         clients = [annotate_client(client_from_record(one), context.world) for one in records]
         kind = next((step.cause.kind for step in context.steps if step.cause), "heartbeat")
@@ -110,6 +118,7 @@ class Replay:
         if passage.last == self._timeline.step and (after.clients or not self._table):
             # The keys that a table's entries write are not the user's.
             after = replace(after, stores=stores_in(after, context.world, context.furthest))
+            after = _with_failures(after, context.world)
         beat = replace(
             beat,
             first=context.before.step + 1,
@@ -186,6 +195,50 @@ def _with_latest_snapshots(frame: Frame, world: World) -> Frame:
         for one in frame.members
     )
     return replace(frame, members=tuple(members))
+
+
+def _with_failures(frame: Frame, world: World) -> Frame:
+    """A failed transaction is committed too, and would seem to contradict the store."""
+    logs = GroundTruth(world).logs
+
+    def marked(tile: Tile, member: int) -> Tile:
+        if Label(tile.text).verb != "txn":
+            return tile
+        record = world.clients.get(entry_request_id(logs[member].entry(tile.index)))
+        has_failed = record is not None and client_from_record(record).state == "failed"
+        return replace(tile, text=Label("failed ", tile.text)) if has_failed else tile
+
+    members = (
+        replace(one, log=tuple(marked(tile, one.id) for tile in one.log)) for one in frame.members
+    )
+    return replace(frame, members=tuple(members))
+
+
+def _slow_applies(context: BeatContext) -> Iterator[Change]:
+    """An apply gets a note only if it lags, because reads and responses then wait for it."""
+    world = context.world
+    for step in context.steps:
+        for member, event in step.events:
+            if (
+                isinstance(event, EntryApplied)
+                and max(world.machine(member).apply_ms) >= SLOW_APPLY_MS
+            ):
+                log = GroundTruth(world).logs[member]
+                index = event.index
+                is_kept = log.first_index <= index <= log.last_index
+                label = entry_label(log.entry(index)) if is_kept else f"entry {index}"
+                id_ = f"applied-{step.number}-{index}"
+                indexes = range(index, index + 1)
+                yield Change(
+                    id_,
+                    step.number,
+                    step.at_ms,
+                    "applied",
+                    member,
+                    label,
+                    indexes,
+                    entries=(label,),
+                )
 
 
 def _snapshots(before: World, after: World) -> Iterator[Change]:

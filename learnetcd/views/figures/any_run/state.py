@@ -61,6 +61,8 @@ class StatePanel:
             del indexes[0]
         if not indexes:
             return
+        if shows_indexes and indexes[0] > 1:
+            when = f"from #{indexes[0]} on"
         self._add_title(f"The logs {when}")
         explain_commit_marks(self._sheet, frame)
         for member in frame.members:

@@ -47,15 +47,18 @@ def summarize(
     first = folded[0].build().beat
     last = folded[-1].build()
     occurrences = tuple(item for draft in folded for item in draft.occurrences)
-    own = [one for one in exchanges if one.first in fold or one.last in fold]
-    caption = " ".join([*_count_requests(own, fold), *_count_others(folded, last.beat.after)])
-    summary = _list_requests(own, fold) or "and so on"
+    groups = _by_outcome(exchanges, fold)
+    counts = [f"{count(len(alike), f'more {noun}')} {verb}." for noun, verb, alike in groups]
+    caption = " ".join([*counts, *_count_others(folded, last.beat.after)])
+    lines = [_list_requests(alike, fold) for _, _, alike in groups] or ["and so on"]
+    if len(groups) > 1:
+        lines = [f"{len(alike)} {verb}: {_list_requests(alike, fold)}" for _, verb, alike in groups]
     if not repeats:
         caption = "The middle of this long run is left out."
-        summary = "left out"
+        lines = ["left out"]
     elapsed_ms = last.beat.after.now_ms - first.before.now_ms
     if elapsed_ms >= MIN_WAIT_MS:
-        summary += f" ({elapsed_ms / 1000:.1f} s in all)"
+        lines[-1] += f" ({elapsed_ms / 1000:.1f} s in all)"
     beat = replace(
         last.beat,
         kind="fold",
@@ -65,18 +68,25 @@ def summarize(
         occurrences=occurrences,
     )
     return Step(
-        last.number, beat, is_written=False, fold=Fold(summary, beat.last, beat.after.now_ms)
+        last.number, beat, is_written=False, fold=Fold(tuple(lines), beat.last, beat.after.now_ms)
     )
 
 
-def _count_requests(exchanges: Sequence[Exchange], fold: range) -> Iterator[str]:
-    counts: Counter[tuple[str, tuple[str, str]]] = Counter()
+def _by_outcome(
+    exchanges: Sequence[Exchange], fold: range
+) -> list[tuple[str, str, list[Exchange]]]:
+    """The requests that begin or end in a fold, each group after its noun and its verb."""
+    groups: dict[tuple[str, tuple[str, str]], list[Exchange]] = {}
     for one in exchanges:
-        outcome = "missing" if one.state == "ok" and one.result is NOT_FOUND else one.state
-        predicates = PREDICATES.get(outcome, SENT) if one.last in fold else SENT
-        counts[NOUNS.get(Label(one.request.label).verb, "request"), predicates] += 1
-    for (noun, (singular, plural)), number in counts.items():
-        yield f"{count(number, f'more {noun}')} {singular if number == 1 else plural}."
+        if one.first in fold or one.last in fold:
+            outcome = "missing" if one.state == "ok" and one.result is NOT_FOUND else one.state
+            verbs = PREDICATES.get(outcome, SENT) if one.last in fold else SENT
+            noun = NOUNS.get(Label(one.request.label).verb, "request")
+            groups.setdefault((noun, verbs), []).append(one)
+    return [
+        (noun, singular if len(alike) == 1 else plural, alike)
+        for (noun, (singular, plural)), alike in groups.items()
+    ]
 
 
 def _count_others(drafts: Sequence[Draft], end: Frame) -> Iterator[str]:
@@ -88,9 +98,7 @@ def _count_others(drafts: Sequence[Draft], end: Frame) -> Iterator[str]:
     for member in end.members:
         if number := timeouts[member.id]:
             times = count(number, "more time")
-            yield f"{member.name} times out {times}, and is in term {member.term}."
-    if timeouts:
-        yield "These elections have no winner."
+            yield f"{member.name} times out {times} without winning, and is in term {member.term}."
 
 
 def _list_requests(exchanges: Sequence[Exchange], fold: range) -> str:
@@ -103,7 +111,7 @@ def _list_requests(exchanges: Sequence[Exchange], fold: range) -> str:
         return fit_label(label, MAX_REQUEST_LENGTH)
 
     listed = list(map(describe, exchanges))
-    if len(set(listed)) == 1:
+    if len(listed) > 1 and len(set(listed)) == 1:
         return f"{listed[0]}, {count(len(listed), 'time')}"
     if len(listed) > MAX_LISTED_REQUESTS:
         return f"{listed[0]} … {listed[-1]}"

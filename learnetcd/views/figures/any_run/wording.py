@@ -48,7 +48,9 @@ class RunWording(Wording):
         self.shows_indexes = (
             excerpt.starts_at_table
             or any(member.snapshot_index for member in beats[-1].after.members)
-            or any(mark.kind in ("reject", "has-newer-log", "violated") for mark in marks)
+            or any(
+                mark.kind in ("reject", "has-newer-log", "discarded", "violated") for mark in marks
+            )
             or bool(self._ambiguous)
         )
         """Whether the story depends on the positions of entries."""
