@@ -1,7 +1,7 @@
 // Draws the boards of each script on the page's `stage`, and reports parts that overlap or leave the picture,
 // text that leaves its part, and boards that had to be shrunk.
 async (json) => {
-  const PARTS = ".board :is(.card, .value, .label, .pill, .notes, .bar)";
+  const PARTS = ".board :is(.card, .value, .label, .pill, .notes, .held, .bar)";
   const found = [];
   const isInside = (box, outer) =>
     box.left >= outer.left - 2 && box.right <= outer.right + 2 && box.top >= outer.top - 2 && box.bottom <= outer.bottom + 2;

@@ -97,7 +97,7 @@ def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Pag
     view.press("Show its code")
     expect(view.panel).to_contain_text("advance_commit")
     view.stage.locator(".board .value", has_text="receive").click()
-    expect(view.panel).to_contain_text("tiny/server.py")
+    expect(view.stage).to_contain_text("tiny/server.py")
     expect(view.panel).to_contain_text("async def handle_key")
     view.stage.locator(".board .value", has_text="fsync").first.click()
     expect(view.panel).to_contain_text("os.fsync(")

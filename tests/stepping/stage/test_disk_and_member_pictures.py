@@ -48,7 +48,7 @@ def assert_well_formed(board: Board) -> None:
     rows = {row.id for row in board.rows}
     parts = [*board.rows, *board.tiles, *board.lines, *board.markers, *board.arrows]
     assert len({part.id for part in parts}) == len(parts)
-    assert len(board.columns) <= 7
+    assert board.is_map or len(board.columns) <= 7  # a map's columns take no room
     cells = [(tile.row, at) for tile in board.tiles for at in range(tile.first, tile.last + 1)]
     assert len(set(cells)) == len(cells)
     cells += [(marker.row, marker.column) for marker in board.markers]
@@ -172,7 +172,7 @@ def test_an_uncommitted_write_stops_before_the_store():
     board = free_run("member", "cut 1|23", "put S1 x=1", "run 50 ms").view().beat.board
     assert notes(board, "Raft") == ["copies: 1 counted, 2 needed"]
     assert tiles(board, "store") == []
-    assert "store: empty" in [row.label for row in board.rows]
+    assert [row.holds.items for row in board.rows if row.id == "store"] == [()]
 
 
 def test_a_stale_read_turns_its_client_red():

@@ -41,7 +41,7 @@ def drawn_text(chapter, name):
         (3, "yes-to-everybody", ["A safety rule is turned off. A member votes for every"]),
         (8, "fig8", ["b, term 1", "leader, term 1; cut off", "S2 votes for S3"]),
         (10, "value-comes-back", ["put owner=bob", "if owner is eve", "revision is 2 (it is 4)"]),
-        (2, "store-last", ["S2 commits x=green", "S1 discards x=blue", "under way"]),
+        (2, "store-last", ["S2 commits x=green", "S1 discards x=blue", "in parallel"]),
         (9, "read-new-leader", ["The logs at the start", "unnamed clients share one line"]),
         (5, "paid-twice", ["S1 commits the log entry: 2 of 3 copies"]),
         (23, "reused-space", ["At the start", "x=4"]),

@@ -13,6 +13,7 @@ from learnetcd.stepping.stage.member_map.places import (
 )
 from learnetcd.stepping.stage.member_map.plan import MapFrame, MapTile, lit_rows, plan_map
 from learnetcd.stepping.stage.member_map.words import Word
+from learnetcd.stepping.stage.pictures.request_path import WAL, stage_id
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.board_arrows import draw_arrows, path_cells
 from learnetcd_tui.stage.board_styles import FILLS, TONES
@@ -46,14 +47,15 @@ def draw_map(
         if not word.owner:  # it may interrupt a line
             grid.put(word.x - 1, word.y, " " * (1 + min(width_of(word.text) + 1, word.width)))
 
+    routes = dict(zip(board.arrows, plan_map(board, form, columns).arrows, strict=True))
+    started = [arrow for arrow in routes if traveled.get(arrow, 1) >= 0]
+    # The arrow to the disk is on top, because a gap in a vertical line would look like its end.
+    started.sort(key=lambda arrow: (arrow.target == stage_id(WAL, "fsync"), arrow.id in subjects))
     arrows = []
-    for arrow, route in zip(board.arrows, plan_map(board, form, columns).arrows, strict=True):
+    for arrow in started:
         style = "trail" if subjects and arrow.id not in subjects else "entry"
-        if (progress := traveled.get(arrow, 1)) >= 0:
-            arrows.append((grid, path_cells(route.points), style, progress))
-    # The lit arrow is on top. Of the others, an earlier one is, so that the way down is unbroken.
-    arrows.sort(key=lambda arrow: arrow[2] == "trail")
-    draw_arrows(reversed(arrows))
+        arrows.append((grid, path_cells(routes[arrow].points), style, traveled.get(arrow, 1)))
+    draw_arrows(arrows)
 
     for word in plan.words:
         _draw_word(grid, word)

@@ -108,6 +108,7 @@ class Places:
         self.text_left = self.down.right + widths.padding + 1
         self.indent = 2 if form.is_image else 1
         """From the left edge of a frame to its text."""
+        self.peer_indent = 1 if columns < NORMAL_COLUMNS else 2
         self.peer_lane = widths.padding
         """The column in which the far peer's ack goes down to a leading peer."""
 
@@ -161,7 +162,7 @@ class Places:
 
     def _peer_tile(self, verb: str, band: Band) -> Area:
         widths = self._widths
-        left = widths.peer - 2 - widths.tile
+        left = widths.peer - self.peer_indent - widths.tile
         if verb == "ack":  # clear of the arrow that has brought the entry
             left -= 3
         y = band.reply if verb in ("commit", "ack") else band.tile
@@ -192,7 +193,7 @@ class Places:
         if target.row == self.raft.id and verb_of(target) in UPWARD:
             return [*self._to_reply_line(source), (end.left, end.top)]
         if self._is_peer(source.row) and target.row == self.wal.id:  # through this member's Raft
-            return _detour(start, (start.top + self.form.raft.reply) // 2, end.middle, end)
+            return _detour(start, (start.top + self.form.raft.reply) // 2, end.left + 1, end)
         if self._is_peer(target.row):
             return self._to_peer(source, end)
         return [(start.middle, start.top), (start.middle, end.top)]
@@ -213,7 +214,8 @@ class Places:
         own_y = self.bands[source.row].reply
         corners = [(start.middle, start.top), (start.middle, own_y)]
         if own_y != y:  # around the near peer
-            corners += [(self._widths.peer, own_y), (self._widths.peer, y)]
+            x = self._widths.peer + self._widths.gap // 4
+            corners += [(x, own_y), (x, y)]
         return corners
 
     def _to_peer(self, source: Tile, end: Area) -> list[Point]:
@@ -227,5 +229,5 @@ class Places:
             return [(start.left, start.top), (x, start.top), (x, end.top), (end.left, end.top)]
         if start.top == end.top:
             return [(start.left, start.top), (end.right, end.top)]
-        x = self._widths.peer + min(2, self._widths.gap - 1)
+        x = self._widths.peer + min(3, self._widths.gap - 1)
         return [(start.left, start.top), (x, start.top), (x, end.top), (end.right, end.top)]

@@ -93,7 +93,12 @@ def _frame(places: Places, row: BoardRow) -> MapFrame:
     kind: FrameKind = "on-disk" if area.top > places.form.disk_line else "in-memory"
     if row is places.store:
         kind = "store"
-    return MapFrame(row.id, kind, area, "bad" if row.holds.if_empty.tone == "bad" else "plain", 0)
+    tone: Tone = "plain"
+    if row.holds.if_empty.tone == "bad":
+        tone = "bad"
+    elif any(note.tone == "muted" for note in row.notes):  # the request skips it
+        tone = "muted"
+    return MapFrame(row.id, kind, area, tone, 0)
 
 
 def _tiles(places: Places) -> Iterator[MapTile]:

@@ -96,7 +96,9 @@ class Typesetter:
         form = self._form
         x = places.text_left
         heading = Text(places.server.group)
-        self._put("", "heading", heading, x, form.member.title, places.up.middle)
+        start = min(x, places.up.middle - 1 - self._width(heading.text, "heading"))
+        start = max(start, places.down.middle + 2)
+        self._put("", "heading", heading, start, form.member.title, places.up.middle)
         end = self._end_of_line(x, form.disk_label, places.member.right - 1)
         if form.disk.reply:
             end = places.between_files
@@ -216,7 +218,7 @@ class Typesetter:
         places = self._places
         band = places.bands[row.id]
         right = self._edge(row)
-        left = places.peer_lane + 2
+        left = places.peer_lane + places.peer_indent
         end = self._end_of_line(left, band.title, right)
         x = self._put_title(row, left, end)
         if row.label == row.id:
@@ -228,6 +230,7 @@ class Typesetter:
         if band.texts and len(texts) < len(lines):
             texts = [*stores, *texts]
         for text in texts:
+            end = self._end_of_line(left, lines[0], right) if lines else left
             if lines and self._fits(text, end - left):
                 self._put(row.id, "prose", text, left, lines.pop(0), end)
             else:

@@ -168,6 +168,8 @@ def _replicate(path: RequestPath, entry: Entry) -> RequestPath:
         row = _wal_row(path, member)
         state = entry_state(path.world, member, entry)
         is_remote_leader = member == path.leader and member != path.id
+        if is_remote_leader and is_on_disk(path.world, member, entry):
+            path = path.noting(Text("fsync done", "muted"), row)  # it has no room for a third box
         if state == MISSING or is_remote_leader:
             continue
         path = path.then(row, "fsync", is_done=state >= SYNCED, is_branch=True)
