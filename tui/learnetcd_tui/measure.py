@@ -56,8 +56,8 @@ right left right n N , . . , , e m z y z down up escape 2 K . U z z tab shift+ta
 P x = 1 enter G x enter C 1 | 2 3 enter H Z p a u s e enter t t
 S c u t backspace down pagedown end escape O v o t e escape F down escape B down enter down escape
 f1 escape ctrl+p k i l l escape u l e a d e r enter w escape o escape l escape f escape x escape
-? ? right * * ? ! d j up down j b h k i I I V W E S 1 enter A escape A s down escape g t e r m escape
-R x enter escape M escape < > $ p u t space x space 1 enter escape
+? ? right * * ? ! d j up down j b h k i I I V W E S 1 enter A escape A s down escape
+g t e r m escape R x enter escape M escape < > $ p u t space x space 1 enter escape
 / escape 0 escape J escape Q Y escape c escape v
 S c u t - l e a d enter r
 """

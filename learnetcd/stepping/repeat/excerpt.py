@@ -13,8 +13,7 @@ decisive line that has no reason of its own.
 from __future__ import annotations
 
 import ast
-from collections.abc import Collection, Iterable, Sequence
-from dataclasses import replace
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import groupby
 from pathlib import Path
 from typing import NamedTuple
@@ -45,9 +44,18 @@ class Note(NamedTuple):
 
 
 def excerpt(
-    call: Call, member: str, *notes: Note, arguments: str = "", until: str = ""
+    call: Call,
+    member: str,
+    *notes: Note,
+    arguments: str = "",
+    until: str = "",
+    only_noted: bool = False,
 ) -> CodeView:
-    """Show a call. With `until`, the picture has not yet gone past the statement that starts so."""
+    """Show a call.
+
+    With `until`, the picture has not yet gone past the statement that starts with this text.
+    With `only_noted`, the other lines do work that the picture leaves out, so they become `…`.
+    """
     definition = call.definition
     ran = list(call.ran)
     if until:
@@ -85,20 +93,15 @@ def excerpt(
                 text += FOLDED
             has_run = number in taken or text.strip() in ("else:", "finally:")
             value = _brief(note.value or "")
+            if number in folded and has_run and isinstance(call.source.statements[number], ast.If):
+                value = value or "False"  # or else its `…` could be taken for a block that ran
             lines.append(CodeLine(number, text, has_run, value, note.is_decisive, (*note.reasons,)))
         comment = []
+    if only_noted:
+        lines[1:] = _with_gaps(lines[1:], noted)
     path = f"learnetcd/tiny/{Path(call.path).name}"
     summary = ast.get_docstring(definition) or ""
     return CodeView(member, path, (), call.qualified_name, tuple(lines), summary)
-
-
-def only_noted(view: CodeView) -> CodeView:
-    """Reduce an excerpt to its noted lines, if the others do work that the picture leaves out."""
-    signature, *body = view.lines
-    lines = [signature]
-    for is_noted, group in groupby(body, lambda line: bool(line.value or line.is_decisive)):
-        lines += group if is_noted else [GAP]
-    return replace(view, lines=tuple(lines))
 
 
 def listed(values: Iterable[object]) -> str:
@@ -111,6 +114,11 @@ def _describe(value: object) -> str:
     if isinstance(value, Entry):
         return f"entry {value.index} ({value.command or 'no-op'}, term {value.term})"
     return repr(value)
+
+
+def _with_gaps(lines: list[CodeLine], kept: Collection[int]) -> Iterator[CodeLine]:
+    for is_kept, group in groupby(lines, lambda line: line.number in kept):
+        yield from group if is_kept else [GAP]
 
 
 def _brief(value: str) -> str:

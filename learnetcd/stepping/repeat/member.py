@@ -21,7 +21,7 @@ from learnetcd.etcd.member.request import KeyRequest, Outcome, ReadKind
 from learnetcd.etcd.tracing import clients, storage
 from learnetcd.stepping.code_view import Call, CodeView, record
 from learnetcd.stepping.repeat import raft_copy, store
-from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt, only_noted
+from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt
 from learnetcd.stepping.repeat.real_step import CannotRepeatError, RealStep, differs, lacks
 from learnetcd.tiny import member as tiny
 from learnetcd.tiny import server
@@ -168,7 +168,7 @@ def _waiting(real: RealStep, handling: Handling) -> CodeView:
         "await self.inbox.send(": "hands the request to Raft",
     }
     notes = (Note(start, value, is_decisive=False) for start, value in steps.items())
-    return only_noted(excerpt(handling.calls["submit"], real.name, *notes))
+    return excerpt(handling.calls["submit"], real.name, *notes, only_noted=True)
 
 
 def _submit(real: RealStep) -> Excerpts:

@@ -18,7 +18,7 @@ from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT
 from learnetcd.etcd.tracing import elections, replication
 from learnetcd.stepping.code_view import Call, CodeView, record
 from learnetcd.stepping.repeat import raft_copy
-from learnetcd.stepping.repeat.excerpt import Note, Reasons, excerpt, listed, only_noted
+from learnetcd.stepping.repeat.excerpt import Note, Reasons, excerpt, listed
 from learnetcd.stepping.repeat.raft_copy import name_of
 from learnetcd.stepping.repeat.real_step import (
     READ_INDEX,
@@ -45,11 +45,25 @@ class TinyStep:
         """Whether a method of the tiny Raft has run."""
         return any(call.function == function for call in self.calls)
 
-    def show(self, function: str, *notes: Note, arguments: str = "", until: str = "") -> CodeView:
+    def show(
+        self,
+        function: str,
+        *notes: Note,
+        arguments: str = "",
+        until: str = "",
+        only_noted: bool = False,
+    ) -> CodeView:
         """The excerpt of a method's last call."""
         for call in reversed(self.calls):
             if call.function == function:
-                return excerpt(call, self.real.name, *notes, arguments=arguments, until=until)
+                return excerpt(
+                    call,
+                    self.real.name,
+                    *notes,
+                    arguments=arguments,
+                    until=until,
+                    only_noted=only_noted,
+                )
         raise lacks()
 
     @property
@@ -176,14 +190,14 @@ def _step(step: TinyStep) -> CodeView:
         )
     if not real.has(elections.TermRaised):
         return _follow(step)
-    view = step.show(
+    return step.show(
         "step",
         Note("if message.term >", reasons=[(True, f"{step.sender} is in a later term")]),
         Note("self.save(", f"enters term {step.raft.term}"),
         Note("self.role,", "steps down" if real.has(elections.LeaderSteppedDown) else ""),
         arguments=arguments,
+        only_noted=True,
     )
-    return only_noted(view)
 
 
 def _follow(step: TinyStep) -> CodeView:
@@ -223,18 +237,17 @@ def _propose(step: TinyStep) -> CodeView:
     # In Inside, later boxes do the sending. And flow control may hold an entry back.
     receivers = {name_of(each.member) for each in real.all(replication.AppendSent)}
     is_sent = bool(receivers) and receivers == set(raft.peers) and not real.box
-    place = ", so far in memory" if real.box else ""
-    sending = f"to {join_with_and(raft.peers)}" if is_sent else "comes later"
-    return step.show(
-        "propose",
+    is_brief = raft.role == "leader" and not is_sent
+    appended = f"appends {listed(step.new_entries[-1:])}"
+    notes = [
         Note("if self.role", f"{raft.name} is a {raft.role}", is_decisive=False),
-        Note("self.save(", f"appends {listed(step.new_entries[-1:])}{place}"),
-        Note("self.broadcast_append(", sending, is_decisive=is_sent),
-        Note("self.advance_commit(", "nothing to commit yet" if is_sent else "", is_decisive=False),
+        Note("self.save(", f"{appended}, and queues it for the WAL" if is_brief else appended),
         Note("self.send(", f"to {raft.leader}"),
-        arguments=f"command = {commands[0]!r}",
-        until="self.save(" if raft.role == "leader" and not is_sent else "",
-    )
+    ]
+    if is_sent:
+        notes.append(Note("self.broadcast_append(", f"to {join_with_and(raft.peers)}"))
+        notes.append(Note("self.advance_commit(", "nothing to commit yet", is_decisive=False))
+    return step.show("propose", *notes, arguments=f"command = {commands[0]!r}", only_noted=is_brief)
 
 
 def _send_append(step: TinyStep) -> CodeView:
@@ -335,15 +348,9 @@ def _handle_append(step: TinyStep) -> CodeView:
     real = step.real
     if not isinstance(step.body, tiny.AppendEntries):
         return _handle_snapshot(step)  # which can also advance the commit index
-    arguments = f"from {step.sender}: {_describe_append(step.body)}"
-    if isinstance(real.message, messages.Heartbeat):
-        arguments = f"from {step.sender}: a heartbeat with commit_index={step.body.commit_index}"
     if isinstance(real.event, replication.CommitLearned):
-        old = real.before.raft.log.commit_index
-        reason = f"the leader has committed entry {step.raft.commit_index}"
-        value = f"from {old} to {step.raft.commit_index}"
-        note = Note("self.commit_index =", value, [(True, reason)])
-        return only_noted(step.show("handle_append", note, arguments=arguments))
+        return _learn_commit(step, step.body)
+    arguments = f"from {step.sender}: {_describe_append(step.body)}"
     if real.has(replication.AppendNotNeeded):
         reason = f"it has already committed entry {step.raft.commit_index}"
         return step.show(
@@ -356,14 +363,18 @@ def _handle_append(step: TinyStep) -> CodeView:
     overlap = [(True, each.verdict.because()) for each in real.all(replication.EntriesRemoved)]
     if not saved:
         overlap = [(False, "it already has these entries")]
+    stored = listed(saved)
+    for removed in real.all(replication.EntriesRemoved):
+        old = replication.describe_entries(removed.first, removed.last)
+        stored = f"discards its {old}, and stores {stored}"
     is_rejected = real.has(replication.AppendRefused)
     ack = f"acknowledges entry {step.body.previous_index + len(step.body.entries)}"
     return step.show(
         "handle_append",
-        Note("elif self.log.term_at(", "", _consistency_reasons(real), is_rejected),
+        Note("elif self.log.term_at(", str(is_rejected), _consistency_reasons(real), is_rejected),
         Note("self.send(self.leader, AppendEntriesReply(False", "rejects the request"),
-        Note("if self.log.term_at(", "", overlap, bool(overlap)),
-        Note("self.save(", listed(saved)),
+        Note("if self.log.term_at(", str(bool(saved)), overlap, bool(overlap)),
+        Note("self.save(", stored),
         Note(
             "self.send(self.leader, AppendEntriesReply(True",
             f"{ack}, once it is on disk" if saved else ack,
@@ -371,6 +382,16 @@ def _handle_append(step: TinyStep) -> CodeView:
         ),
         arguments=arguments,
     )
+
+
+def _learn_commit(step: TinyStep, request: tiny.AppendEntries) -> CodeView:
+    old = step.real.before.raft.log.commit_index
+    new = step.raft.commit_index
+    last = request.previous_index + len(request.entries)
+    value = f"max({old}, min({request.commit_index}, {last})) is {new}"
+    reason = f"{step.sender} has committed entry {new}, and {step.raft.name} has it"
+    note = Note("self.commit_index =", value, [(True, reason)])
+    return step.show("handle_append", note, arguments=f"from {step.sender}", only_noted=True)
 
 
 def _consistency_reasons(real: RealStep) -> Reasons:

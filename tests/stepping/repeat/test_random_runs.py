@@ -126,7 +126,9 @@ def check_values(view, member):
             assert raft.term == int(term)
     for candidate in re.findall(r"votes? for S(\d)", values):
         assert raft.vote == int(candidate)
-    for index in re.findall(r"(?:commits entry|commits entries \d+ \w+|from \d+ to) (\d+)", values):
+    for index in re.findall(
+        r"(?:commits entry|commits entries \d+ \w+|max\(.*\) is) (\d+)", values
+    ):
         assert raft.log.commit_index == int(index)
     for peer, index in re.findall(r"S(\d): (\d+)", values):
         assert raft.role.progress[int(peer)].match_index == int(index)

@@ -64,7 +64,7 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
         is_dim = has_run and not (line.ran or line.is_decisive)
         start = len(lines)
         lines += _draw_line(line, width, is_dim=is_dim)
-        continued += range(start + 1 if line.number else start, len(lines))
+        continued += range(start if line.clauses and not line.number else start + 1, len(lines))
         if line.ran or line.is_decisive or line in comments:
             ran += range(start, len(lines))
         if line.is_decisive:
