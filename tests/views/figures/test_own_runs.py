@@ -346,3 +346,14 @@ def test_a_fold_lists_the_requests_of_each_outcome_apart():
         cluster.compare_and_swap("x", str(value), "lost")
     (fold,) = (step.fold for step in steps_of(diagram_of(cluster)) if step.fold)
     assert [line.count("x=lost") for line in fold.summary] == [0, 3]
+
+
+def test_a_member_that_gets_a_snapshot_ends_with_it_and_its_store():
+    cluster = started(snapshot_entries=3, keep_entries=1)
+    cluster["S3"].crash()
+    write(cluster, 6)["S3"].restart()
+    cluster.run(seconds=1)
+    diagram = diagram_of(cluster)
+    assert_ends_with_the_state(diagram, cluster)
+    kinds = [step.beat.kind for step in steps_of(diagram)]
+    assert kinds[-4:] == ["restart", "mismatch", "snapshot-sent", "snapshot"]

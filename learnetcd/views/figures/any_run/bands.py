@@ -121,8 +121,9 @@ def _move_leftovers(band: Band, previous: Band) -> None:
         return
     told = TOLD_MESSAGES.get(previous.step.beat.kind)
     if told and band.step.beat.kind != "lost":
+        kinds = (told, "took-snapshot")  # the others' snapshots can come in between
         while band.rows and any(
-            isinstance(mark, Arrow) and mark.kind == told for mark in band.rows[0].marks
+            isinstance(mark, Arrow | Note) and mark.kind in kinds for mark in band.rows[0].marks
         ):
             previous.rows.append(band.rows.pop(0))
     if band.step.beat.kind in CAUSES - {"drop"}:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import zip_longest
+from itertools import takewhile, zip_longest
 
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.labels.entries import is_no_op
@@ -190,7 +190,9 @@ def _has_outcome(beat: Beat, groups: Sequence[_Group]) -> bool:
     latest = groups[-1].headline.beat if groups else None
     match beat.kind:
         case "mismatch" | "snapshot-sent":  # further attempts need no caption
-            return latest is None or (latest.kind, latest.focus) != (beat.kind, beat.focus)
+            headlines = (group.headline.beat for group in reversed(groups))
+            recent = takewhile(lambda one: not _is_cause(one), headlines)
+            return all((one.kind, one.focus) != (beat.kind, beat.focus) for one in recent)
         case "lost" if any(map(is_dropped, beat.occurrences)):
             return latest is None or latest.kind != "lost"
         case "expire":  # only this caption names the keys, but the followers' would repeat it
