@@ -29,11 +29,13 @@ def test_the_second_line_says_why_a_store_lags_behind_its_log():
     )
 
 
-def test_a_v2_listing_has_its_keys_on_the_card():
+def test_a_v2_listing_has_its_keys_on_its_arrow():
     lines = ("export ETCDCTL_API=2", "etcdctl set /dir/k hello", "etcdctl ls --quorum /dir")
     app = new_app()
     screen_after(app, *ELECTION, "$", *(key for line in lines for key in (line, "enter")))
-    assert app.controller.stage.view().beat.after.clients[-1].response == "/dir/k"
+    rows = app.state.history.diagram(20).rows
+    responses = [arrow.label for row in rows for arrow in row.arrows if arrow.kind == "response"]
+    assert responses[-1] == "/dir/k"
 
 
 def test_the_tally_names_the_copies_whose_acknowledgments_are_lost():

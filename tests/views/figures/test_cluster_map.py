@@ -68,7 +68,7 @@ def test_a_drawing_grows_to_show_twelve_entries_at_full_size(key, count):
         cluster.put(key, str(number))
     svg = cluster.draw().svg
     texts = svg_texts(svg)
-    logs = texts[: texts.index("store")]
+    logs = texts[: texts.index("Stores")]
     assert all(logs.count(f"{key}={number}") == 3 for number in range(count))
     root = ElementTree.fromstring(svg)
     assert root.get("viewBox").split()[2] == root.get("width")
