@@ -357,3 +357,17 @@ def test_a_member_that_gets_a_snapshot_ends_with_it_and_its_store():
     assert_ends_with_the_state(diagram, cluster)
     kinds = [step.beat.kind for step in steps_of(diagram)]
     assert kinds[-4:] == ["restart", "mismatch", "snapshot-sent", "snapshot"]
+
+
+def test_the_end_of_a_watch_repeats_none_of_its_events():
+    cluster = started(snapshot_entries=3, keep_entries=0)
+    cluster["S3"].watch("x")
+    cluster.put("x", "seen")
+    cluster.run(ms=100)
+    cluster.isolate("S3")
+    cluster.compact(write(cluster, 2).put("x", "2"))
+    write(cluster, 4).heal()
+    cluster.run(ms=500)
+    *_, last = (step for step in steps_of(diagram_of(cluster)) if "watcher" in step.caption)
+    assert "compacted" in last.caption
+    assert "x=seen" not in last.caption

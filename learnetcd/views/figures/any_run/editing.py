@@ -3,8 +3,8 @@
     beats    timeout  vote  elected  request  append  stored  commit  response  heartbeat  crash
     steps    TIMEOUT | vote  ELECTED | REQUEST | append  stored  COMMIT  response  heartbeat | CRASH
 
-Only a *cause* or an *outcome* keeps its caption. The beats between them join the
-outcome that they lead to, or else the step before them.
+Only a *cause* or an *outcome* keeps its caption. The beats between them join the outcome that they
+lead to, or else the step before them.
 """
 
 from __future__ import annotations
@@ -216,9 +216,8 @@ def _stalls(beat: Beat, following: Step | None) -> bool:
     is_last = following is None or following.beat.kind in {*CAUSES, "heartbeat", "response"}
     if not is_last or beat.kind not in ("ack", "lost"):
         return False
-    if any(
-        item.kind in ELECTION_MESSAGES for item in beat.occurrences if isinstance(item, Transit)
-    ):
+    messages = (item for item in beat.occurrences if isinstance(item, Transit))
+    if any(message.kind in ELECTION_MESSAGES for message in messages):  # they hold up no commit
         return False
     meters = (meter for meter in beat.after.meters if meter.kind == "commit")
     return any(not meter.reached for meter in meters)

@@ -14,7 +14,7 @@ from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurren
 from learnetcd.views.figures.any_run.editing import has_request
 from learnetcd.views.figures.any_run.repetition import is_dropped
 from learnetcd.views.figures.whole_scene.sheet import Step
-from learnetcd.views.figures.whole_scene.thinning import AFTERMATH, sent_in
+from learnetcd.views.figures.whole_scene.thinning import AFTERMATH, changes_in, sent_in
 
 CAMPAIGNS = ("timed-out", "forced", "pre-campaigned")
 ROUTINE = (*AFTERMATH, "queued", "dequeued")
@@ -66,7 +66,11 @@ def _news_in(step: Step) -> Iterator[str]:
         if _is_news(item) or _withholds_commit(item, waiting):
             yield item.id
     yield from _read_attempts(step)
-    if step.beat.kind == "timeout":  # nobody wins, so no effect would bring in the votes
+    # A lost election has no effect that brings in its votes. A spare pre-vote would look like one.
+    has_pre_vote = any(
+        one.kind in ("pre-campaigned", "campaigned") for one in changes_in(step.beat)
+    )
+    if step.beat.kind == "timeout" and not has_pre_vote:
         yield from (sent.id for sent in sent_in(step.beat) if sent.kind == "ballot")
     if step.beat.kind == "lost":  # its caption names them
         yield from (item.id for item in step.beat.occurrences if _is_lost_news(item))

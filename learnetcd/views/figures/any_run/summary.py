@@ -10,6 +10,7 @@ from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS
 from learnetcd.stepping.stage.frames.clients import NOT_FOUND
+from learnetcd.stepping.stage.occurrences import Transit
 from learnetcd.util.text import count
 from learnetcd.views.figures.any_run.draft import Draft
 from learnetcd.views.figures.any_run.repetition import (
@@ -90,8 +91,11 @@ def _by_outcome(
 
 
 def _count_others(drafts: Sequence[Draft], end: Frame) -> Iterator[str]:
-    if events := sum(is_notification(item) for draft in drafts for item in draft.occurrences):
-        yield f"Watchers get {count(events, 'more notification')}."
+    messages = (one for draft in drafts for one in draft.occurrences if isinstance(one, Transit))
+    notifications = Counter(message.sender for message in messages if is_notification(message))
+    for member in end.members:
+        if number := notifications[member.id]:
+            yield f"{member.name} sends {count(number, 'more notification')}."
     if drops := sum(is_dropped(item) for draft in drafts for item in draft.occurrences):
         yield f"The network loses {count(drops, 'more message')}."
     timeouts = Counter(change.party for draft in drafts for change in timeouts_in(draft))

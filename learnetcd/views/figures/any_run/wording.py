@@ -51,6 +51,7 @@ class RunWording(Wording):
             or any(
                 mark.kind in ("reject", "has-newer-log", "discarded", "violated") for mark in marks
             )
+            or any(is_no_op(label) for change in drawn for label in change.entries)
             or bool(self._ambiguous)
         )
         """Whether the story depends on the positions of entries."""
