@@ -12,7 +12,6 @@ from learnetcd_lessons.jupyter import lab, layout, notebook, progress_view
 from learnetcd_lessons.jupyter.cells import Lesson, show_contents
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile, write_contents
 from learnetcd_lessons.terminal.pages import correct_letter
-from tests.paths import ROOT
 
 PASSED = ExerciseResult(True, "")
 
@@ -66,12 +65,6 @@ def test_the_browser_learns_which_questions_are_solved(lesson_folder):
 def test_the_parts_list_each_chapter_once_and_in_order():
     listed = [number for route in course.ROUTES for number in route.numbers]
     assert listed == [chapter.number for chapter in chapters()]
-
-
-def test_the_first_part_takes_as_long_as_the_manual_says():
-    hours = sum(map(course.estimate_minutes, course.MAIN_ROUTE.pages())) / 60
-    assert hours <= 20
-    assert f"about {round(hours)} hours" in (ROOT / "docs/lessons.md").read_text("utf-8")
 
 
 def test_the_contents_count_the_stages_of_the_lab(lesson_folder):

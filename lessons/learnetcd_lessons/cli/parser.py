@@ -29,7 +29,7 @@ DESCRIPTION = """\
 start here:
   learnetcd lesson             list the chapters and your progress
   learnetcd lesson start raft  create the folder `raft` for your work
-  learnetcd lesson hour        read "etcd in one hour"; a number opens a chapter"""
+  learnetcd lesson hour        tour etcd in an hour; a number opens a chapter"""
 
 SECTIONS = {
     "exercises": ("check", "hint", "solution"),
