@@ -84,6 +84,7 @@ def test_no_chapter_shows_a_raw_request_or_watch_expression():
 def test_the_manual_has_the_courses_own_estimate(page):
     (hours,) = re.findall(r"about (\S+) hours", (ROOT / page).read_text("utf-8"))
     assert f"{hours} h" == MAIN_ROUTE.time
+    assert int(hours) <= 20
 
 
 def count_code_lines(source):
