@@ -19,7 +19,6 @@ from learnetcd.etcd.wire.rpcpb.errors import NO_SPACE
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
 from learnetcd.stepping.cluster.arguments import no_attribute_error
 from learnetcd.stepping.cluster.entry import Change, decode_change
-from learnetcd.stepping.cluster.guesses.uncalled import needs_parentheses
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Cancel
 from learnetcd.stepping.simulator.formatting import request_text
@@ -120,7 +119,6 @@ class Request(Generic[Result]):
     def _has_ended(self) -> bool:
         return not self._runner.world.clients.is_open(self._sent.request_id)
 
-    @needs_parentheses
     def result(self, *, limit_ms: int = LIMIT_MS) -> Result:
         """Run the cluster until the request is done, and return its result or raise its error."""
         self.wait(limit_ms=limit_ms)

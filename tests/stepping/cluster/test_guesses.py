@@ -205,14 +205,3 @@ def test_act_corrects_a_mistyped_scene_command_and_changes_nothing(line):
     with pytest.raises(UserError, match="Did you mean"):
         cluster.act(line)
     assert cluster._runner.world.step == 0
-
-
-def test_a_result_without_parentheses_says_how_to_call_it():
-    cluster = Cluster(3)
-    cluster.put("x", "1")
-    request = cluster.get("x", wait=False)
-    assert ".result()" in str(request.result)
-    with pytest.warns(UserWarning, match=r"\.result\(\)"):
-        assert request.result != "1"
-    assert request.result in {request.result}
-    assert request.result(limit_ms=1000) == type(request).result(request) == "1"

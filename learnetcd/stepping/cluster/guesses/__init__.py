@@ -8,5 +8,5 @@ Students learn the typed commands first, and guess the methods from them:
 A guess still fails, so that the API has one name for each thing. Only its error changes.
 
 Modules, in reading order: `errors`, `call`, `source`, `rewriting`, `faults`, `requests`,
-`attributes`, `python_errors`, `uncalled`.
+`attributes`, `python_errors`.
 """

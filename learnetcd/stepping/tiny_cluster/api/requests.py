@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 
 from learnetcd.errors import OutcomeUnknownError, RequestRejectedError, UserError
 from learnetcd.stepping.cluster.entry import Change
-from learnetcd.stepping.cluster.guesses.uncalled import needs_parentheses
 from learnetcd.stepping.cluster.request import Request
 from learnetcd.stepping.tiny_cluster.api.alternatives import missing_attribute_error
 from learnetcd.stepping.tiny_cluster.client import Response
@@ -70,7 +69,6 @@ class TinyWatch:
             return []
         return [Change(self._request.command.key, response.value, response.index)]
 
-    @needs_parentheses
     def result(self, *, limit_ms: int = LIMIT_MS) -> list[Change]:
         """Run until the watcher is notified, and return `changes`."""
         self._request.response(limit_ms=limit_ms)
