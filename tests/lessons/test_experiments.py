@@ -132,7 +132,7 @@ def test_a_second_vote_makes_a_second_leader(results):
 
 def test_only_a_side_with_a_majority_can_write(results):
     run = results(4)
-    status = re.compile(r"put x=\w+: (\w+)")
+    status = re.compile(r"put x=\w+ at S\d: (\w+)")
     assert status.findall(run.printed(2)) == ["unknown", "unknown"]
     assert status.findall(run.tried("fifth_member").text) == ["unknown", "ok"]
 
