@@ -61,7 +61,7 @@ def test_a_restart_undoes_the_last_crash(make_app, first, last):
 
 
 @pytest.mark.parametrize(
-    ("keys", "instruction"), [((), "Shift-K to crash"), (("tab",), "/take snapshot")]
+    ("keys", "instruction"), [((), "Shift-K to crash"), (("tab", *["right"] * 8), "/take snapshot")]
 )
 def test_an_idle_cluster_suggests_nothing_beside_an_instruction(keys, instruction):
     screen = screen_after(new_app(is_new=True), *WRITTEN, *keys, *["right"] * 3, size=SMALL)

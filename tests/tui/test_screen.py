@@ -209,7 +209,7 @@ def test_a_click_on_a_box_selects_its_stage_until_the_picture_changes():
     async def scenario(user):
         await user.type(*ELECTION, "P", "enter", "tab")
         assert "? for the code behind this one" in user.screen
-        await user.click("receive]")
+        await user.click("1 receive")
         await user.type("?")
         assert "async def handle_key" in user.screen
         await user.type("tab")

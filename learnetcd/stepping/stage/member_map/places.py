@@ -133,9 +133,8 @@ class Places:
         if row is self.raft:  # a snapshot passes it on the way to the disk
             return frame._replace(right=self.up.right + self._widths.padding)
         if row is self.wal:
-            return frame._replace(
-                right=self.between_files - (1 if self.form.disk.reply else 2 - self.indent)
-            )
+            has_gap = self.form.disk.reply or not self.form.is_image
+            return frame._replace(right=self.between_files - 1 if has_gap else self.between_files)
         if row is self.snapshot:
             return frame._replace(left=self.between_files + 1)
         return frame
