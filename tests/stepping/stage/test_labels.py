@@ -14,7 +14,7 @@ from learnetcd.stepping.session.real.member_status import build_member_view, sta
 from learnetcd.stepping.stage import to_json
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.figures.stage.board_labels import fit_boards
-from learnetcd.views.figures.stage.board_layout import lay_out_boards
+from learnetcd.views.figures.stage.board_layout import between, lay_out_boards
 from learnetcd.views.figures.stage.board_routes import place_labels, route_arrows
 from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd_tui.stage.picture import draw_picture
@@ -71,9 +71,15 @@ def unmarked_cuts(drawn, writes):
 def overlaps_in_image(board):
     (board,) = fit_boards([board])
     (layout,) = lay_out_boards([board], WIDE)
-    boxes = [*map(layout.tile, board.tiles)]
-    boxes += [box for row in layout.rows.values() for box in (row.head, row.notes) if box]
-    boxes += place_labels(board, layout, route_arrows(board, layout)).values()
+    if plan := layout.plan:
+        boxes = [between(*tile.area) for tile in plan.tiles]
+        boxes += [
+            between(one.x + 1, one.y - 6, one.x + one.width - 1, one.y + 6) for one in plan.words
+        ]
+    else:
+        boxes = [*map(layout.tile, board.tiles)]
+        boxes += [box for row in layout.rows.values() for box in (row.head, row.notes) if box]
+        boxes += place_labels(board, layout, route_arrows(board, layout)).values()
     outside = [box for box in boxes if not box.width / 2 <= box.x <= layout.width - box.width / 2]
     return outside + [pair for pair in combinations(boxes, 2) if pair[0].overlaps(pair[1])]
 

@@ -1,5 +1,6 @@
 """On the map of a member, nothing moves or overlaps, and an arrow keeps out of other boxes."""
 
+from dataclasses import replace
 from functools import cache
 from itertools import combinations, pairwise
 
@@ -125,6 +126,13 @@ def test_an_authors_label_is_shown_even_if_its_box_is_too_small(name):
     note = "a rather long remark"
     for plan, _ in plans(label_rows(boards("leader")[-1], ((name, note),))):
         assert any(note in word.text for word in plan.words)
+
+
+def test_a_clients_request_and_outcome_fit_a_small_terminal():
+    for board in boards("reads"):
+        client = replace(board.rows[0], label="Bob")
+        plan = plan_map(replace(board, rows=(client, *board.rows[1:])), TERMINAL, 78)
+        assert {line.text for line in client.texts} <= {word.text for word in plan.words}
 
 
 def test_a_screen_reader_gets_the_contents():

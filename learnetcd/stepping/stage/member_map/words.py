@@ -77,12 +77,13 @@ class Typesetter:
         frame = places.frames[row.id]
         results = (places.tiles[tile.id] for tile in places.board.tiles if tile.row == row.id)
         end = min((result.left for result in results), default=frame.right)
-        left = frame.left + 2
+        # In a terminal, the client has no visible frame, so its line can start further left.
+        left = frame.left + 2 if self._form.is_image else places.member.left
         x = self._put_title(row, left, left + frame.width // 4) + 1
         request, *statuses = row.card.lines
         font: Font = "code" if request.style == "code" else "prose"
         reserved = 0 if band.texts else sum(self._width(one.text) + 2 for one in statuses)
-        room = min(self._width(request.text, font), max(end - x - reserved, (end - x) // 2))
+        room = min(self._width(request.text, font), max(end - x - reserved, (end - x) // 3))
         self._put(row.id, font, request, x, band.title, x + room)
         for status in statuses:
             if band.texts:
