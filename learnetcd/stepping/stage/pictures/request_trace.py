@@ -212,7 +212,7 @@ def _explain_missing_commit(path: RequestPath, entry: Entry, write: Noun) -> Req
     status = GroundTruth(world).status(entry, path.id)
     note = Text(_describe_count(world, path.id, entry), "active")
     if status is EntryStatus.COMMITTED and not world.alive(path.id):
-        note = Text("survives", "good")
+        note = Text("the write is committed", "good")
         template = "{member} is down, but {write} is committed."
         reason = replication.COMMIT
     elif status is EntryStatus.COMMITTED:
