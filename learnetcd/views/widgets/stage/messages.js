@@ -232,7 +232,7 @@ function restingPlaces(frame, layout, beat) {
     );
     const labeled = onLink.filter(({ label }) => label);
     // In the user's own run, a dot is often a commit, so it keeps its turn too.
-    const queue = frame.stores && labeled.length ? onLink : labeled;
+    const queue = frame.follows_requests && labeled.length ? onLink : labeled;
     const turn = queue.indexOf(message);
     const pile = pileOf(message, queue, subjects);
     const shared = places.get(pile[0].id);
