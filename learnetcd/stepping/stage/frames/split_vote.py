@@ -9,7 +9,7 @@ from collections import Counter
 from dataclasses import replace
 
 from learnetcd.etcd.raft.quorum import majority
-from learnetcd.stepping.stage.meters import shortfall
+from learnetcd.stepping.stage.meters import with_vote_verdict
 from learnetcd.stepping.stage.model import Frame, Meter
 
 VERDICT = "split vote"
@@ -60,9 +60,9 @@ def with_split_vote(frame: Frame) -> Frame:
     def reword(meter: Meter) -> Meter:
         if meter.kind != "votes" or not meter.term or meter.owner not in candidates:
             return meter
-        old = shortfall(len(meter.yes), meter.needed)
-        wordings = tuple(wording.replace(old, VERDICT) for wording in meter.wordings)
-        text = meter.text.replace(old, VERDICT)
-        return replace(meter, text=text, wordings=wordings, is_split=True)
+        meter = replace(meter, is_split=True)
+        if meter.is_decided:  # the candidate knows that it has lost
+            return meter
+        return with_vote_verdict(meter, frame.name(meter.owner), VERDICT)
 
     return replace(frame, meters=tuple(map(reword, frame.meters)))
