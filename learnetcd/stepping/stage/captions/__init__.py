@@ -5,7 +5,8 @@ sentence, its reason (see `reasons`) and the elements to emphasize together, as 
 Where a member is wrong about the cluster, the caption also says what is true
 (`learnetcd.stepping.session.ground_truth`).
 
-Modules, in reading order: `phrases`, `elections`, `repairs`, `replication`, `internal_writes`,
+Modules, in reading order: `evidence`,
+`phrases`, `elections`, `repairs`, `replication`, `internal_writes`,
 `requests`, `store`, `actions`, `machines`, `clients`, `details`, `arrivals`, `messages`, `text`,
 `chains`, `fsyncs`, `single_step`, `written`, `no_op`, `advice`, `endings`, `deferred_endings`.
 """

@@ -14,12 +14,12 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import member_of
 from learnetcd.stepping.stage.captions.chains import Chain
+from learnetcd.stepping.stage.captions.evidence import entry_ids
 from learnetcd.stepping.stage.captions.phrases import entries_noun, pronoun
 from learnetcd.stepping.stage.nouns import CaptionSubject
 from learnetcd.stepping.stage.reasons.disks import is_lying
 from learnetcd.stepping.stage.sentence import Noun, Sentence, compose
 from learnetcd.stepping.stage.steps import Step
-from learnetcd.stepping.stage.subjects import entry_ids
 
 
 class Fsync(NamedTuple):

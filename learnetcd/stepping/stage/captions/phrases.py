@@ -14,11 +14,11 @@ from learnetcd.stepping.labels.requests import short_request_label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.captions.evidence import entry_ids
 from learnetcd.stepping.stage.frames import message_id
 from learnetcd.stepping.stage.meters import voters_in
 from learnetcd.stepping.stage.reasons import Reason
 from learnetcd.stepping.stage.sentence import Actor, Noun, Sentence, compose
-from learnetcd.stepping.stage.subjects import entry_ids
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."
 
