@@ -29,15 +29,13 @@ from learnetcd.stepping.simulator.decisions import Crash, Drop, Sync
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.animation.journeys import responses_in
-from learnetcd.stepping.stage.captions.endings import is_uneventful
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet
-from learnetcd.stepping.stage.labeling.key_messages import LOST_POSITION
+from learnetcd.stepping.stage.frames.messages import LOST_POSITION
 from learnetcd.stepping.stage.meters import read_meter, vote_meters, voters_in
 from learnetcd.stepping.stage.model import Frame, Member, Message, Meter
 from learnetcd.stepping.stage.needs import LOST_IN_TRANSIT, SENT_TO_CRASHED, Need
-from learnetcd.stepping.stage.reasons.disks import lost_indexes
-from learnetcd.stepping.stage.spans import Span
-from learnetcd.stepping.stage.steps import ACTIONS, Step
+from learnetcd.stepping.stage.spans import Span, lost_indexes
+from learnetcd.stepping.stage.steps import ACTIONS, Step, is_uneventful
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 

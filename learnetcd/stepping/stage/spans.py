@@ -15,7 +15,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from learnetcd.etcd.tracing import discard
+from learnetcd.etcd.tracing.elections import VoteRefused
 from learnetcd.etcd.tracing.replication import HeartbeatHeard, MatchAdvanced
+from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Campaign, Decision, FireTimer
 from learnetcd.stepping.simulator.world import World
@@ -108,6 +110,22 @@ def awaits_expiry(world: World) -> bool:
         return False
     newest = max(world_queries.running_members(world), key=lambda member: member.applied_index)
     return bool(newest.store.deadlines or newest.v3.store.leases.by_id)
+
+
+def lost_indexes(before: World, after: World, member: int) -> range:
+    """The entries that a member's log no longer has, after a crash or a truncation."""
+    old = GroundTruth(before).logs[member]
+    new = GroundTruth(after).logs[member]
+    kept = min(old.last_index, new.last_index)
+    first = max(old.first_index, new.first_index)
+    while kept >= first and old.term_at(kept) != new.term_at(kept):  # overwritten
+        kept -= 1
+    return range(kept + 1, old.last_index + 1)
+
+
+def is_log_behind(event: VoteRefused) -> bool:
+    """Whether a candidate is rejected for its log."""
+    return any(clause.name == "candidate's log is up to date" for clause in event.verdict.unmet)
 
 
 def _run_until_timeout(tracer: Tracer) -> Iterator[Step]:

@@ -9,7 +9,16 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator
 from dataclasses import replace
 
-from learnetcd.etcd.raft.messages import AppendEntries, ForwardProposal, Heartbeat, HeartbeatReply
+from learnetcd.etcd.raft.messages import (
+    AppendEntries,
+    ForwardProposal,
+    Heartbeat,
+    HeartbeatReply,
+    RequestPreVote,
+    RequestPreVoteReply,
+    RequestVote,
+    RequestVoteReply,
+)
 from learnetcd.etcd.raft.ready import Save
 from learnetcd.etcd.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.etcd.tracing import replication as log
@@ -109,6 +118,12 @@ WRITE_KINDS = frozenset({"append", "stored", "ack", "commit", "commit-learned", 
 RECENT_REQUESTS = 50
 
 _FREQUENT = (decisions.Deliver, decisions.Drop, decisions.FireTimer, decisions.Sync)
+
+ELECTION_KINDS = frozenset(
+    {"timeout", "vote", "vote-counted", "vote-denied", "vote-ignored", "defeat"}
+)
+
+VOTING = (RequestVote, RequestVoteReply, RequestPreVote, RequestPreVoteReply)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -348,6 +363,15 @@ class Tracer:
                 return None
             case _:
                 return self.world.step
+
+
+def is_uneventful(step: Step) -> bool:
+    """Whether a step is routine, or part of an election that has no winner so far."""
+    if step.cause is None:
+        return True
+    if step.cause.kind == "lost":
+        return step.packet is not None and isinstance(step.packet.message, VOTING)
+    return step.cause.kind in ELECTION_KINDS and not isinstance(step.decision, decisions.Campaign)
 
 
 def _role_term_and_log(world: World, member: int) -> Hashable:

@@ -28,7 +28,7 @@ from learnetcd.stepping.stage.reasons import (
     safety,
 )
 from learnetcd.stepping.stage.sentence import Actor, compose
-from learnetcd.stepping.stage.spans import Span
+from learnetcd.stepping.stage.spans import Span, lost_indexes
 from learnetcd.stepping.stage.steps import Step
 
 
@@ -176,7 +176,7 @@ def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
 
 def _describe_unsynced_entries(span: Span, member: int) -> str:
     """The entries that a crash has taken from a sound disk, such as `x=1`; "" if none."""
-    lost = disks.lost_indexes(span.before, span.after, member)
+    lost = lost_indexes(span.before, span.after, member)
     if not lost or span.before.machine(member).disk_fault != disk_faults.SOUND:
         return ""
     log = GroundTruth(span.before).logs[member]

@@ -34,7 +34,7 @@ from learnetcd.stepping.stage.reasons.membership import (
 from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stepping.stage.reasons.safety import bypassed_rule
 from learnetcd.stepping.stage.sentence import Noun, Sentence, compose
-from learnetcd.stepping.stage.spans import Span
+from learnetcd.stepping.stage.spans import Span, is_log_behind
 
 
 def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:
@@ -170,16 +170,12 @@ def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
     who = CaptionSubject(*voters)
     whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
     rejection = compose("{who} {who:reject} {whom}, and", who=who, whom=whom)
-    if not (event.pre_vote or reasons.is_log_behind(event)) and (
-        split := _split_vote(rejection, span)
-    ):
+    if not (event.pre_vote or is_log_behind(event)) and (split := _split_vote(rejection, span)):
         return split
     they = "they" if who.is_plural else "it"
     term = event.verdict.facts.current_term
     log = Noun("log", "entry", tuple(dict.fromkeys(log_ends)))
-    reason = reasons.vote_denied(
-        voters[0], event.verdict.facts, is_behind=reasons.is_log_behind(event)
-    )
+    reason = reasons.vote_denied(voters[0], event.verdict.facts, is_behind=is_log_behind(event))
     return say(template, reason, who=who, whom=whom, they=they, log=log, term=term)
 
 
@@ -198,7 +194,7 @@ def _split_vote(start: Sentence, span: Span) -> Caption | None:
 
 def _rejection_template(event: elections.VoteRefused) -> str:
     facts = event.verdict.facts
-    if reasons.is_log_behind(event):
+    if is_log_behind(event):
         return "{who} {who:reject} {whom}: the candidate's {log} is behind."
     if facts.vote:
         return "{who} {who:reject} {whom}: {they} {who:have} already voted in term {term}."

@@ -7,15 +7,12 @@ starting elections. After one round of that, the caption says so, and suggests w
 from __future__ import annotations
 
 from learnetcd.etcd.raft.messages import (
-    RequestPreVote,
-    RequestPreVoteReply,
     RequestVote,
-    RequestVoteReply,
 )
 from learnetcd.etcd.raft.roles import Candidate
 from learnetcd.etcd.tracing import elections, member_name
 from learnetcd.stepping.session.ground_truth import GroundTruth
-from learnetcd.stepping.simulator import calls, decisions, world_queries
+from learnetcd.stepping.simulator import calls, world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.advice import suggestions
 from learnetcd.stepping.stage.captions.phrases import Caption, say
@@ -23,21 +20,7 @@ from learnetcd.stepping.stage.nouns import CaptionSubject
 from learnetcd.stepping.stage.reasons import faults, replication
 from learnetcd.stepping.stage.sentence import Sentence, Suggestion
 from learnetcd.stepping.stage.spans import Span
-from learnetcd.stepping.stage.steps import Step, Tracer
-
-ELECTION_KINDS = frozenset(
-    {"timeout", "vote", "vote-counted", "vote-denied", "vote-ignored", "defeat"}
-)
-VOTING = (RequestVote, RequestVoteReply, RequestPreVote, RequestPreVoteReply)
-
-
-def is_uneventful(step: Step) -> bool:
-    """Whether a step is routine, or part of an election that has no winner so far."""
-    if step.cause is None:
-        return True
-    if step.cause.kind == "lost":
-        return step.packet is not None and isinstance(step.packet.message, VOTING)
-    return step.cause.kind in ELECTION_KINDS and not isinstance(step.decision, decisions.Campaign)
+from learnetcd.stepping.stage.steps import Step, Tracer, is_uneventful
 
 
 def ending_caption(span: Span, rounds: int, *, gives_advice: bool) -> Caption | None:

@@ -9,8 +9,7 @@ from typing import Literal, NamedTuple
 
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.model import MessageKind
-from learnetcd.stepping.stage.occurrences import NO_CONTENT, ChangeKind, Content, Party
+from learnetcd.stepping.stage.occurrences import NO_CONTENT, ChangeKind, Content, MessageKind, Party
 
 Ending = Literal["arrives", "lost", "travels", "held", "doomed"]
 """A doomed message has no way to its receiver."""

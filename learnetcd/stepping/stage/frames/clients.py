@@ -7,18 +7,27 @@ from dataclasses import replace
 
 from learnetcd.etcd.kubernetes.objects import format_object_name
 from learnetcd.etcd.kubernetes.writes import parse_write
+from learnetcd.etcd.member.api_v3.v3_reads import is_serializable
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import (
     ClusterRequest,
+    KeyRequest,
     MembershipRequest,
+    Method,
     Outcome,
+    ReadKind,
+    Request,
     V3MemberResponse,
+    WatchRequest,
 )
 from learnetcd.etcd.wire.rpcpb.kv import (
+    RangeRequest,
     RangeResponse,
     TxnRequest,
     TxnResponse,
 )
+from learnetcd.etcd.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest
 from learnetcd.stepping.labels import Label, join_labels, option, value_label
 from learnetcd.stepping.labels.entries import learners_after
 from learnetcd.stepping.labels.requests import request_label, with_locality
@@ -28,6 +37,7 @@ from learnetcd.stepping.session.build_views.cluster_view import (
     describe_result,
     requested_revision,
 )
+from learnetcd.stepping.session.build_views.request_outcomes import is_read
 from learnetcd.stepping.session.stale_reads import missed_change
 from learnetcd.stepping.session.views import ClientView
 from learnetcd.stepping.simulator.clients import ClientRecord
@@ -54,6 +64,8 @@ CLIENT_STATES: dict[str, ClientState] = {
     "watching": "watching",
 }
 
+_V2_READS = {ReadKind.LOCAL: "local-read", ReadKind.QUORUM: "quorum-read", ReadKind.INDEX: "read"}
+
 
 def clients_from_world(world: World) -> tuple[Client, ...]:
     """The clients to draw, with their stale reads marked."""
@@ -68,6 +80,23 @@ def clients_from_world(world: World) -> tuple[Client, ...]:
     records = [*filter(is_drawn, older), *records]
     clients = latest_clients([client_from_record(record) for record in records])
     return tuple(annotate_client(client, world) for client in clients)
+
+
+def request_kind(request: Request) -> str:
+    """How a member serves a request: "write", "read", "local-read", "watch" and so on."""
+    match request:
+        case WatchRequest() | V3Request(WatchCreateRequest() | WatchProgressRequest()):
+            return "watch"
+        case KeyRequest(method=Method.GET):
+            return _V2_READS[request.read]
+        case V3Request(RangeRequest() | TxnRequest() as message) if is_read(request):
+            return "local-read" if is_serializable(message) else "read"
+        case V3Request(LeaseKeepAliveRequest() | LeaseTimeToLiveRequest()):
+            return "lease"
+        case MembershipRequest():
+            return "membership"
+        case _:
+            return "other" if is_read(request) else "write"
 
 
 def _last_to_finish(records: Sequence[ClientRecord]) -> ClientRecord:

@@ -22,10 +22,11 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage import needs
+from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.needs import Need
 from learnetcd.stepping.stage.reasons.reason import join_sentences
-from learnetcd.stepping.stage.reasons.requests import describe_delay, request_kind
+from learnetcd.stepping.stage.reasons.requests import describe_delay
 
 
 def needs_in(frame: Frame, world: World, lost_writes: Sequence[Need]) -> tuple[Need, ...]:

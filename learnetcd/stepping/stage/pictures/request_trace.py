@@ -27,6 +27,7 @@ from learnetcd.stepping.stage.captions.requests import (
     describe_request,
     describe_response,
 )
+from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import entry_tile_text
 from learnetcd.stepping.stage.pictures.picture import BeatContext
@@ -56,7 +57,6 @@ from learnetcd.stepping.stage.pictures.request_path import (
 )
 from learnetcd.stepping.stage.pictures.wal import read_wal
 from learnetcd.stepping.stage.reasons import disks, replication, safety
-from learnetcd.stepping.stage.reasons.requests import request_kind
 from learnetcd.stepping.stage.sentence import Actor, Noun, compose
 
 NOT_INVOLVED = Text("not involved", "muted")

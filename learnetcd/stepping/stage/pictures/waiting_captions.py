@@ -7,6 +7,7 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import ApplyCommitted, FinishBackendCommit
 from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.captions.requests import describe_request, describe_response
+from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.waiting import Crowd, ended_requests
@@ -18,7 +19,6 @@ from learnetcd.stepping.stage.pictures.waits import (
     Backlog,
 )
 from learnetcd.stepping.stage.reasons import disks
-from learnetcd.stepping.stage.reasons.requests import request_kind
 from learnetcd.stepping.stage.reasons.store import CONCURRENT
 from learnetcd.util.text import count
 

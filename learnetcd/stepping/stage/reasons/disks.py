@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.etcd.tracing.replication import describe_entries
-from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.disks.disk_faults import FLIPPED, FULL, LYING, SOUND
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures.wal import read_wal
 from learnetcd.stepping.stage.reasons.reason import Reason
+from learnetcd.stepping.stage.spans import lost_indexes
 
 SYNC = Reason(
     "sync",
@@ -142,17 +142,6 @@ def describe_unsynced_loss(before: World, after: World, member: int) -> str:
         return ""
     entries = describe_entries(lost[0], lost[-1])
     return f"{member_name(member)} loses {entries}, which had not reached its disk."
-
-
-def lost_indexes(before: World, after: World, member: int) -> range:
-    """The entries that a member's log no longer has, after a crash or a truncation."""
-    old = GroundTruth(before).logs[member]
-    new = GroundTruth(after).logs[member]
-    kept = min(old.last_index, new.last_index)
-    first = max(old.first_index, new.first_index)
-    while kept >= first and old.term_at(kept) != new.term_at(kept):  # overwritten
-        kept -= 1
-    return range(kept + 1, old.last_index + 1)
 
 
 def describe_recovery(raft: Raft) -> str:

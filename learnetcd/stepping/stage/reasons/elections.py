@@ -5,7 +5,6 @@ from __future__ import annotations
 from learnetcd.etcd.raft.rules import GRANT_VOTE
 from learnetcd.etcd.raft.verdicts.facts import VoteFacts
 from learnetcd.etcd.tracing import member_name
-from learnetcd.etcd.tracing.elections import VoteRefused
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.faults import describe_silence
@@ -164,11 +163,6 @@ def vote_granted(voter: int, facts: VoteFacts, world: World) -> Reason:
     clauses = GRANT_VOTE.verdict(facts).because()
     text = f"{member_name(voter)} would grant this vote even with every rule on: {clauses}."
     return Reason("vote", text, VOTE.citation)
-
-
-def is_log_behind(event: VoteRefused) -> bool:
-    """Whether a candidate is rejected for its log."""
-    return any(clause.name == "candidate's log is up to date" for clause in event.verdict.unmet)
 
 
 def vote_denied(voter: int, facts: VoteFacts, *, is_behind: bool) -> Reason:

@@ -4,23 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.etcd.member.api_v3.v3_reads import is_serializable
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import (
-    KeyRequest,
     MembershipRequest,
-    Method,
-    ReadKind,
-    Request,
     V3MemberResponse,
-    WatchRequest,
 )
 from learnetcd.etcd.raft.config import ReadOption
 from learnetcd.etcd.store_v2.errors import KEY_NOT_FOUND
 from learnetcd.etcd.tracing import member_name
-from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, TxnRequest
-from learnetcd.etcd.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
-from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest, WatchResponse
+from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
 from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.session.build_views.request_outcomes import RequestOutcomes, is_read
 from learnetcd.stepping.session.ground_truth import GroundTruth
@@ -29,7 +21,7 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.server import removals
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import role_name, running_members
-from learnetcd.stepping.stage.frames.clients import request_summary
+from learnetcd.stepping.stage.frames.clients import request_kind, request_summary
 from learnetcd.stepping.stage.reasons import disks, faults, leases, membership, store
 from learnetcd.stepping.stage.reasons.reason import NO_REASON, Reason, join_sentences
 from learnetcd.stepping.stage.steps import Step
@@ -110,25 +102,6 @@ _PATHS = {
     "other": NO_REASON,
 }
 """How a member serves each kind of request."""
-
-_V2_READS = {ReadKind.LOCAL: "local-read", ReadKind.QUORUM: "quorum-read", ReadKind.INDEX: "read"}
-
-
-def request_kind(request: Request) -> str:
-    """How a member serves a request: "write", "read", "local-read", "watch" and so on."""
-    match request:
-        case WatchRequest() | V3Request(WatchCreateRequest() | WatchProgressRequest()):
-            return "watch"
-        case KeyRequest(method=Method.GET):
-            return _V2_READS[request.read]
-        case V3Request(RangeRequest() | TxnRequest() as message) if is_read(request):
-            return "local-read" if is_serializable(message) else "read"
-        case V3Request(LeaseKeepAliveRequest() | LeaseTimeToLiveRequest()):
-            return "lease"
-        case MembershipRequest():
-            return "membership"
-        case _:
-            return "other" if is_read(request) else "write"
 
 
 def request_reason(record: ClientRecord, world: World, steps: Sequence[Step]) -> Reason:

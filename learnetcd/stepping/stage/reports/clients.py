@@ -9,9 +9,13 @@ from learnetcd.stepping.labels.requests import brief_label, short_request_label,
 from learnetcd.stepping.labels.responses import notification_label
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.clients import ClientRecord
-from learnetcd.stepping.stage.frames.clients import client_from_record, is_drawn, request_summary
+from learnetcd.stepping.stage.frames.clients import (
+    client_from_record,
+    is_drawn,
+    request_kind,
+    request_summary,
+)
 from learnetcd.stepping.stage.occurrences import ChangeKind, Content, Phase, Transit
-from learnetcd.stepping.stage.reasons.requests import request_kind
 from learnetcd.stepping.stage.reports.report import Report
 
 FAULTS: dict[type[decisions.Decision], ChangeKind] = {

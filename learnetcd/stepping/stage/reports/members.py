@@ -28,9 +28,8 @@ from learnetcd.stepping.stage.occurrences import (
     ChangeKind,
     Tally,
 )
-from learnetcd.stepping.stage.reasons.disks import lost_indexes
-from learnetcd.stepping.stage.reasons.elections import is_log_behind
 from learnetcd.stepping.stage.reports.report import MAX_NAMED_ENTRIES, Report, entry_names
+from learnetcd.stepping.stage.spans import is_log_behind, lost_indexes
 
 
 def report_event(report: Report, member: int, event: TraceEvent) -> None:

@@ -19,6 +19,7 @@ from learnetcd.stepping.simulator.decisions import Note
 from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
 from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.captions.requests import describe_absence
+from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.pictures.keys import beliefs
 from learnetcd.stepping.stage.pictures.keys.clients import UNNAMED, StoreClient, StoreRun
 from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, range_text
@@ -198,7 +199,7 @@ def _describe_read(run: StoreRun, who: Actor, read: Exchange) -> str:
     total = getattr(read.response, "count", len(existing))  # only v3 reports a count
     compared = read.seen[:MAX_COMPARED_KEYS]
     # A linearizable read may miss a write that overlaps it, and is still correct.
-    is_local = requests.request_kind(read.record.request) == "local-read"
+    is_local = request_kind(read.record.request) == "local-read"
     may_be_stale = is_local or missed_change(run.context.world, read.record)
     if read.requested_revision:
         ending = f", as of revision {read.requested_revision}."
