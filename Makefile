@@ -234,8 +234,8 @@ long: $(VENV)/installed-dev
 	$(BIN)/python -m tests.stepping.simulator.log_tables.test_answers
 	$(BIN)/python -m tests.checks.raft_lab.mutation
 	$(BIN)/python -m tests.fault_test.programs
-	$(BIN)/python -m tests.stepping.stage.test_wrong_repairs 50
-	$(BIN)/python -m tests.stepping.stage.test_debriefs
+	$(BIN)/python -m tests.stepping.stage.incidents.test_wrong_repairs 50
+	$(BIN)/python -m tests.stepping.stage.incidents.test_debriefs
 	$(BIN)/python -m tests.stepping.stage.claims.search 1000 $$(date +%Y%m%d000)
 	$(BIN)/python -m tests.oracle.timing
 	$(BIN)/python -m tests.oracle.damage

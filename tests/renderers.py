@@ -5,7 +5,7 @@ import re
 from collections import Counter
 
 from learnetcd.stepping.labels import fit_label
-from learnetcd.stepping.stage.labeling import badges
+from learnetcd.stepping.stage.model import badges
 from learnetcd.views.figures.stage.stage_still import WIDE, draw_beat
 from learnetcd_tui.stage.meters import draw_meter
 from tests.stepping.stage.claims.screen import WIDTH, card_texts

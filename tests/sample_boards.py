@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.model.board import (
     Board,
     BoardArrow,
     BoardRow,

@@ -292,6 +292,25 @@ def level_of(package: str) -> int:
     return next(number for number, level in enumerate(LEVELS) if package in level)
 
 
+def stage_order() -> list[str]:
+    """The parts of the stage, as the table in `docs/architecture.md` lists them."""
+    text = (ROOT / "docs/architecture.md").read_text(encoding="utf-8")
+    table = text.partition("| folder | it answers |\n")[2].partition("\n\n")[0]
+    return re.findall(r"`(\w+)", "".join(row.split("|")[1] for row in table.splitlines()))
+
+
+def stage_order_violations(root: Path) -> list[str]:
+    """Imports of a later part of the stage, or of the package itself, which imports them all."""
+    order = stage_order()
+    wrong = []
+    for found in imports(root):
+        importer = re.match(r"learnetcd/stepping/stage/([a-z]\w*)", found.path)
+        imported = re.match(r"learnetcd\.stepping\.stage\b\.?(\w*)", found.imported)
+        if importer and imported and imported[1] not in order[: order.index(importer[1]) + 1]:
+            wrong.append(str(found))
+    return wrong
+
+
 def impure_imports(root: Path) -> list[str]:
     """Pure packages that reach for a clock, for chance, a file or a socket."""
     return [
@@ -364,6 +383,12 @@ def test_every_package_is_in_the_layer_diagram():
 
 def test_no_import_violates_the_layers():
     assert layer_violations(ROOT) == []
+
+
+def test_each_part_of_the_stage_imports_only_earlier_ones():
+    parts = re.findall(r"learnetcd/stepping/stage/([a-z]\w*)", " ".join(modules(ROOT)))
+    assert set(parts) == set(stage_order())
+    assert stage_order_violations(ROOT) == []
 
 
 @pytest.mark.outside
@@ -508,6 +533,13 @@ def test_an_import_that_respects_the_layers_is_allowed(tmp_path: Path, path: str
 def test_an_impure_import_in_a_pure_package_is_detected(tmp_path: Path, statement: str):
     write(tmp_path, "learnetcd/etcd/raft/log.py", statement)
     assert len(impure_imports(tmp_path)) == 1
+
+
+@pytest.mark.parametrize(("name", "count"), [("model", 0), ("captions", 1), ("Beat", 1)])
+def test_an_import_of_a_later_part_of_the_stage_is_detected(tmp_path: Path, name: str, count: int):
+    statement = f"from learnetcd.stepping.stage import {name}"
+    write(tmp_path, "learnetcd/stepping/stage/frames/members.py", statement)
+    assert len(stage_order_violations(tmp_path)) == count
 
 
 def test_an_exemption_is_for_one_module_and_one_library(tmp_path: Path):

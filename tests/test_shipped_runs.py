@@ -8,7 +8,7 @@ import pytest
 
 from learnetcd.stepping.simulator.language import library
 from learnetcd.stepping.stage import Beat, Frame, Stage
-from learnetcd.stepping.stage.nouns import names_in_frame, names_on_board
+from learnetcd.stepping.stage.captions.nouns import names_in_frame, names_on_board
 from learnetcd.views.figures.exports import ExportRequest, export
 from learnetcd.views.figures.stage.stage_animation import MAX_BEATS, animate_beats
 from learnetcd.views.figures.stage.stage_still import film_strip, thumbnail

@@ -93,7 +93,7 @@ QUICK = (
     "stepping/scenarios/test_scenes.py",
     "stepping/session/build_views/",
     "stepping/simulator/",
-    "stepping/stage/test_captions.py",
+    "stepping/stage/captions/test_captions.py",
     "stepping/tiny_cluster/test_cluster.py::test_an_example_of_the_manual",
     "test_architecture.py",
     "test_second_start.py::test_only_the_first_start_installs",
@@ -191,7 +191,7 @@ SAMPLED = {
 
 SAMPLED_BY_NAME = {
     "stepping/simulator/disks/test_file_disk.py::test_a_scene_is_the_same": 8,
-    "stepping/stage/test_disk_and_member_pictures.py::test_a_scene_of_any_kind_can_be_drawn": 3,
+    "stepping/stage/pictures/test_disk_and_member_pictures.py::test_a_scene_of_any_kind": 3,
     "stepping/stage/test_stage.py::test_the_beats_of_a_scene_cover_its_run": 3,
 }
 """The same for tests of scenes, where a new scene must not change which others CI runs."""

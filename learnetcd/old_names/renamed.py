@@ -623,7 +623,7 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "learnetcd.stepping.session.spans": {"Facts": "MemberProgress", "Walk": "SpanBuilder"},
     "learnetcd.stepping.stage.captions": {"Subject": "CaptionSubject", "Words": "BeatText"},
-    "learnetcd.stepping.stage.foreground": {"Foreground": "BackgroundFilter"},
+    "learnetcd.stepping.stage.focus.background": {"Foreground": "BackgroundFilter"},
     "learnetcd.views.figures.symbols": {"milliseconds": "format_ms"},
     "learnetcd.stepping.session.views": {"SignView": "MarkerView"},
     "learnetcd.stepping.session.views.run": {"SignView": "MarkerView"},

@@ -19,7 +19,7 @@ from secrets import token_urlsafe
 
 from learnetcd.etcd.api_v2.http import Headers, HttpRequest, HttpResponse
 from learnetcd.etcd.api_v2.responses import PLAIN_TEXT
-from learnetcd.stepping.stage.palette import PALETTE, Color
+from learnetcd.stepping.stage.model.palette import PALETTE, Color
 from learnetcd.views.widgets.scripts import script
 from learnetcd.views.widgets.styles import page_style_sheet
 from learnetcd_lectures.figures.image import Image

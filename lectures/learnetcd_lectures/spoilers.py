@@ -25,7 +25,9 @@ from typing import TypeVar
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Beat, Client, Frame, Member, Stage, StageView
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.frames.meters import is_ruled_out
+from learnetcd.stepping.stage.model import Meter, map_frames
+from learnetcd.stepping.stage.model.board import (
     Board,
     BoardArrow,
     BoardRow,
@@ -35,8 +37,6 @@ from learnetcd.stepping.stage.board import (
     Tile,
     Tone,
 )
-from learnetcd.stepping.stage.meters import is_ruled_out
-from learnetcd.stepping.stage.model import Meter, map_frames
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
 from learnetcd.stepping.stage.pictures.kubernetes.cards import ETCD_ROW
 from learnetcd.stepping.stage.pictures.logs import with_log_grid

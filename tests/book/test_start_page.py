@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.sentence import Noun
+from learnetcd.stepping.stage.model.sentence import Noun
 from learnetcd_book import start_page
 from tests.views.widgets.example_animation import PICTURE, REFRESH, story, words_in
 

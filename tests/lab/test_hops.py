@@ -6,7 +6,7 @@ import pytest
 
 from learnetcd.views.figures.stage.stage_animation import animate_beats
 from learnetcd.views.widgets.stage_page import render_beats_page
-from tests.stepping.stage.test_hops import one_beat
+from tests.stepping.stage.beats.test_hops import one_beat
 
 ELECTION = "time out S1\nrun until leader"
 

@@ -1,4 +1,4 @@
-"""Long keys and values in a real browser. `tests/stepping/stage/test_labels.py` has more."""
+"""Long keys and values in a real browser. `tests/stepping/stage/model/test_labels.py` has more."""
 
 import re
 

@@ -9,7 +9,7 @@ from learnetcd.views.widgets import scripts
 from learnetcd.views.widgets.styles import style_sheet
 from learnetcd_book.in_page import handle_request
 from tests.lab.stage_page import StagePage
-from tests.stepping.stage.test_log_picture import FIGURE_7
+from tests.stepping.stage.pictures.test_log_picture import FIGURE_7
 
 IS_LEGIBLE = """() => {
   const area = document.querySelector(".picture").getBoundingClientRect();

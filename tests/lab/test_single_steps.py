@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 
 from learnetcd import Cluster
 from tests.lab.stage_page import StagePage
-from tests.stepping.stage.test_single_steps import ELECTION, played
+from tests.stepping.stage.captions.test_single_steps import ELECTION, played
 
 RECORD_TERMS = """() => {
   window.terms = [];

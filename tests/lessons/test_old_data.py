@@ -10,7 +10,7 @@ from learnetcd_lessons.checks.shell_text import parse
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading.grader import grade_exercise
 from tests.lessons.test_typed_exercises import Learner
-from tests.stepping.stage.test_data_loss import assert_safe
+from tests.stepping.stage.incidents.test_data_loss import assert_safe
 
 RESTORE = "etcdutl snapshot restore 0400.db --data-dir m1.etcd --bump-revision 999 --mark-compacted"
 SERVE = "learnetcd serve --name m1"

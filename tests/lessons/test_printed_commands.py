@@ -9,7 +9,7 @@ from learnetcd.stepping.prompt import Prompt, is_scene_command
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language import scene_commands
 from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene
-from learnetcd.stepping.stage.incident import incident_view
+from learnetcd.stepping.stage.incidents.incident import incident_view
 from learnetcd_lessons.checks.exercise import Commands
 from learnetcd_lessons.checks.server_commands import PortMapping, parse_commands
 from learnetcd_lessons.checks.typed_commands import is_shell_line, run_lines

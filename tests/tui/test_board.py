@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.stepping.stage.board import Board
+from learnetcd.stepping.stage.model.board import Board
 from learnetcd_tui.stage.board import draw_board
 from learnetcd_tui.theme import ASCII
 from tests.sample_boards import LOST_UPDATE, SAMPLES, open_lost_update, texts_on, with_every_text

@@ -10,7 +10,7 @@ import pytest
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage.diagram.stories import news_of
-from learnetcd.stepping.stage.occurrences import Transit
+from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller.controller import Controller

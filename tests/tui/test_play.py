@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.stepping.stage.animation import race
+from learnetcd.stepping.stage.beats import race
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller import idle_time
 from learnetcd_tui.app.run_application import RunApplication

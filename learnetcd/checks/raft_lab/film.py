@@ -20,8 +20,8 @@ from learnetcd.checks.raft_lab.member import INTERFACE, Member
 from learnetcd.checks.raft_lab.retries.runner import RetryFailure
 from learnetcd.checks.raft_lab.runner import Failure, replay
 from learnetcd.stepping import code_view, stage
-from learnetcd.stepping.stage.animation.journal import Journal, Status
-from learnetcd.stepping.stage.drawing import NOUNS, Animation, arrival, departure
+from learnetcd.stepping.stage.beats.tiny.drawing import NOUNS, Animation, arrival, departure
+from learnetcd.stepping.stage.beats.tiny.journal import Journal, Status
 from learnetcd.tiny.raft import Entry, Record
 from learnetcd.util.text import join_with_and
 

@@ -15,7 +15,7 @@ from typing import Any, Literal, NamedTuple, Protocol
 
 from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.code_view.task_outline import TaskOutline
-from learnetcd.stepping.stage.code import NO_CODE
+from learnetcd.stepping.stage.beats.code import NO_CODE
 from learnetcd.stepping.stage.model import Beat, Layer, StageView, Stop
 
 Verb = Literal[

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.code_view import Call, CodeView, most_relevant, view_of
 from learnetcd.stepping.code_view.landmarks import Landmark
-from learnetcd.stepping.stage.code import NO_CODE
+from learnetcd.stepping.stage.beats.code import NO_CODE
 from learnetcd.stepping.tiny_cluster.beats.step import Effect, Step
 from learnetcd.stepping.tiny_cluster.captions.words import kind_of
 from learnetcd.stepping.tiny_cluster.folds import Fold, apply_folds

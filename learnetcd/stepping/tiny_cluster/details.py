@@ -8,7 +8,7 @@ from functools import lru_cache
 import trio
 
 from learnetcd.etcd.tracing.replication import describe_entries
-from learnetcd.stepping.stage.drawing import command_text
+from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.stage.run import Topic
 from learnetcd.stepping.tiny_cluster.captions.words import writes_among
 from learnetcd.stepping.tiny_cluster.machine import Machine

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import trio
 
 from learnetcd.stepping.labels import Label
-from learnetcd.stepping.stage.drawing import command_text
+from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.state import Stall, State
 from learnetcd.stepping.tiny_cluster.system.threads import run_sync

@@ -18,7 +18,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.simulator.network import describe_cut, parse_cut
-from learnetcd.stepping.stage.code import NO_CODE
+from learnetcd.stepping.stage.beats.code import NO_CODE
 from learnetcd.stepping.stage.model import Beat, Layer, Member, StageView, Stop
 from learnetcd.stepping.stage.run import Action, Bookmark, Run, Topic
 from learnetcd.stepping.tiny_cluster.beats.recorder import Recorder

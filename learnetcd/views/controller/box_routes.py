@@ -11,8 +11,8 @@ from typing import Protocol
 
 from learnetcd.stepping.simulator.decisions import ChangeSettings
 from learnetcd.stepping.stage import Beat, Stage
-from learnetcd.stepping.stage.board import Board
-from learnetcd.stepping.stage.passage import ALARMS, NEWS
+from learnetcd.stepping.stage.beats.passage import ALARMS, NEWS
+from learnetcd.stepping.stage.model.board import Board
 from learnetcd.stepping.stage.pictures import recovery, recovery_story, request_story
 from learnetcd.stepping.stage.pictures.disk import DISK
 from learnetcd.stepping.stage.pictures.focus import with_context

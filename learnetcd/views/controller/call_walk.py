@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage import Beat, StageView
-from learnetcd.stepping.stage.animation.partial_beat import beat_until
+from learnetcd.stepping.stage.beats.partial_beat import beat_until
 from learnetcd.stepping.stage.run import Run
 from learnetcd.views.controller import idle_time
 

@@ -20,14 +20,14 @@ from learnetcd.stepping.playground.graph import ClientGraph, Mark, client_graph
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views.run import GoalStatus
 from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.debrief.judge import Debrief, DebriefFinding, Judge
-from learnetcd.stepping.stage.incident import (
+from learnetcd.stepping.stage.incidents.debrief.judge import Debrief, DebriefFinding, Judge
+from learnetcd.stepping.stage.incidents.film import Shot, build_film
+from learnetcd.stepping.stage.incidents.incident import (
     INCIDENTS,
     IncidentView,
     ReviewedCommand,
     incident_view,
 )
-from learnetcd.stepping.stage.repair_film import Shot, build_film
 
 ACTIONS = ("hint", "undo", "reveal", "start_over")
 

@@ -22,7 +22,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator import interventions
 from learnetcd.stepping.simulator.log_tables.outlook import outlook_of
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.spans import next_decisions, standstill_reason
+from learnetcd.stepping.stage.steps.spans import next_decisions, standstill_reason
 from learnetcd.views.controller.acts import commands, session_setup, what_if
 
 if TYPE_CHECKING:

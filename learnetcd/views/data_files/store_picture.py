@@ -21,7 +21,7 @@ from learnetcd.etcd.kubernetes.values import Encrypted, decode
 from learnetcd.etcd.kubernetes.writes import object_name_from_key
 from learnetcd.etcd.store_v3.rules import format_bytes
 from learnetcd.stepping.labels import Label, key_label, value_label
-from learnetcd.stepping.stage.board import Board, BoardRow, ColumnBand, Line, Tile
+from learnetcd.stepping.stage.model.board import Board, BoardRow, ColumnBand, Line, Tile
 from learnetcd.stepping.stage.pictures.keys.versions import value_text
 from learnetcd.util.text import count, format_lease_id, text_to_bytes
 from learnetcd.views.data_files.key_index import NO_POSITION, KeyIndex

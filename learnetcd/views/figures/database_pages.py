@@ -28,7 +28,7 @@ from learnetcd.etcd.storage.bolt.meta import NOT_STORED, newest_meta
 from learnetcd.etcd.storage.bolt.page import Child, Page
 from learnetcd.etcd.storage.bolt.read_transaction import ReadTransaction, decode_bucket_root
 from learnetcd.etcd.store_v3.revision import read_revision
-from learnetcd.stepping.stage.board import BoardArrow, BoardRow, Part, Text, Tile
+from learnetcd.stepping.stage.model.board import BoardArrow, BoardRow, Part, Text, Tile
 from learnetcd.stepping.stage.pictures.picture import build_board
 from learnetcd.views.figures.figure import Figure
 from learnetcd.views.figures.still_board import board_svg

@@ -18,7 +18,16 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage.board import BoardArrow, BoardRow, Card, Line, Part, Text, Tile, Tone
+from learnetcd.stepping.stage.model.board import (
+    BoardArrow,
+    BoardRow,
+    Card,
+    Line,
+    Part,
+    Text,
+    Tile,
+    Tone,
+)
 from learnetcd.stepping.stage.pictures.picture import build_board
 from learnetcd.views.figures.figure import Figure
 from learnetcd.views.figures.still_board import board_svg

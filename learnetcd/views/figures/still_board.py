@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.board import Board
+from learnetcd.stepping.stage.model.board import Board
 from learnetcd.views.figures.stage.caption import caption as draw_caption
 from learnetcd.views.figures.stage.stage_still import WIDE, draw_beat, image
 from learnetcd.views.figures.svg import element

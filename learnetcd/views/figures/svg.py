@@ -29,7 +29,7 @@ from html import escape
 from math import hypot
 
 from learnetcd.stepping.labels import fit_label, width_in_cells
-from learnetcd.stepping.stage.palette import PALETTE, Color
+from learnetcd.stepping.stage.model.palette import PALETTE, Color
 from learnetcd.util.text import printable_lines
 
 COLOURS = {

@@ -5,7 +5,7 @@ from __future__ import annotations
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.diagram.model import Arrow, Divider, Note
-from learnetcd.stepping.stage.occurrences import Party
+from learnetcd.stepping.stage.model.occurrences import Party
 from learnetcd.views.controller.target import Target
 from learnetcd.views.pages.page import Heading, Page, TableRow
 from learnetcd.views.pages.subject import Subject

@@ -9,8 +9,8 @@ from textwrap import shorten
 
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.explain.subjects import Explanation
+from learnetcd.stepping.stage.beats.tiny.drawing import NOUNS
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.drawing import NOUNS
 from learnetcd.stepping.stage.model import Frame, Message
 from learnetcd.stepping.stage.reasons import NO_REASON
 from learnetcd.stepping.stage.reasons.messages import RULES

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from learnetcd.stepping.stage.palette import PALETTE, Color
+from learnetcd.stepping.stage.model.palette import PALETTE, Color
 from learnetcd.views.widgets.scripts import source_of
 
 STAGE_COLORS = PALETTE | {

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.member_map.formats import TALL
-from learnetcd.stepping.stage.member_map.plan import plan_image
+from learnetcd.stepping.stage.model.member_map.formats import TALL
+from learnetcd.stepping.stage.model.member_map.plan import plan_image
 from learnetcd.stepping.stage.pictures.member import MEMBER
 from learnetcd.stepping.stage.pictures.request_path import PARTS
 from learnetcd.views.figures.figure import Figure

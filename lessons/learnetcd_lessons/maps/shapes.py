@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from math import dist
 from typing import NamedTuple
 
-from learnetcd.stepping.stage.palette import Color
+from learnetcd.stepping.stage.model.palette import Color
 from learnetcd.views.figures.figure import Figure
 from learnetcd.views.figures.stage.colors import BAND, DIM, INK, WHITE, WIRE, dark_theme
 from learnetcd.views.figures.stage.stage_sprites import SANS

@@ -10,10 +10,10 @@ from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.frames import frame_from_world
 from learnetcd.views.figures.stage.message_sprites import message_sprites
 from learnetcd.views.figures.stage.stage_layout import lay_out
+from tests.stepping.stage.captions.test_single_steps import ELECTION, played, told
 from tests.stepping.stage.claims.audit import Audit
 from tests.stepping.stage.claims.diagram import DiagramCheck, Witness
 from tests.stepping.stage.claims.story import check_commit_rule, check_story
-from tests.stepping.stage.test_single_steps import ELECTION, played, told
 
 NEW_TERM_IN_FSYNC = ("disk S1 slow 300", "put S2 x=1", "run 50 ms", "time out S1")
 

@@ -13,7 +13,8 @@ from learnetcd.stepping.prompt import Prompt
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator.invariants import ALL
 from learnetcd.stepping.simulator.language import library
-from learnetcd.stepping.stage import CLIENT, Beat, Frame, Stage, scripts, to_json
+from learnetcd.stepping.stage import CLIENT, Beat, Frame, Stage, to_json
+from learnetcd.stepping.stage.beats import titles
 from learnetcd.stepping.stage.frames import VIOLATIONS
 from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from tests.paths import ROOT
@@ -42,7 +43,7 @@ def elected(members: int = 3) -> tuple[Stage, int]:
 
 
 @pytest.mark.parametrize(
-    "scene", sorted({*scripts.STARTER_SCENES, *sample_by_name(library.scene_names(), 4)})
+    "scene", sorted({*titles.STARTER_SCENES, *sample_by_name(library.scene_names(), 4)})
 )
 def test_the_beats_of_a_scene_cover_its_run(scene: str) -> None:
     stage = Stage.open(scene, api="scene")

@@ -3,9 +3,9 @@
 import re
 from itertools import pairwise
 
-from learnetcd.stepping.stage.drawing import command_text
+from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
-from learnetcd.stepping.stage.occurrences import Change, Transit
+from learnetcd.stepping.stage.model.occurrences import Change, Transit
 
 
 def assert_truthful(run):

@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from learnetcd.stepping.stage.occurrences import Transit
+from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.tiny_cluster.folds import FOLDS_FILE
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller.keys import KEYS_BY_NAME

@@ -6,7 +6,7 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.nouns import names_on_board
+from learnetcd.stepping.stage.captions.nouns import names_on_board
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.pages import Subject, catalog

@@ -4,8 +4,8 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stop
-from learnetcd.stepping.stage.animation.race import CAPTION, race_of
-from learnetcd.stepping.stage.sentence import without_suggestion
+from learnetcd.stepping.stage.beats.race import CAPTION, race_of
+from learnetcd.stepping.stage.model.sentence import without_suggestion
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller import idle_time
 from learnetcd.views.controller.controller import Controller

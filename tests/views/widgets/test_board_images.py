@@ -7,7 +7,7 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.board import Board
+from learnetcd.stepping.stage.model.board import Board
 from learnetcd.views.figures.stage.board_labels import fit_boards
 from learnetcd.views.figures.stage.board_layout import lay_out_boards
 from learnetcd.views.figures.stage.board_routes import place_labels, route_arrows

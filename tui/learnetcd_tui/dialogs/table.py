@@ -12,7 +12,7 @@ from textual.content import Content
 from textual.widgets import Static, TextArea
 
 from learnetcd.stepping.simulator.log_tables.table import is_table
-from learnetcd.stepping.stage.log_grid import LogGrid
+from learnetcd.stepping.stage.model.log_grid import LogGrid
 from learnetcd.util.text import printable
 from learnetcd_tui.dialogs.dialog import Dialog
 from learnetcd_tui.drawing import Drawing

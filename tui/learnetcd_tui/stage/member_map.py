@@ -1,18 +1,18 @@
-"""Paints the map of a member, which `learnetcd.stepping.stage.member_map` has planned."""
+"""Paints the map of a member, which `learnetcd.stepping.stage.model.member_map` has planned."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from learnetcd.stepping.stage.board import Board, BoardArrow, Tile
-from learnetcd.stepping.stage.member_map.formats import LOW, TERMINAL
-from learnetcd.stepping.stage.member_map.places import (
+from learnetcd.stepping.stage.model.board import Board, BoardArrow, Tile
+from learnetcd.stepping.stage.model.member_map.formats import LOW, TERMINAL
+from learnetcd.stepping.stage.model.member_map.places import (
     MAX_COLUMNS,
     MIN_COLUMNS,
     NORMAL_COLUMNS,
 )
-from learnetcd.stepping.stage.member_map.plan import MapFrame, MapTile, lit_rows, plan_map
-from learnetcd.stepping.stage.member_map.words import Word
+from learnetcd.stepping.stage.model.member_map.plan import MapFrame, MapTile, lit_rows, plan_map
+from learnetcd.stepping.stage.model.member_map.words import Word
 from learnetcd.stepping.stage.pictures.request_path import WAL, stage_id
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.board_arrows import draw_arrows, path_cells

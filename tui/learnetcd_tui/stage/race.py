@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from learnetcd.stepping.session.session import stepper_of
 from learnetcd.stepping.stage import Frame, StageView, Stop
-from learnetcd.stepping.stage.animation.race import Race
+from learnetcd.stepping.stage.beats.race import Race
 from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.stepping.stage.pictures.news import SHOWS_TIMERS
 from learnetcd.stepping.stage.run import Beats

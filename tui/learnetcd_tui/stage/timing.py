@@ -9,8 +9,8 @@ from bisect import bisect_left
 from dataclasses import replace
 
 from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.board import group_new_arrows
 from learnetcd.stepping.stage.model import Hop
+from learnetcd.stepping.stage.model.board import group_new_arrows
 from learnetcd.stepping.stage.pictures.disk import is_memory
 
 DRAIN_S = 0.8

@@ -12,7 +12,7 @@ from learnetcd.checks.raft_lab.retries.runner import RetryFailure
 from learnetcd.checks.raft_lab.retries.service import NOBODY, Service
 from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.stepping import code_view, stage
-from learnetcd.stepping.stage.drawing import Animation
+from learnetcd.stepping.stage.beats.tiny.drawing import Animation
 from learnetcd.stepping.stage.model import CLIENT, Waypoint
 from learnetcd.tiny.raft import Log, Message
 

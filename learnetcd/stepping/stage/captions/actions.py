@@ -12,10 +12,11 @@ from learnetcd.stepping.simulator.formatting import message_noun
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.clients import client_fault_caption
 from learnetcd.stepping.stage.captions.machines import machine_caption
+from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, messages_noun, say
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stepping.stage.frames.cluster import connected_components
-from learnetcd.stepping.stage.nouns import CaptionSubject
+from learnetcd.stepping.stage.model.sentence import Actor, compose
 from learnetcd.stepping.stage.reasons import (
     NO_REASON,
     Reason,
@@ -27,9 +28,8 @@ from learnetcd.stepping.stage.reasons import (
     restarts,
     safety,
 )
-from learnetcd.stepping.stage.sentence import Actor, compose
-from learnetcd.stepping.stage.spans import Span, lost_indexes
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.spans import Span, lost_indexes
+from learnetcd.stepping.stage.steps.step import Step
 
 
 def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Caption | None:

@@ -11,14 +11,14 @@ from learnetcd.stepping.simulator.formatting import message_noun
 from learnetcd.stepping.simulator.interventions import decode_message
 from learnetcd.stepping.simulator.sentences import event_sentence
 from learnetcd.stepping.stage.captions.fsyncs import saved_in_log
+from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
 from learnetcd.stepping.stage.captions.replication import sync_caption
-from learnetcd.stepping.stage.nouns import CaptionSubject
 from learnetcd.stepping.stage.reasons import Reason, disks, leases, replication, requests, routine
 from learnetcd.stepping.stage.reasons.elections import HEARTBEAT, TRANSFER
 from learnetcd.stepping.stage.reasons.membership import CHANGE
-from learnetcd.stepping.stage.spans import Span
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.spans import Span
+from learnetcd.stepping.stage.steps.step import Step
 
 EFFECTS: dict[type[TraceEvent], Reason] = {
     log.EntryCommitted: routine.UNDER_LOAD,

@@ -8,6 +8,7 @@ from learnetcd.etcd.tracing import TraceEvent, elections, join_member_names, mem
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import (
     BOTH_MAJORITIES,
     Caption,
@@ -16,10 +17,10 @@ from learnetcd.stepping.stage.captions.phrases import (
     say,
 )
 from learnetcd.stepping.stage.frames import frame_from_world
+from learnetcd.stepping.stage.frames.meters import voters_in
 from learnetcd.stepping.stage.frames.split_vote import describe_split, split_votes
-from learnetcd.stepping.stage.meters import voters_in
 from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
-from learnetcd.stepping.stage.nouns import CaptionSubject
+from learnetcd.stepping.stage.model.sentence import Noun, Sentence, compose
 from learnetcd.stepping.stage.reasons import elections as reasons
 from learnetcd.stepping.stage.reasons.faults import (
     describe_missing_majority,
@@ -33,8 +34,7 @@ from learnetcd.stepping.stage.reasons.membership import (
 )
 from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stepping.stage.reasons.safety import bypassed_rule
-from learnetcd.stepping.stage.sentence import Noun, Sentence, compose
-from learnetcd.stepping.stage.spans import Span, is_log_behind
+from learnetcd.stepping.stage.steps.spans import Span, is_log_behind
 
 
 def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:

@@ -10,8 +10,8 @@ from learnetcd.etcd.tracing import replication as log
 from learnetcd.etcd.tracing.elections import BecameLeader, ElectionLost, VoteCounted
 from learnetcd.stepping.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet, message_id
-from learnetcd.stepping.stage.spans import Span
-from learnetcd.stepping.stage.steps import KINDS, Cause
+from learnetcd.stepping.stage.steps.spans import Span
+from learnetcd.stepping.stage.steps.step import KINDS, Cause
 
 SENDING_KINDS = {
     "timeout",

@@ -17,12 +17,12 @@ from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.arrivals import Arrival, has_election_timer
 from learnetcd.stepping.stage.captions.details import detail_caption
+from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, messages_noun, say
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
-from learnetcd.stepping.stage.nouns import CaptionSubject
+from learnetcd.stepping.stage.model.sentence import Noun
 from learnetcd.stepping.stage.reasons import Reason, elections, faults, leases
-from learnetcd.stepping.stage.sentence import Noun
-from learnetcd.stepping.stage.spans import Span, awaits_expiry
+from learnetcd.stepping.stage.steps.spans import Span, awaits_expiry
 
 LONG_COUNTDOWN_MS = 5_000
 """A wait of this length for an expiry is about that expiry, and not about the heartbeats."""

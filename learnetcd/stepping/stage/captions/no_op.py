@@ -15,7 +15,7 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Decision
 from learnetcd.stepping.simulator.language.storyboard import Caption
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.spans import Span, next_decisions, recorded_span
+from learnetcd.stepping.stage.steps.spans import Span, next_decisions, recorded_span
 
 WHY = (
     "A leader commits entries from earlier terms only together with one from its own. It appends "

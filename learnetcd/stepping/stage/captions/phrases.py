@@ -16,9 +16,9 @@ from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.evidence import entry_ids
 from learnetcd.stepping.stage.frames import message_id
-from learnetcd.stepping.stage.meters import voters_in
+from learnetcd.stepping.stage.frames.meters import voters_in
+from learnetcd.stepping.stage.model.sentence import Actor, Noun, Sentence, compose
 from learnetcd.stepping.stage.reasons import Reason
-from learnetcd.stepping.stage.sentence import Actor, Noun, Sentence, compose
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."
 

@@ -9,12 +9,12 @@ from learnetcd.etcd.tracing import member_name, replication
 from learnetcd.stepping.labels.entries import entry_label, is_no_op
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
-from learnetcd.stepping.stage.nouns import CaptionSubject
+from learnetcd.stepping.stage.model.sentence import Noun
 from learnetcd.stepping.stage.reasons.replication import LOG_MATCHING
-from learnetcd.stepping.stage.sentence import Noun
-from learnetcd.stepping.stage.spans import Span
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.spans import Span
+from learnetcd.stepping.stage.steps.step import Step
 
 
 def missing_index(event: replication.AppendRefused) -> int:

@@ -7,7 +7,7 @@ from typing import Literal, NamedTuple
 
 from learnetcd.stepping.stage.frames.cluster import connected_components, links_between
 from learnetcd.stepping.stage.model import Frame, Sides
-from learnetcd.stepping.stage.occurrences import AS_LEADER, Change, NetworkChange, Party
+from learnetcd.stepping.stage.model.occurrences import AS_LEADER, Change, NetworkChange, Party
 
 
 class Lifeline(NamedTuple):

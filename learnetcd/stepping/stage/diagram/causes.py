@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
-from learnetcd.stepping.stage.occurrences import Occurrence, Transit
+from learnetcd.stepping.stage.model.occurrences import Occurrence, Transit
 
 ENDS = ("arrived", "lost")
 

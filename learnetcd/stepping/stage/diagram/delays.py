@@ -12,7 +12,7 @@ from itertools import takewhile
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.causes import ENDS
-from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurrence, Transit
+from learnetcd.stepping.stage.model.occurrences import Change, NetworkChange, Occurrence, Transit
 
 HELD = "held"
 SENT_EARLIER = "sent earlier"

@@ -9,7 +9,13 @@ from typing import Literal, NamedTuple
 
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.occurrences import NO_CONTENT, ChangeKind, Content, MessageKind, Party
+from learnetcd.stepping.stage.model.occurrences import (
+    NO_CONTENT,
+    ChangeKind,
+    Content,
+    MessageKind,
+    Party,
+)
 
 Ending = Literal["arrives", "lost", "travels", "held", "doomed"]
 """A doomed message has no way to its receiver."""
@@ -71,7 +77,7 @@ class Note(NamedTuple):
     """For a lane that has no room for the object."""
     tone: Tone
     element: str
-    """What a caption calls its object (see `learnetcd.stepping.stage.sentence`)."""
+    """What a caption calls its object (see `learnetcd.stepping.stage.model.sentence`)."""
 
     @property
     def text(self) -> str:

@@ -12,7 +12,7 @@ from itertools import groupby, pairwise
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.model import Sides
-from learnetcd.stepping.stage.occurrences import Party
+from learnetcd.stepping.stage.model.occurrences import Party
 from learnetcd.util.text import join_with_and
 
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from learnetcd.stepping.stage.diagram.causes import is_routine, with_causes
-from learnetcd.stepping.stage.occurrences import Change, Occurrence, Party, Transit
+from learnetcd.stepping.stage.model.occurrences import Change, Occurrence, Party, Transit
 
 
 def repeated_messages(occurrences: Sequence[Occurrence]) -> set[str]:

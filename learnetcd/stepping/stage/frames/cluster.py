@@ -30,9 +30,7 @@ from learnetcd.stepping.stage.frames.members import (
     with_outdated_leaders,
 )
 from learnetcd.stepping.stage.frames.messages import message_from_packet
-from learnetcd.stepping.stage.frames.split_vote import with_split_vote
-from learnetcd.stepping.stage.frames.violations import violation_text
-from learnetcd.stepping.stage.meters import (
+from learnetcd.stepping.stage.frames.meters import (
     Voters,
     candidate_meters,
     copies_known_to,
@@ -41,6 +39,8 @@ from learnetcd.stepping.stage.meters import (
     voters_in,
     with_commit_meters,
 )
+from learnetcd.stepping.stage.frames.split_vote import with_split_vote
+from learnetcd.stepping.stage.frames.violations import violation_text
 from learnetcd.stepping.stage.model import Frame, Link, Meter, Sides
 
 MAX_ENTRIES = 12

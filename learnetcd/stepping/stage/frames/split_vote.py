@@ -9,7 +9,7 @@ from collections import Counter
 from dataclasses import replace
 
 from learnetcd.etcd.raft.quorum import majority
-from learnetcd.stepping.stage.meters import with_vote_verdict
+from learnetcd.stepping.stage.frames.meters import with_vote_verdict
 from learnetcd.stepping.stage.model import Frame, Meter
 
 VERDICT = "split vote"

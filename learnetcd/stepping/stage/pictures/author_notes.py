@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.stepping.simulator.language.storyboard import Labels
-from learnetcd.stepping.stage.board import Board, BoardRow, Card, Text, Tone
 from learnetcd.stepping.stage.model import Frame
+from learnetcd.stepping.stage.model.board import Board, BoardRow, Card, Text, Tone
 
 
 class AuthorNote(Text):

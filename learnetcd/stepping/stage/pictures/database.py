@@ -17,7 +17,8 @@ from learnetcd.etcd.store_v3.key_space import Record
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.disks.database_file import EMPTY_BYTES
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.captions.phrases import Caption
+from learnetcd.stepping.stage.model.board import (
     RECORD_AXIS,
     Board,
     BoardRow,
@@ -27,7 +28,6 @@ from learnetcd.stepping.stage.board import (
     Tile,
     TileStyle,
 )
-from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stepping.stage.reasons.disks import FILE_SIZE

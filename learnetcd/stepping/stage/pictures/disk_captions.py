@@ -5,12 +5,12 @@ from __future__ import annotations
 from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.simulator.decisions import CommitBackend, Crash
 from learnetcd.stepping.stage.captions.phrases import Caption, say
+from learnetcd.stepping.stage.frames.wal import WalContents, has_torn_record, read_wal
+from learnetcd.stepping.stage.model.sentence import Look, Noun
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.wal import WalContents, has_torn_record, read_wal
 from learnetcd.stepping.stage.reasons import disks, faults, restarts, snapshots
 from learnetcd.stepping.stage.reasons import replication as log_reasons
-from learnetcd.stepping.stage.sentence import Look, Noun
 
 WAL = Noun("WAL", "plain", ("WAL",))
 STORE = Noun("store", "plain", ("store",))

@@ -10,7 +10,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 from dataclasses import replace
 
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.model import Beat
+from learnetcd.stepping.stage.model.board import (
     Board,
     BoardArrow,
     BoardRow,
@@ -20,8 +21,7 @@ from learnetcd.stepping.stage.board import (
     Part,
     Tile,
 )
-from learnetcd.stepping.stage.model import Beat
-from learnetcd.stepping.stage.sentence import Noun, Sentence
+from learnetcd.stepping.stage.model.sentence import Noun, Sentence
 
 
 def with_boards(beat: Beat, before: Board, after: Board) -> Beat:

@@ -18,7 +18,8 @@ from learnetcd.stepping.session.build_views.request_outcomes import RequestOutco
 from learnetcd.stepping.session.ground_truth import EntryStatus
 from learnetcd.stepping.session.stale_reads import missed_change
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.captions.phrases import Caption, say
+from learnetcd.stepping.stage.model.board import (
     MAX_NOTES,
     TIME_AXIS,
     Board,
@@ -32,7 +33,7 @@ from learnetcd.stepping.stage.board import (
     Tile,
     Tone,
 )
-from learnetcd.stepping.stage.captions.phrases import Caption, say
+from learnetcd.stepping.stage.model.sentence import Actor, Noun
 from learnetcd.stepping.stage.pictures.calls import wording
 from learnetcd.stepping.stage.pictures.calls.call import RECENT, ClientCall, StoreKey, recent_calls
 from learnetcd.stepping.stage.pictures.calls.columns import Columns
@@ -40,7 +41,6 @@ from learnetcd.stepping.stage.pictures.calls.verdicts import UNSEEN, Point, line
 from learnetcd.stepping.stage.pictures.contents import client_fault_notes
 from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stepping.stage.reasons.requests import LATE_WRITE
-from learnetcd.stepping.stage.sentence import Actor, Noun
 
 MAX_COLUMNS = 7
 MAX_CLIENTS = 4

@@ -7,7 +7,8 @@ from dataclasses import replace
 from learnetcd.stepping.labels import Label, join_labels, width_in_cells
 from learnetcd.stepping.labels.requests import brief_label
 from learnetcd.stepping.stage.frames.members import OWN_CODE
-from learnetcd.stepping.stage.log_grid import (
+from learnetcd.stepping.stage.model import Frame, Member, Message, Progress
+from learnetcd.stepping.stage.model.log_grid import (
     UNDERLINE,
     LogCell,
     LogGrid,
@@ -15,7 +16,6 @@ from learnetcd.stepping.stage.log_grid import (
     legend_for,
     rank_indexes,
 )
-from learnetcd.stepping.stage.model import Frame, Member, Message, Progress
 
 MATCH = "●"
 NEXT = "▲"

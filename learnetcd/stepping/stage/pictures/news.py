@@ -6,7 +6,7 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Pause, Resume
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures.disk import DISK
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.step import Step
 
 SHOWS_ELECTION = "The picture is now Cluster, because the members need a leader."
 SHOWS_TIMERS = "The picture is now Cluster, which shows the election timers."

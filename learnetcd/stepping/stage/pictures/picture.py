@@ -10,7 +10,8 @@ from learnetcd.stepping.labels import Label, fit_label, width_in_cells
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Decision
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.captions.phrases import Caption
+from learnetcd.stepping.stage.model.board import (
     Board,
     BoardArrow,
     BoardRow,
@@ -20,10 +21,9 @@ from learnetcd.stepping.stage.board import (
     Part,
     Tile,
 )
-from learnetcd.stepping.stage.captions.phrases import Caption
+from learnetcd.stepping.stage.model.sentence import MAX_LABEL_WIDTH
 from learnetcd.stepping.stage.reasons.requests import request_reason
-from learnetcd.stepping.stage.sentence import MAX_LABEL_WIDTH
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.stage.board import Board, BoardArrow, Tile
+from learnetcd.stepping.stage.model.board import Board, BoardArrow, Tile
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.recovery_story import tell
 from learnetcd.stepping.stage.pictures.request_stages import TracedStage

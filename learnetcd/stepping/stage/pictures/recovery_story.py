@@ -12,15 +12,15 @@ from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.frames.wal import has_torn_record, read_wal
+from learnetcd.stepping.stage.model.sentence import compose
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.recovery import latest_recovery
 from learnetcd.stepping.stage.pictures.request_stages import TracedStage
 from learnetcd.stepping.stage.pictures.request_story import Story
-from learnetcd.stepping.stage.pictures.wal import has_torn_record, read_wal
 from learnetcd.stepping.stage.reasons import Reason, disks, restarts
 from learnetcd.stepping.stage.reasons import replication as reasons
-from learnetcd.stepping.stage.sentence import compose
 
 KEYS_LENGTH = 20
 """The characters that a caption has for the keys of a store."""

@@ -20,7 +20,6 @@ from learnetcd.stepping.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import Text, Tile, Tone
 from learnetcd.stepping.stage.captions.phrases import describe_entry
 from learnetcd.stepping.stage.captions.requests import (
     describe_absence,
@@ -28,6 +27,9 @@ from learnetcd.stepping.stage.captions.requests import (
     describe_response,
 )
 from learnetcd.stepping.stage.frames.clients import request_kind
+from learnetcd.stepping.stage.frames.wal import read_wal
+from learnetcd.stepping.stage.model.board import Text, Tile, Tone
+from learnetcd.stepping.stage.model.sentence import Actor, Noun, compose
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import entry_tile_text
 from learnetcd.stepping.stage.pictures.picture import BeatContext
@@ -55,9 +57,7 @@ from learnetcd.stepping.stage.pictures.request_path import (
     stage_id,
     uses_read_index,
 )
-from learnetcd.stepping.stage.pictures.wal import read_wal
 from learnetcd.stepping.stage.reasons import disks, replication, safety
-from learnetcd.stepping.stage.sentence import Actor, Noun, compose
 
 NOT_INVOLVED = Text("not involved", "muted")
 SKIPPED = Text("skipped", "muted")

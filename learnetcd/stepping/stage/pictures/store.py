@@ -11,7 +11,8 @@ from dataclasses import replace
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import reaches_a_quorum
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.captions.phrases import Caption
+from learnetcd.stepping.stage.model.board import (
     REVISION_AXIS,
     Board,
     BoardRow,
@@ -20,7 +21,6 @@ from learnetcd.stepping.stage.board import (
     Part,
     Text,
 )
-from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stepping.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stepping.stage.pictures.keys.captions import build_caption

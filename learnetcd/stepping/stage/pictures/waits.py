@@ -21,7 +21,7 @@ from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.request_path import RAFT, WAL
-from learnetcd.stepping.stage.spans import Span
+from learnetcd.stepping.stage.steps.spans import Span
 
 QUEUE = "apply queue"
 

@@ -3,7 +3,8 @@
 The code that writes a caption also chooses its reason, so the two are about the same cause.
 
 Modules, in reading order: `reason`, `safety`, `elections`, `replication`, `faults`, `disks`,
-`restarts`, `snapshots`, `membership`, `leases`, `store`, `requests`, `routine`, `messages`.
+`restarts`, `snapshots`, `membership`, `leases`, `store`, `requests`, `routine`, `messages`,
+`needs`.
 """
 
 from learnetcd.stepping.stage.reasons.reason import NO_REASON, Reason

@@ -9,9 +9,9 @@ from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.simulator.disks.disk_faults import FLIPPED, FULL, LYING, SOUND
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.pictures.wal import read_wal
+from learnetcd.stepping.stage.frames.wal import read_wal
 from learnetcd.stepping.stage.reasons.reason import Reason
-from learnetcd.stepping.stage.spans import lost_indexes
+from learnetcd.stepping.stage.steps.spans import lost_indexes
 
 SYNC = Reason(
     "sync",

@@ -13,7 +13,7 @@ from learnetcd.stepping.session.explain.v3_causes import LESSOR
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.reason import NO_REASON, V3_SERVER, Reason
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.step import Step
 
 _KEY_DELETION = "When a lease expires or is revoked, the store deletes its keys."
 

@@ -24,7 +24,7 @@ from learnetcd.stepping.simulator.world_queries import role_name, running_member
 from learnetcd.stepping.stage.frames.clients import request_kind, request_summary
 from learnetcd.stepping.stage.reasons import disks, faults, leases, membership, store
 from learnetcd.stepping.stage.reasons.reason import NO_REASON, Reason, join_sentences
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.step import Step
 
 WRITE = Reason(
     "request",

@@ -23,8 +23,8 @@ from learnetcd.stepping.simulator.invariants.invariant import Violation
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.disks import EMPTY_DISK
 from learnetcd.stepping.stage.reasons.reason import Reason, describe_disabled_rule, join_sentences
-from learnetcd.stepping.stage.spans import Span
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.spans import Span
+from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import join_with_and
 
 

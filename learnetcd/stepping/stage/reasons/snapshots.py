@@ -5,7 +5,7 @@ from __future__ import annotations
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.pictures.wal import read_wal
+from learnetcd.stepping.stage.frames.wal import read_wal
 from learnetcd.stepping.stage.reasons.reason import Reason
 from learnetcd.stepping.stage.reasons.replication import SNAPSHOT
 from learnetcd.util.text import count

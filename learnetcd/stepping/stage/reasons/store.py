@@ -18,7 +18,7 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons import leases
 from learnetcd.stepping.stage.reasons.reason import V3_SERVER, Reason
-from learnetcd.stepping.stage.steps import Step
+from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import printable, shorten
 
 MAX_CAUSE_LENGTH = 60

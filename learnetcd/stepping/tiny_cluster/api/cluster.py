@@ -20,7 +20,7 @@ from learnetcd.stepping.cluster.guesses.errors import (
 )
 from learnetcd.stepping.cluster.hooks import Hook, check_function
 from learnetcd.stepping.simulator.language import limits
-from learnetcd.stepping.stage.drawing import command_text
+from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.tiny_cluster.api.alternatives import (
     explains_options,
     missing_attribute_error,

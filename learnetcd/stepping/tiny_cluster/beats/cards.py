@@ -7,7 +7,7 @@ from functools import partial
 from itertools import combinations
 
 from learnetcd.stepping import stage
-from learnetcd.stepping.stage.drawing import Animation
+from learnetcd.stepping.stage.beats.tiny.drawing import Animation
 from learnetcd.stepping.stage.model import Progress
 from learnetcd.stepping.tiny_cluster.safety import Safety
 from learnetcd.stepping.tiny_cluster.state import State

@@ -5,7 +5,7 @@ Each design has its own messages, so they are recognized by who sends them and w
 
 from __future__ import annotations
 
-from learnetcd.stepping.stage.drawing import message_kind_and_label
+from learnetcd.stepping.stage.beats.tiny.drawing import message_kind_and_label
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet, World
 

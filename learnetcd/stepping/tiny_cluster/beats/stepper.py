@@ -6,8 +6,8 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 from itertools import permutations
 
-from learnetcd.stepping.stage.animation.journal import Journal, Status
-from learnetcd.stepping.stage.drawing import Animation
+from learnetcd.stepping.stage.beats.tiny.drawing import Animation
+from learnetcd.stepping.stage.beats.tiny.journal import Journal, Status
 from learnetcd.stepping.tiny_cluster.activity import Activity
 from learnetcd.stepping.tiny_cluster.beats import frames
 from learnetcd.stepping.tiny_cluster.beats.routine import classify

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from textwrap import shorten
 
+from learnetcd.stepping.stage.model.sentence import Sentence, Suggestion
 from learnetcd.stepping.stage.reasons import NO_REASON
 from learnetcd.stepping.stage.reasons.messages import RULES
-from learnetcd.stepping.stage.sentence import Sentence, Suggestion
 from learnetcd.stepping.tiny_cluster.beats.step import Cause, Effect, Step
 from learnetcd.stepping.tiny_cluster.captions.changes import clauses, joined
 from learnetcd.stepping.tiny_cluster.captions.clients import describe_request, describe_response

@@ -6,9 +6,9 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from learnetcd.stepping.labels import Label, fit_label, key_label
-from learnetcd.stepping.stage.drawing import NOUNS, command_text, message_kind_and_label
+from learnetcd.stepping.stage.beats.tiny.drawing import NOUNS, command_text, message_kind_and_label
 from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
-from learnetcd.stepping.stage.sentence import MAX_LABEL_WIDTH
+from learnetcd.stepping.stage.model.sentence import MAX_LABEL_WIDTH
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet
 from learnetcd.tiny.raft import Entry

@@ -13,7 +13,7 @@ from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow,
 from learnetcd.stepping.stage.diagram.packing import pack
 from learnetcd.stepping.stage.diagram.rows import BeatSection, rows_by_beat
 from learnetcd.stepping.stage.model import Frame
-from learnetcd.stepping.stage.occurrences import Occurrence, Party, Transit
+from learnetcd.stepping.stage.model.occurrences import Occurrence, Party, Transit
 from learnetcd.views.figures.any_run.departures import late_messages
 from learnetcd.views.figures.any_run.editing import CAUSES, has_request
 from learnetcd.views.figures.any_run.folding import CAMPAIGNS, story_of

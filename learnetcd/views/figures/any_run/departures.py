@@ -10,7 +10,7 @@ from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.causes import ENDS
 from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS, reasons_for_delay
 from learnetcd.stepping.stage.diagram.model import Arrow, Mark, Note
-from learnetcd.stepping.stage.occurrences import Transit
+from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.views.figures.whole_scene.thinning import sent_in
 
 PROMPT_FLIGHT_MS = 25

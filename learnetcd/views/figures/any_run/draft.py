@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from learnetcd.stepping.stage.model import Client
-from learnetcd.stepping.stage.occurrences import Occurrence
+from learnetcd.stepping.stage.model.occurrences import Occurrence
 from learnetcd.views.figures.whole_scene.sheet import Step
 
 

@@ -12,7 +12,8 @@ from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.stepping.labels.requests import brief_label
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Frame, scripts
+from learnetcd.stepping.stage import Frame
+from learnetcd.stepping.stage.beats import titles
 from learnetcd.stepping.stage.diagram.order import is_grouped, lane_order
 from learnetcd.stepping.stage.model import Member, Sides, partitions_in
 from learnetcd.stepping.stage.run import Beats
@@ -65,7 +66,7 @@ def draw_session(session: Session, first_step: int, last_step: int) -> Figure:
         history.setup_steps = min(original.setup_steps, last_step)
         history.storyboard = original.storyboard
     origin = history.origin
-    title = scripts.title(current_scene_name(origin.title), is_live=False, heading=origin.heading)
+    title = titles.title(current_scene_name(origin.title), is_live=False, heading=origin.heading)
     return lay_out(excerpt_of_history(history, first_step), IMAGE).sheet.figure(title)
 
 

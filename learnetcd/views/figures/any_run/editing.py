@@ -19,8 +19,8 @@ from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.causes import is_routine
 from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES, MIN_WAIT_MS
 from learnetcd.stepping.stage.frames.clients import OK
-from learnetcd.stepping.stage.occurrences import Change, Occurrence, Transit
-from learnetcd.stepping.stage.sentence import ElapsedTime, Sentence, without_suggestion
+from learnetcd.stepping.stage.model.occurrences import Change, Occurrence, Transit
+from learnetcd.stepping.stage.model.sentence import ElapsedTime, Sentence, without_suggestion
 from learnetcd.views.figures.any_run.repetition import is_dropped
 from learnetcd.views.figures.whole_scene.remarks import new_conditions
 from learnetcd.views.figures.whole_scene.sheet import Step

@@ -10,7 +10,13 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Iterator, Sequence
 
 from learnetcd.stepping.stage.diagram.causes import with_causes
-from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurrence, Party, Transit
+from learnetcd.stepping.stage.model.occurrences import (
+    Change,
+    NetworkChange,
+    Occurrence,
+    Party,
+    Transit,
+)
 from learnetcd.views.figures.any_run.editing import has_request
 from learnetcd.views.figures.any_run.repetition import is_dropped
 from learnetcd.views.figures.whole_scene.sheet import Step

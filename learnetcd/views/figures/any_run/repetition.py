@@ -20,7 +20,7 @@ from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS
 from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
 from learnetcd.stepping.stage.frames.clients import NOT_FOUND
 from learnetcd.stepping.stage.model import ClientState
-from learnetcd.stepping.stage.occurrences import Change, NetworkChange, Occurrence, Transit
+from learnetcd.stepping.stage.model.occurrences import Change, NetworkChange, Occurrence, Transit
 from learnetcd.views.figures.any_run.draft import OMITTED, SKIMMED, Draft
 
 MIN_REPEATS = 3

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from learnetcd.stepping.labels import Label, fit_label, join_labels
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.model import Member
-from learnetcd.stepping.stage.stores import Stores
+from learnetcd.stepping.stage.model.stores import Stores
 from learnetcd.util.text import count
 from learnetcd.views.figures.any_run.editing import is_housekeeping
 from learnetcd.views.figures.stage.colors import DIM, INK, WHITE

@@ -10,7 +10,7 @@ from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS
 from learnetcd.stepping.stage.frames.clients import NOT_FOUND
-from learnetcd.stepping.stage.occurrences import Transit
+from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.util.text import count
 from learnetcd.views.figures.any_run.draft import Draft
 from learnetcd.views.figures.any_run.repetition import (

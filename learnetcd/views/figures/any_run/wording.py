@@ -9,7 +9,7 @@ from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.labels.entries import is_no_op
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
-from learnetcd.stepping.stage.occurrences import Change, Party, Transit
+from learnetcd.stepping.stage.model.occurrences import Change, Party, Transit
 from learnetcd.views.figures.any_run.editing import has_request, is_housekeeping
 from learnetcd.views.figures.any_run.excerpt import Excerpt
 from learnetcd.views.figures.whole_scene.bands import Band

@@ -1,4 +1,4 @@
-"""Animates a series of boards (`learnetcd.stepping.stage.board`), one for each beat of a run.
+"""Animates a series of boards (`learnetcd.stepping.stage.model.board`), one for each beat of a run.
 
 Each beat plays in this order:
 
@@ -17,7 +17,7 @@ from itertools import accumulate, pairwise
 from typing import NamedTuple
 
 from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.board import group_new_arrows
+from learnetcd.stepping.stage.model.board import group_new_arrows
 from learnetcd.views.figures.stage.board_labels import fit_boards
 from learnetcd.views.figures.stage.board_layout import lay_out_boards
 from learnetcd.views.figures.stage.board_routes import Route, route_arrows

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from learnetcd.stepping.labels import Label, fit_label
-from learnetcd.stepping.stage.board import Board, BoardRow, Text
+from learnetcd.stepping.stage.model.board import Board, BoardRow, Text
 from learnetcd.views.figures.stage.board_layout import lay_out_boards
 
 MAX_DISPLAYED_WIDTH = 840

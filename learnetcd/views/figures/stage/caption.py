@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.labels.wrapping import break_lines
-from learnetcd.stepping.stage.sentence import Noun, Sentence
+from learnetcd.stepping.stage.model.sentence import Noun, Sentence
 from learnetcd.util.text import split_at_spaces
 from learnetcd.views.figures.stage import colors
 from learnetcd.views.figures.stage.board_layout import SvgBoardLayout

@@ -10,8 +10,8 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from learnetcd.stepping.stage import palette
-from learnetcd.stepping.stage.palette import PALETTE
+from learnetcd.stepping.stage.model import palette
+from learnetcd.stepping.stage.model.palette import PALETTE
 from learnetcd.views.figures.svg import Markup
 
 LIGHT = {name: color.light for name, color in PALETTE.items()}

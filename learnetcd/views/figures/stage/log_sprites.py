@@ -1,4 +1,4 @@
-"""Draws a log grid (`learnetcd.stepping.stage.log_grid`) as separate SVG shapes."""
+"""Draws a log grid (`learnetcd.stepping.stage.model.log_grid`) as separate SVG shapes."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from learnetcd.stepping.labels import fit_label, width_in_cells
-from learnetcd.stepping.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
-from learnetcd.stepping.stage.palette import term_color
+from learnetcd.stepping.stage.model.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
+from learnetcd.stepping.stage.model.palette import term_color
 from learnetcd.views.figures.stage import colors
 from learnetcd.views.figures.stage.colors import DIM, INK
 from learnetcd.views.figures.stage.stage_layout import (

@@ -12,8 +12,8 @@ from itertools import product
 
 from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.stage import CLIENT, Frame, Message
-from learnetcd.stepping.stage.labeling import badges
-from learnetcd.stepping.stage.labeling.key_messages import AT_RECEIVER
+from learnetcd.stepping.stage.focus.key_messages import AT_RECEIVER
+from learnetcd.stepping.stage.model import badges
 from learnetcd.views.figures.stage.colors import DIM, ENTRY, GROUND, INK, VOTE, WHITE, WIRE
 from learnetcd.views.figures.stage.stage_layout import PixelBox, RingLayout, prose_width
 from learnetcd.views.figures.stage.stage_sprites import (

@@ -15,8 +15,8 @@ from collections.abc import Sequence
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Beat, Flight, Frame, Stage
-from learnetcd.stepping.stage.animation.journeys import LOST_AT
 from learnetcd.stepping.stage.model import Hop
+from learnetcd.stepping.stage.steps.journeys import LOST_AT
 from learnetcd.views.figures.stage.board_animation import BoardAnimationBuilder
 from learnetcd.views.figures.stage.caption import MARK_HEIGHT, caption
 from learnetcd.views.figures.stage.colors import DARK

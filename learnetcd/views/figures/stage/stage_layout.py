@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.labels import width_in_cells
 from learnetcd.stepping.stage import CLIENT, Frame
-from learnetcd.stepping.stage.labeling import badges
+from learnetcd.stepping.stage.model import badges
 from learnetcd.util.graphemes import graphemes
 
 CHARACTER_WIDTH = 7.9

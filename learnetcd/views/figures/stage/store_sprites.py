@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from learnetcd.stepping.labels import wrap_label
-from learnetcd.stepping.stage.stores import StoreRow, Stores
+from learnetcd.stepping.stage.model.stores import StoreRow, Stores
 from learnetcd.views.figures.stage.colors import DIM, FAULT, GROUND, INK, WHITE, WIRE
 from learnetcd.views.figures.stage.stage_layout import (
     CHARACTER_WIDTH,

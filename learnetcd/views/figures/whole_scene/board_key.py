@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from learnetcd.stepping.labels import Label
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.model.board import (
     RECORD_AXIS,
     RESOURCE_VERSION_AXIS,
     REVISION_AXIS,

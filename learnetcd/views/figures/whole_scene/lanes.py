@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from learnetcd.stepping.stage import Frame
-from learnetcd.stepping.stage.occurrences import Party
+from learnetcd.stepping.stage.model.occurrences import Party
 from learnetcd.views.figures.stage.colors import DIM, WHITE
 from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.whole_scene.bands import Band, parties

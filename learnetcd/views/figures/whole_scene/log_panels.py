@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
-from learnetcd.stepping.stage.palette import term_color
+from learnetcd.stepping.stage.model.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
+from learnetcd.stepping.stage.model.palette import term_color
 from learnetcd.stepping.stage.pictures.logs import (
     MATCH,
     NEXT,

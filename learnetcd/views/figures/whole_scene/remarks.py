@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.stepping.labels.entries import is_no_op
 from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.board import Board
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.notes import build_note
 from learnetcd.stepping.stage.frames.marks import RuleOff
-from learnetcd.stepping.stage.occurrences import Change, Transit
+from learnetcd.stepping.stage.model.board import Board
+from learnetcd.stepping.stage.model.occurrences import Change, Transit
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
 from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
 from learnetcd.views.figures.whole_scene.glosses import Gloss

@@ -1,4 +1,4 @@
-// The logs on the whole stage, as `learnetcd/stepping/stage/log_grid.py` describes them.
+// The logs on the whole stage, as `learnetcd/stepping/stage/model/log_grid.py` describes them.
 // On a wide stage, each member's status is beside its log. On a narrow one, it is above it.
 
 import { clamp, sum } from "./geometry.js";
@@ -19,7 +19,7 @@ const MAX_CELL_HEIGHT = 52;
 /** Below each cell, for its underline and its marks. */
 const MARKS_HEIGHT = 15;
 const TWO_LINE_HEIGHT = 36;
-/** As in `stage/palette.py`. */
+/** As in `model/palette.py`. */
 const TERM_COLORS = 8;
 /** @type {Record<string, string>} */
 const MARK_LOOKS = { "━": "good", "✗": "bad" };

@@ -1,4 +1,4 @@
-// The race of the election timers, in slow motion. Python says which beats begin with one (`animation/race.py`).
+// The race of the election timers, in slow motion. Python says which beats begin with one (`beats/race.py`).
 //
 // The whole beat is known by then. So that nothing names the winner, the stage shows `race.shown` in its place.
 

@@ -15,8 +15,8 @@ from unittest.mock import patch
 from learnetcd.checks.tiny import editions
 from learnetcd.stepping import code_view
 from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.animation.journal import Journal, Status
-from learnetcd.stepping.stage.drawing import Animation
+from learnetcd.stepping.stage.beats.tiny.drawing import Animation
+from learnetcd.stepping.stage.beats.tiny.journal import Journal, Status
 from learnetcd.tiny.raft import Log
 from learnetcd.util.text import count
 from learnetcd_lessons.checks.breakpoints import muted

@@ -13,7 +13,7 @@ from learnetcd.stepping.prompt.follower import shell_at
 from learnetcd.stepping.prompt.kubeadm import layers
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import NODE_INCIDENTS, load_scene
-from learnetcd.stepping.stage.incident import incident_view
+from learnetcd.stepping.stage.incidents.incident import incident_view
 from learnetcd.views.controller.on_call import OnCall
 from tests.stepping.prompt.kubeadm.repairs import (
     BACKUP,

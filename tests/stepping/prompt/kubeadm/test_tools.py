@@ -13,7 +13,7 @@ from learnetcd.stepping.prompt.kubeadm.editing import OpenFile
 from learnetcd.stepping.prompt.shell.arguments import OPTIONS
 from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage.incident import incident_view
+from learnetcd.stepping.stage.incidents.incident import incident_view
 from tests.stepping.prompt.kubeadm.repairs import (
     BACKUP,
     BUMP,

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.simulator.decisions import Deliver, Drop
 from learnetcd.stepping.stage import CLIENT
-from learnetcd.stepping.stage.beats import build_beat
+from learnetcd.stepping.stage.beats.building import build_beat
 from learnetcd.stepping.stage.captions import opening_text
 
 

@@ -7,7 +7,7 @@ import math
 import re
 
 from learnetcd.stepping.stage.diagram.history import History
-from learnetcd.stepping.stage.occurrences import Change, Transit
+from learnetcd.stepping.stage.model.occurrences import Change, Transit
 from learnetcd.views.figures.stage.message_sprites import message_sprites
 from learnetcd.views.figures.stage.stage_layout import lay_out
 from learnetcd.views.figures.stage.stage_still import WIDE, picture

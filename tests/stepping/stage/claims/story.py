@@ -6,8 +6,8 @@
 import re
 
 from learnetcd.stepping.stage.diagram.notes import build_note
-from learnetcd.stepping.stage.occurrences import Change
-from learnetcd.stepping.stage.sentence import Sentence
+from learnetcd.stepping.stage.model.occurrences import Change
+from learnetcd.stepping.stage.model.sentence import Sentence
 from learnetcd_tui.stage.meters import draw_meter, meters_of
 from tests.stepping.stage.claims.diagram import number
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.order import walls
-from learnetcd.stepping.stage.occurrences import Party
+from learnetcd.stepping.stage.model.occurrences import Party
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.grid import Grid
 

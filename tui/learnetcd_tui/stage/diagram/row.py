@@ -9,8 +9,8 @@ from typing import Literal, NamedTuple
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage.diagram.delays import SENT_EARLIER
 from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Divider, Note
-from learnetcd.stepping.stage.occurrences import Party
-from learnetcd.stepping.stage.sentence import Look
+from learnetcd.stepping.stage.model.occurrences import Party
+from learnetcd.stepping.stage.model.sentence import Look
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.diagram.arrows import COLORS, FILLS, PlacedArrow, Styles
 from learnetcd_tui.stage.diagram.lanes import (

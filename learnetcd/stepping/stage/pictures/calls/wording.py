@@ -12,13 +12,13 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.histories.history import Present
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import Card, Text, Tone
 from learnetcd.stepping.stage.captions.requests import describe_absence, describe_request
+from learnetcd.stepping.stage.model.board import Card, Text, Tone
+from learnetcd.stepping.stage.model.sentence import Actor, Look, Noun, compose
 from learnetcd.stepping.stage.pictures.calls.call import ClientCall
 from learnetcd.stepping.stage.pictures.calls.single_key import sole_put
 from learnetcd.stepping.stage.pictures.calls.verdicts import Point, State
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.sentence import Actor, Look, Noun, compose
 
 
 def state_text(key: str, value: State) -> str:

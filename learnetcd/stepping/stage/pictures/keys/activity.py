@@ -8,7 +8,7 @@ from learnetcd.etcd.member.request import KeyRequest
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
 from learnetcd.stepping.labels import Label, join_labels
 from learnetcd.stepping.labels.requests import with_locality
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.model.board import (
     MAX_NOTES,
     BoardArrow,
     BoardRow,

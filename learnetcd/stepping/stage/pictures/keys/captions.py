@@ -20,6 +20,7 @@ from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
 from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.captions.requests import describe_absence
 from learnetcd.stepping.stage.frames.clients import request_kind
+from learnetcd.stepping.stage.model.sentence import Actor, Noun, compose
 from learnetcd.stepping.stage.pictures.keys import beliefs
 from learnetcd.stepping.stage.pictures.keys.clients import UNNAMED, StoreClient, StoreRun
 from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, range_text
@@ -28,7 +29,6 @@ from learnetcd.stepping.stage.pictures.keys.versions import Version, key_text
 from learnetcd.stepping.stage.reasons import NO_REASON, leases, requests
 from learnetcd.stepping.stage.reasons.replication import APPLY
 from learnetcd.stepping.stage.reasons.store import LOST_UPDATE, UNCHANGED
-from learnetcd.stepping.stage.sentence import Actor, Noun, compose
 from learnetcd.util.text import count
 
 RAFT_NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})

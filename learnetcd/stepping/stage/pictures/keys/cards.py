@@ -15,7 +15,7 @@ from dataclasses import replace
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
 from learnetcd.stepping.labels import Label, join_labels, key_label, lease_label, width_in_cells
 from learnetcd.stepping.simulator.histories.v3_operation import leased_puts
-from learnetcd.stepping.stage.board import Card, Text
+from learnetcd.stepping.stage.model.board import Card, Text
 from learnetcd.stepping.stage.pictures.contents import build_card
 from learnetcd.stepping.stage.pictures.keys import beliefs
 from learnetcd.stepping.stage.pictures.keys.clients import StoreClient, StoreRun

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from learnetcd.etcd.store_v3.key_range import KeyRange
 from learnetcd.stepping.labels import width_in_cells
 from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.model.board import (
     BoardRow,
     ColumnBand,
     Line,

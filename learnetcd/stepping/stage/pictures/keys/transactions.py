@@ -15,7 +15,7 @@ from learnetcd.etcd.store_v3.rules import TARGETS
 from learnetcd.etcd.wire.rpcpb.kv import Compare, CompareResult, RequestOp, TxnRequest, TxnResponse
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
 from learnetcd.stepping.labels import Label, abbreviation, join_labels
-from learnetcd.stepping.stage.board import MAX_NOTES, Text
+from learnetcd.stepping.stage.model.board import MAX_NOTES, Text
 from learnetcd.stepping.stage.pictures.keys.beliefs import tests_absence
 from learnetcd.stepping.stage.pictures.keys.clients import StoreRun
 from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, range_text, request_text

@@ -28,7 +28,7 @@ from learnetcd.stepping.simulator.world_queries import (
     last_index,
     leader_of_latest_term,
 )
-from learnetcd.stepping.stage.board import REVISION_AXIS
+from learnetcd.stepping.stage.model.board import REVISION_AXIS
 from learnetcd.stepping.stage.pictures.kubernetes.texts import summarize
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.util.fast_dataclass import fast_dataclass

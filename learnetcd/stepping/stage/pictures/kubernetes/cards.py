@@ -20,7 +20,7 @@ from learnetcd.stepping.simulator.disks.database_file import is_size_shown
 from learnetcd.stepping.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
 from learnetcd.stepping.simulator.kubernetes.watch_cache import WatchCache
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import BoardRow, Card, CountdownRing, Text, Tone
+from learnetcd.stepping.stage.model.board import BoardRow, Card, CountdownRing, Text, Tone
 from learnetcd.stepping.stage.pictures.contents import (
     LINE_LENGTH,
     as_notes,

@@ -15,7 +15,8 @@ from learnetcd.stepping.simulator.kubernetes.objects import API_VERSIONS
 from learnetcd.stepping.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, watch_cache
 from learnetcd.stepping.simulator.language.scene_commands import YOU
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.board import (
+from learnetcd.stepping.stage.captions.phrases import Caption
+from learnetcd.stepping.stage.model.board import (
     RESOURCE_VERSION_AXIS,
     Board,
     BoardArrow,
@@ -23,7 +24,7 @@ from learnetcd.stepping.stage.board import (
     Line,
     Part,
 )
-from learnetcd.stepping.stage.captions.phrases import Caption
+from learnetcd.stepping.stage.model.sentence import Actor, Noun, compose
 from learnetcd.stepping.stage.pictures.contents import LINE_LENGTH, RECENT_REQUESTS
 from learnetcd.stepping.stage.pictures.keys.versions import most_up_to_date_member
 from learnetcd.stepping.stage.pictures.kubernetes import cards, texts
@@ -45,7 +46,6 @@ from learnetcd.stepping.stage.pictures.kubernetes.objects import (
 from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stepping.stage.pictures.store import STORE
 from learnetcd.stepping.stage.reasons import Reason
-from learnetcd.stepping.stage.sentence import Actor, Noun, compose
 
 MAX_CARDS = 3
 MAX_ARROWS = 3

@@ -1,0 +1,260 @@
+"""Relevance: which tallies and which client's request are shown beside a caption.
+
+    S2 saves x=1 to disk and acknowledges it.
+
+Beside this caption, a frame keeps the leader's count of x=1, and the card of `put x=1`. It drops
+the count of an outdated leader's entry, and the votes of a candidate beyond a partition. Both
+editions apply these rules to their frames, so that no view has to choose.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import replace
+
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.labels.requests import message_label
+from learnetcd.stepping.stage.focus.subjects import Focus
+from learnetcd.stepping.stage.model import Beat, Client, Frame, Message, Meter, Tile, map_frames
+from learnetcd.stepping.stage.model.sentence import Sentence
+
+COUNTED_MESSAGES = {
+    "votes": ("vote-request", "ballot", "crossed-ballot"),
+    "commit": ("entry", "ack", "reject"),
+    "read": (),
+}
+"""The kinds of message that belong to each kind of meter."""
+
+
+def with_relevant_meters(beat: Beat, focus: Focus) -> Beat:
+    """Keep the meters that concern a caption, the most relevant first."""
+    subjects = focus.subjects
+    messages = focus.messages
+    named = {member.id for member in beat.after.members if f"member-{member.id}" in subjects}
+    named.update(beat.focus)
+    earlier_wins = [one for one in beat.before.meters if one.kind == "votes" and one.reached]
+    kinds = {message.kind for message in messages}
+    is_election = any(subject.startswith("meter-votes") for subject in subjects)
+    is_election |= bool(kinds) and kinds.issubset(COUNTED_MESSAGES["votes"])
+    new_votes = _votes(beat.after, beat.focus) - _votes(beat.before, beat.focus)
+
+    def is_relevant(meter: Meter, frame: Frame) -> bool:
+        if meter.id in subjects or meter.kind == "read" or _has_rival(meter, frame):
+            return True
+        if meter.is_split:
+            return True
+        if meter in earlier_wins or (frame.follows_requests and _is_hopeless(meter, frame)):
+            return False
+        if meter.kind == "commit" and focus.entries:
+            return _has_any(meter.owner, focus.entries, beat.after)
+        if meter.kind == "commit" and (is_election or beat.kind == "request"):
+            return False
+        if meter.kind == "votes" and (meter.owner, meter.term) in new_votes:
+            return True
+        return meter.owner in named or _has_traffic(meter, messages)
+
+    def rank(meter: Meter) -> tuple[bool, bool, bool, int]:
+        is_focus = meter.owner in beat.focus
+        return meter.id in subjects, is_focus, _has_traffic(meter, messages), meter.term
+
+    def select(frame: Frame) -> Frame:
+        is_overview = beat.first > beat.last or (beat.kind == "violation" and not is_election)
+        meters = (meter for meter in frame.meters if is_overview or is_relevant(meter, frame))
+        ranked = sorted(meters, key=rank, reverse=True)
+        # Of several requests, count only one.
+        if frame.follows_requests and ranked and not is_overview:
+            kinds = [meter.kind for meter in ranked]
+            kind = "read" if "read" in kinds and beat.kind == "response" else kinds[0]
+            ranked = [meter for meter in ranked if meter.kind == kind]
+        return replace(frame, meters=tuple(ranked))
+
+    return map_frames(beat, select)
+
+
+def _votes(frame: Frame, voters: Collection[int]) -> set[tuple[int, int]]:
+    """The candidate and the term of each of some members' votes."""
+    return {(member.voted_for, member.term) for member in frame.members if member.id in voters}
+
+
+def _has_rival(meter: Meter, frame: Frame) -> bool:
+    """Whether these are the votes of one of two leaders in the same term."""
+    leaders = [one for one in frame.members if one.role == "leader" and one.term == meter.term]
+    return meter.kind == "votes" and len(leaders) > 1
+
+
+def _is_hopeless(meter: Meter, frame: Frame) -> bool:
+    """Whether no count can help: an entry is from an earlier term, or an election is over."""
+    if meter.kind == "commit":
+        tiles = (one.tile_at(meter.index) for one in frame.members if one.id == meter.owner)
+        return not meter.reached and any(tile and tile.term < meter.term for tile in tiles)
+    leaders = (one for one in frame.members if one.role == "leader" and one.id != meter.owner)
+    return meter.kind == "votes" and any(0 < meter.term <= one.term for one in leaders)
+
+
+def _has_any(owner: int, entries: Collection[Tile], frame: Frame) -> bool:
+    """Whether a member's log has any of some entries. Another term makes it another entry."""
+    logs = (member.log for member in frame.members if member.id == owner)
+    own = {(tile.index, tile.term) for log in logs for tile in log}
+    return any((tile.index, tile.term) in own for tile in entries)
+
+
+def _has_traffic(meter: Meter, messages: Collection[Message]) -> bool:
+    """Whether any of some messages is a request that a meter counts the replies to, or a reply."""
+    for message in messages:
+        owner = message.sender if message.kind in ("vote-request", "entry") else message.receiver
+        if owner == meter.owner and message.kind in COUNTED_MESSAGES[meter.kind]:
+            return True
+    return False
+
+
+def with_named_client(beat: Beat, focus: Focus) -> Beat:
+    """Add the request that a caption names, since a frame keeps only the last to finish."""
+    if all(flight.message.kind != "response" for flight in beat.flights):
+        return beat
+    named = Sentence(beat.caption).elements
+    drawn = {client.id for client in beat.after.clients}
+    for client in focus.recent_requests():
+        if f"client-{client.id}" in named and client.id not in drawn:
+            return replace(beat, after=_with_card(beat.after, client))
+    return beat
+
+
+def with_relevant_client(beat: Beat, focus: Focus) -> Beat:
+    """Put the request that a computed caption is about on the card, or else a waiting one.
+
+    An earlier response is not shown, and neither is a request next to another request's entry,
+    nor an abandoned request.
+    """
+    if focus.is_written:
+        return beat
+    entries = focus.entries
+    if beat.after.follows_requests and not entries:  # the card then follows the tally
+        entries = _counted_entries(beat.after)
+    writes = {text for text in _texts(entries) if text.pairs or text.verb == "get"}
+    active = _active_requests(beat)
+    sent = active & {client.id for client in beat.after.clients if client.state == "waiting"}
+
+    def rank(client: Client, frame: Frame) -> tuple[bool, bool, bool, bool]:
+        is_named = f"client-{client.id}" in focus.subjects
+        is_waiting = client.state == "waiting" and not writes and not _is_left_behind(client, frame)
+        is_open = client.state == "watching" or is_waiting
+        is_current = client.state != "ok" or focus.keeps_response or beat.after.is_at_risk
+        is_write = is_current and _entry_text(client) in writes
+        return is_named, client.id in active, is_write, is_open
+
+    def select(frame: Frame) -> Frame:
+        client = max(reversed(frame.clients), key=lambda one: rank(one, frame), default=None)
+        # Until the caption's request is sent, an older one on the card would contradict it.
+        is_early = frame.follows_requests and sent - {one.id for one in frame.clients}
+        if client and any(rank(client, frame)) and (client.id in active or not is_early):
+            return _with_card(frame, client)
+        return replace(frame, shows_client=False)
+
+    return map_frames(beat, select) if beat.first <= beat.last else beat
+
+
+def _counted_entries(frame: Frame) -> list[Tile]:
+    """The entry of an open tally."""
+    counted = {(meter.owner, meter.index) for meter in frame.tally if not meter.reached}
+    return [tile for one in frame.members for tile in one.log if (one.id, tile.index) in counted]
+
+
+def _is_left_behind(client: Client, frame: Frame) -> bool:
+    """Whether a request is in no log, and a later one of the same client has succeeded."""
+    later = (one for one in frame.clients if one.name == client.name and one.id > client.id)
+    if not any(one.state == "ok" for one in later):
+        return False
+    tiles = [tile for member in frame.members for tile in member.log]
+    return _entry_text(client) not in _texts(tiles)
+
+
+def with_client_at_stake(beat: Beat, focus: Focus) -> Beat:
+    """If a written caption names no entry, have the card follow the entry that is at stake."""
+    if focus.entries or not focus.is_written:
+        return beat
+    return with_mentioned_client(beat, replace(focus, entries=_entries_at_stake(beat.after)))
+
+
+def _entries_at_stake(frame: Frame) -> list[Tile]:
+    """The entry of an open tally, or else a committed one that may be overwritten."""
+    entries = _counted_entries(frame)
+    if entries or not (frame.is_at_risk or frame.violation):
+        return entries
+    tiles = (tile for member in frame.members for tile in member.log)
+    return [tile for tile in tiles if (tile.index, tile.state) == (frame.diverges_at, "committed")]
+
+
+def with_mentioned_client(beat: Beat, focus: Focus) -> Beat:
+    """Put the request that a written caption mentions on the card, however old it is.
+
+    An author may refer to a response in any words, so the card is otherwise left as it is.
+    """
+    if not (focus.is_written and beat.after.clients):
+        return beat
+    shown = beat.after.clients[-1]
+    words = re.findall(r"\w+", beat.caption)
+    texts = _texts(focus.entries)
+    active = _active_requests(beat)
+
+    def rank(client: Client) -> tuple[bool, bool, bool]:
+        is_named = client.name in words and client.name != "client"
+        is_write = _entry_text(client) in texts and Label(shown.request).verb != "get"
+        return is_named, client.id in active, is_write
+
+    mentioned = max([shown, *reversed(focus.recent_requests())], key=rank)
+    if mentioned.id == shown.id:
+        return beat
+    if mentioned.id in active:  # the earlier frames cannot have its response yet
+        return replace(beat, after=_with_card(beat.after, mentioned))
+    return map_frames(beat, lambda frame: _with_card(frame, mentioned))
+
+
+def _with_card(frame: Frame, client: Client) -> Frame:
+    others = (other for other in frame.clients if other.id != client.id)
+    return replace(frame, clients=(*others, client), shows_client=True)
+
+
+def _active_requests(beat: Beat) -> set[int]:
+    """The requests that are sent, or get a response, in a beat."""
+    traveling = {flight.message.id for flight in beat.flights}
+    earlier = {client.id: client.status for client in beat.before.clients}
+    return {
+        client.id
+        for hop in beat.hops
+        for client in hop.after.clients
+        if earlier.get(client.id, client.status) != client.status
+        or {f"request-{client.id}", f"response-{client.id}"} & traveling
+    }
+
+
+def _texts(entries: Collection[Tile]) -> set[Label]:
+    return {Label(tile.text).without_options for tile in entries}
+
+
+def _entry_text(client: Client) -> str:
+    """The text of a request's entry: `x=1` for `put x=1`."""
+    return message_label(client.request)
+
+
+def without_clutter(beat: Beat, focus: Focus) -> Beat:
+    """Leave out the details that no caption mentions."""
+    keeps_votes = focus.is_written and "voted" in re.findall(r"\w+", beat.caption)
+    return map_frames(beat, lambda frame: _declutter(frame, focus, keeps_votes=keeps_votes))
+
+
+def _declutter(frame: Frame, focus: Focus, *, keeps_votes: bool) -> Frame:
+    """The frame without the finished commits that nothing refers to.
+
+    It has terms even without `shows_terms` if they are all that tells two leaders or logs apart.
+    """
+    meters = []
+    for meter in frame.meters:
+        is_finished_commit = meter.kind == "commit" and meter.reached
+        if not is_finished_commit or meter.id in focus.subjects:
+            meters.append(meter)
+    if len(meters) > 2:  # a view may have room for only two
+        meters = [meter for meter in meters if meter.id in focus.subjects] or meters
+    has_rivals = sum(member.role == "leader" for member in frame.members) > 1
+    shows_terms = focus.shows_terms or has_rivals or frame.diverges_at > 0
+    return replace(frame, meters=tuple(meters), shows_terms=shows_terms, keeps_votes=keeps_votes)

@@ -1,0 +1,152 @@
+"""On the map of a member, nothing moves or overlaps, and an arrow keeps out of other boxes."""
+
+from dataclasses import replace
+from functools import cache
+from itertools import combinations, pairwise
+
+import pytest
+
+from learnetcd.stepping.labels import width_in_cells
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.model.member_map.formats import LOW, TERMINAL
+from learnetcd.stepping.stage.model.member_map.places import MIN_COLUMNS, NORMAL_COLUMNS, Area
+from learnetcd.stepping.stage.model.member_map.plan import IMAGES, plan_image, plan_map
+from learnetcd.stepping.stage.model.member_map.words import DATABASE, DISK_AND_DATABASE
+from learnetcd.stepping.stage.pictures.author_notes import label_rows
+from learnetcd.stepping.stage.pictures.request_path import PARTS, RAFT, WAL
+
+LONG = "日本語/" + "key/" * 12
+RUNS = {
+    "leader": (3, "put S1 x=1"),
+    "follower": (3, "put S2 x=1"),
+    "other follower": (3, "put S3 x=1"),
+    "five": (5, "put S1 x=1; put S2 x=2"),
+    "alone": (1, "put S1 x=1; v3 get S1 x"),
+    "reads": (3, "put S1 x=1; v3 get S1 x; v3 get S2 x; get S3 x"),
+    "long keys": (3, f"put S1 {LONG}a=1; put S2 {LONG}b=2; get S1 {LONG}a"),
+    "faults": (3, "disk S1 slow 60; disk S3 slow 60; crash S2; put S1 x=1; crash S1"),
+    "overwritten": (3, "cut 1|23; put S1 x=1; elect S2; heal; run 300 ms"),
+}
+SIZES = [(TERMINAL, NORMAL_COLUMNS), (TERMINAL, 116), (LOW, MIN_COLUMNS), (LOW, 78)]
+
+
+@cache
+def boards(run):
+    size, commands = RUNS[run]
+    session = Session(new_cluster(default_setup(size).with_knobs(snapshot_entries=1)))
+    for command in ("elect S1", *commands.split("; ")):
+        session.act(command)
+        session.act("settle")
+    stage = Stage(session)
+    stage.show("member")
+    return [beat.board for beat in stage.beats()]
+
+
+def plans(board):
+    """The plan in each format, and the areas of its words."""
+    for form, columns in SIZES:
+        plan = plan_map(board, form, columns)
+        yield plan, [Area(w.x, w.y, w.x + width_in_cells(w.text) - 1, w.y) for w in plan.words]
+    for size in IMAGES:
+        plan = plan_image(board, size)
+        yield plan, [Area(w.x + 1, w.y - 6, w.x + w.width - 1, w.y + 6) for w in plan.words]
+
+
+def touch(a, b):
+    return a.left <= b.right and b.left <= a.right and a.top <= b.bottom and b.top <= a.bottom
+
+
+def segments(arrow):
+    for (x1, y1), (x2, y2) in pairwise(arrow.points):
+        assert (x1 == x2) != (y1 == y2)
+        yield Area(min(x1, x2), min(y1, y2), max(x1, x2), max(y1, y2))
+
+
+@pytest.mark.parametrize("run", RUNS)
+def test_no_word_or_tile_covers_another(run):
+    for board in boards(run):
+        for plan, words in plans(board):
+            texts = [one.text for one in (*plan.words, *plan.tiles)]
+            areas = [*words, *(tile.area for tile in plan.tiles)]
+            assert all(area.left >= 0 and area.right < plan.width for area in areas)
+            for (a, first), (b, second) in combinations(zip(areas, texts, strict=True), 2):
+                assert not touch(a, b), (first, second, plan.width)
+
+
+@pytest.mark.parametrize("run", RUNS)
+def test_an_arrow_touches_only_the_boxes_at_its_ends(run):
+    for board in boards(run):
+        rows = {tile.id: tile.row for tile in board.tiles}
+        for plan, words in plans(board):
+            for arrow, route in zip(board.arrows, plan.arrows, strict=True):
+                ends = {arrow.source, arrow.target}
+                ends |= {"member", "disk", *map(rows.get, ends)}
+                if rows[arrow.target] == WAL:  # a follower's entry arrives at its Raft
+                    ends.add(RAFT)
+                others = [one.area for one in (*plan.frames, *plan.tiles) if one.id not in ends]
+                # A terminal does not paint an arrow's first cell, which is on the client's line.
+                others += [word for word in words if word.top > 0]
+                for segment in segments(route):
+                    touched = [area for area in others if touch(segment, area)]
+                    assert not touched, (arrow.id, plan.width)
+
+
+@pytest.mark.parametrize("run", RUNS)
+def test_the_parts_keep_their_places_and_their_titles(run):
+    for same_format in zip(*map(plans, boards(run)), strict=True):
+        places = set()
+        for plan, _ in same_format:
+            places |= {(frame.id, frame.area) for frame in plan.frames if frame.id in PARTS}
+            texts = {word.text for word in plan.words}
+            assert texts >= set(PARTS)
+            assert texts & {*DATABASE, *DISK_AND_DATABASE}
+        assert len(places) == len(PARTS)
+
+
+def test_the_steps_of_a_followers_write_are_numbered_in_order():
+    texts = [tile.text for tile in plan_image(boards("follower")[-1]).tiles]
+    assert [text for text in texts if text[0].isdigit()] == [
+        "1 receive",
+        "2 forward",
+        "3 append",
+        "4 fsync",
+        "4 fsync",
+        "5 commit",
+        "6 commit",
+        "7 apply",
+        "8 respond",
+    ]
+
+
+@pytest.mark.parametrize("name", [*PARTS, "S2", "client", "a stranger"])
+def test_an_authors_label_is_shown_even_if_its_box_is_too_small(name):
+    note = "a rather long remark"
+    for plan, _ in plans(label_rows(boards("leader")[-1], ((name, note),))):
+        assert any(note in word.text for word in plan.words)
+
+
+def test_a_clients_request_and_outcome_fit_a_small_terminal():
+    for board in boards("reads"):
+        client = replace(board.rows[0], label="Bob")
+        plan = plan_map(replace(board, rows=(client, *board.rows[1:])), TERMINAL, 78)
+        assert {line.text for line in client.texts} <= {word.text for word in plan.words}
+
+
+def test_a_screen_reader_gets_the_contents():
+    assert "store: x=1" in boards("alone")[-1].description
+
+
+@pytest.mark.parametrize(("option", "is_local"), [("serializable", True), ("", False)])
+def test_only_a_local_read_is_labeled_as_one(option, is_local):
+    session = Session(new_cluster())
+    for command in ("elect S1", "put S1 x=1", "settle", f"v3 get S2 x {option}", "settle"):
+        session.act(command)
+    stage = Stage(session)
+    assert stage.view().beat.after.clients[-1].request.startswith("local") == is_local
+    for picture in ("member", "store"):
+        stage.show(picture)
+        labels = {label for beat in stage.beats() for label in beat.board.labels}
+        assert any(label.startswith("local") for label in labels) == is_local
