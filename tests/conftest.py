@@ -132,9 +132,7 @@ def name_of(item: pytest.Item) -> str:
 
 
 def is_slow(item: pytest.Item) -> bool:
-    name = name_of(item)
-    is_listed = name.startswith(tiers.QUICK) and not name.startswith(tiers.NOT_QUICK)
-    return not is_listed or is_periodic(item)
+    return not name_of(item).startswith(tiers.QUICK) or is_periodic(item)
 
 
 def is_periodic(item: pytest.Item) -> bool:
@@ -171,7 +169,7 @@ def enforce_tiers(event: str, arguments: tuple[object, ...]) -> None:
     if running_quick and event == "subprocess.Popen":
         program = Path(str(arguments[0])).name
         if program in tiers.SYSTEM_PROGRAMS:
-            raise AssertionError(f"{running_quick} runs {program}: add it to NOT_QUICK in tiers.py")
+            raise AssertionError(f"{running_quick} runs {program}: remove it from tiers.QUICK")
 
 
 sys.addaudithook(enforce_tiers)
@@ -240,8 +238,7 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
         name += "/"
     if config.option.tier == "units" and not overlaps(name, tiers.UNITS):
         return True
-    may_be_quick = overlaps(name, tiers.QUICK) and not name.startswith(tiers.NOT_QUICK)
-    if config.option.tier == "quick" and not may_be_quick:
+    if config.option.tier == "quick" and not overlaps(name, tiers.QUICK):
         return True
     return None
 

@@ -33,7 +33,7 @@ def test_a_test_marked_outside_may_use_processes_and_sockets():
 
 @pytest.mark.outside
 def test_a_quick_test_runs_no_program_from_a_system_package():
-    with pytest.raises(AssertionError, match="runs tmux: add it to NOT_QUICK"):
+    with pytest.raises(AssertionError, match="runs tmux: remove it from"):
         subprocess.run(["tmux", "-V"], check=True)
 
 
@@ -41,7 +41,6 @@ def test_a_quick_test_runs_no_program_from_a_system_package():
     "entry",
     [
         *tiers.QUICK,
-        *tiers.NOT_QUICK,
         *tiers.LONG,
         *tiers.SAMPLED,
         *tiers.SAMPLED_BY_NAME,

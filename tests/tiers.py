@@ -17,7 +17,7 @@ from zlib import crc32
 IS_LONG = bool(os.environ.get("LEARNETCD_EVERY_RUN"))
 """Whether to run every case, as `make long` does."""
 
-ETCD_UNITS = (
+UNITS = (
     "etcd/api_v2/",
     "etcd/api_v3/",
     "etcd/history/",
@@ -30,10 +30,6 @@ ETCD_UNITS = (
     "etcd/store_v2/",
     "etcd/store_v3/",
     "etcd/wire/",
-)
-
-UNITS = (
-    *ETCD_UNITS,
     "stepping/cluster/",
     "stepping/playground/",
     "stepping/prompt/",
@@ -68,83 +64,49 @@ SYSTEM_PROGRAMS = {
 """Programs that a fresh machine may lack, so a quick test must not run them."""
 
 QUICK = (
-    *ETCD_UNITS,
-    # Cheap tests of the other parts, including each view, the lessons and the lectures.
-    "book/test_manual.py",
+    # A sample of the core, which rarely changes.
     "checks/test_mutants.py::test_a_mutant_applies",
-    "cli/test_help.py",
-    "cli/test_old_command_line.py",
-    "etcd/conformance/",
-    "etcd/etcdctl/test_command_line.py",
-    "etcd/etcdctl/test_flags.py",
-    "etcd/server/http/",
-    "etcd/server/options/",
-    "lectures/test_lecture_app.py::test_a_detour_crashes",
+    "etcd/api_v2/test_cases.py",
+    "etcd/member/test_v3.py",
+    "etcd/paper/",
+    "etcd/storage/test_storage.py",
+    "etcd/store_v3/test_cases.py",
+    "stepping/simulator/test_recording.py",
+    "tiny/test_raft.py",
+    "tiny/test_wal.py",
+    # The stage and the views, which change most often.
+    "stepping/repeat/test_random_runs.py",
+    "stepping/stage/captions/",
+    "stepping/stage/focus/test_subjects.py",
+    "stepping/stage/model/test_member_map.py",
+    "stepping/stage/model/test_message_labels.py",
+    "views/controller/test_box_walk.py::test_each_press_adds",
+    "views/controller/test_menu.py",
+    "views/controller/test_pages.py",
+    "views/figures/test_exports.py",
+    "views/figures/test_whole_scene.py",
+    "views/widgets/test_stage.py",
+    # The three uses: the TUI, the course and the lectures.
+    "tui/test_actions.py",
+    "tui/test_main_uses.py::test_the_election_lecture",
+    "tui/test_main_uses.py::test_the_tui",
+    "tui/test_screen.py::test_a_commit_and_a_partition",
+    "tui/test_screen.py::test_the_manual",
+    "lessons/test_chapter_commands.py",
+    "lessons/test_lesson.py",
+    "stepping/cluster/test_manual.py",
+    "stepping/tiny_cluster/test_cluster.py::test_an_example_of_the_manual",
     "lectures/test_lecture_app.py::test_a_show_of_hands_is_explained",
     "lectures/test_presentation.py",
     "lectures/test_room",
-    "lessons/test_chapter_commands.py",
-    "lessons/test_lesson.py",
-    "lessons/test_my_etcd.py::test_broken_code_is_reported",
-    "stepping/cluster/test_cluster.py",
-    "stepping/code_view/",
-    "stepping/prompt/shell/test_pasted_lines.py",
-    "stepping/scenarios/test_language.py",
-    "stepping/scenarios/test_scenes.py",
-    "stepping/session/build_views/",
-    "stepping/simulator/",
-    "stepping/stage/captions/test_captions.py",
-    "stepping/tiny_cluster/test_cluster.py::test_an_example_of_the_manual",
+    # The project's own rules.
+    "book/test_manual.py",
+    "cli/test_help.py",
     "test_architecture.py",
-    "test_second_start.py::test_only_the_first_start_installs",
     "test_units.py",
-    "test_waiting",
-    "tiny/test_raft.py",
-    "tiny/test_server.py",
-    "tiny/test_wal.py",
-    "tui/test_actions.py",
-    "tui/test_screen.py",
-    "util/test_text.py",
-    "util/test_versions.py",
-    "util/test_yaml_files.py",
-    "views/controller/test_box_walk.py",
-    "views/controller/test_menu.py",
-    "views/controller/test_pages.py",
-    "views/controller/test_stages.py",
-    "views/data_files/",
-    "views/widgets/test_clicks.py",
-    "views/widgets/test_stage.py",
-    # The README's uses, each as a real program.
-    "checks/fault_injection/test_v3_survival.py",
-    "stepping/cluster/test_manual.py",
-    "tui/test_main_uses.py",
+    "test_waiting_rules.py",
 )
-"""Folders and files. Together with the linters, they must take about 4.5 minutes of CPU time."""
-
-NOT_QUICK = (
-    "etcd/api_v2/test_auth.py::test_parsing_any_authorization_header",
-    "etcd/conformance/test_http_cases.py",
-    "etcd/conformance/test_v3_cases.py::test_our_gateway_matches",
-    "etcd/member/test_v3_backlog.py::test_watchers_get_the_same_events_with_any_limit",
-    "etcd/peer/test_streams.py::test_stream_decoding_does_not_depend",
-    "etcd/server/http/test_streams.py",
-    "etcd/storage/bolt/test_commits.py",
-    "etcd/storage/bolt/test_power_cuts.py",
-    "etcd/storage/test_corruption.py",
-    "etcd/storage/test_crashes.py",
-    "etcd/store_v2/test_model.py",
-    "etcd/store_v2/test_snapshot_json.py",
-    "etcd/wire/test_protobuf.py",
-    "stepping/code_view/test_replay.py",
-    "stepping/simulator/disks/test_file_disk.py",
-    "stepping/simulator/histories/test_v3_linearizability.py",
-    "stepping/simulator/log_tables/test_answers.py",
-    "stepping/simulator/test_plaintext_secrets.py",
-    "stepping/simulator/test_timeline.py",
-    "stepping/simulator/test_wait_for_disk.py",
-    "tui/test_main_uses.py::test_jupyterlab",
-)
-"""The tests in those folders that are expensive, or need more than the extra `test`."""
+"""Cheap tests that need only the extra `test`. CONTRIBUTING.md gives their duration."""
 
 LONG = (
     "book/test_book.py::test_the_whole_book",
