@@ -63,7 +63,7 @@ def test_a_key_with_spaces_can_be_read_back(bridge, key):
 
     def respond(verb, words):
         def is_done(client):
-            return client["request"].startswith(verb) and client["state"] == "ok"
+            return verb in client["request"].split() and client["state"] == "ok"
 
         return step_until(on(leader["id"], verb, words), "clients", is_done)["response"]
 
