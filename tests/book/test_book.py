@@ -50,16 +50,19 @@ def test_the_whole_book_is_small_and_has_no_broken_link(tmp_path: Path):
 
 
 def test_a_recorded_run_is_what_the_widget_would_show_at_each_step():
+    def listings(page):
+        return [block["code"] for block in page["blocks"] if "code" in block]
+
     scene = chapter_by_number(3).scene("first-leader")
     script = frames.record_stage(Stage(guiding.played(scene)), has_code=True)["stage"]
     bridge = BrowserBridge(guiding.played(scene)).stage
     bridge.execute({"do": "tab", "words": "code"})
     assert len(script["beats"]) > 5
+    assert any(map(listings, script["code"]))
     for beat, code in zip(script["beats"], script["code"], strict=True):
         shown = bridge.script()
         assert shown["beats"][shown["number"] - shown["first"]] == beat
-        listings = [block["code"] for block in shown["pane"]["page"]["blocks"] if "code" in block]
-        assert listings == ([code] if code["lines"] else [])
+        assert listings(shown["pane"]["page"]) == listings(code)
         bridge.execute({"do": "next"})
 
 

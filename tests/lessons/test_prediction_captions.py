@@ -43,7 +43,7 @@ def test_a_prediction_opens_without_spoilers_and_ends_at_its_deciding_step(name)
         if last.get("is_idle") and not round_.outcome:
             idle_endings.add(number)
         if name == "9.fresh_or_old":
-            assert last["after"]["clients"][-1]["request"].startswith("get x")
+            assert last["after"]["clients"][-1]["request"].startswith(("get x", "local get x"))
     assert idle_endings == DECIDED_BY_TIME.get(name, set())
 
 

@@ -12,7 +12,7 @@ from learnetcd_lessons.terminal import messages, pages
 
 CHAPTER = chapter_by_number(1)
 (SUGGESTION,) = [part for part in CHAPTER.body() if isinstance(part, Suggestion)]
-ANSWER = "The read times out"
+ANSWER = "The second read times out"
 OUTPUT = "timed out after"
 
 

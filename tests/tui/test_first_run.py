@@ -161,7 +161,8 @@ def test_a_lesson_opens_beside_its_cluster():
 def test_the_command_line_knows_where_the_lessons_are():
     args = build_parser().parse_args(["tui"])
     assert has_no_session_options(args)
-    assert next(lesson.title for lesson in resolve_name(args.lessons)()) == "A first cluster"
+    titles = [lesson.title for lesson in resolve_name(args.lessons)()]
+    assert titles[:2] == ["etcd in one hour", "A first cluster"]
     assert not has_no_session_options(build_parser().parse_args(["tui", "--scene", "split"]))
 
 

@@ -210,7 +210,7 @@ the recipe keeps it. Exits with status 1 if the guarantee was violated.
     ),
     Command(
         name="ctl",
-        summary="a client for the v2 API, which older guides and your etcd use",
+        summary="a client for the v2 API of older guides, and for the v3 API",
         handler="learnetcd.cli.ctl:run",
         parses_own_args=True,
     ),
