@@ -25,6 +25,7 @@ from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd_lectures import lecture
 from learnetcd_lectures.rehearsal import rehearse
+from tests.lectures.helpers import rehearsed_lecture
 from tests.stored import IS_REWRITING, REWRITE
 
 OLD_QUOTE = "| S2 has won term 1, thanks to S1, S2."
@@ -47,7 +48,7 @@ SHIPPED = [Path(str(FOLDER / "first-leader.txt")), *CHAPTER_SCENES, *LECTURES]
 @pytest.mark.stored
 def test_a_shipped_file_quotes_the_trace_exactly(path):
     if path in LECTURES:
-        stale = rehearse(lecture.parse(path.stem, path.read_text(encoding="utf-8"))).stale_quotes
+        stale = rehearsed_lecture(path.stem).stale_quotes
     else:
         stale = play(load_scene(str(path))).stale_quotes
     if IS_REWRITING:
