@@ -22,13 +22,13 @@ MEMORY = ("memory: lost in a crash", "memory")
 DISK = ("disk: survives a crash", "disk")
 BOTH_SIDES = ("↑ memory (lost in a crash)  ↓ disk", "↑ memory  ↓ disk")
 DATABASE = (
-    "real etcd 3 also keeps the store in a database file",
-    "etcd 3 also keeps the store in a database file",
-    "etcd 3 also saves its store",
+    "real etcd 3 keeps the store in a database file",
+    "etcd 3 keeps the store in a database file",
+    "etcd 3 saves its store",
 )
 DISK_AND_DATABASE = (
-    "↑ memory  ↓ disk, where etcd 3 also keeps the store",
-    "↓ disk: etcd 3 also saves the store",
+    "↑ memory  ↓ disk, where etcd 3 keeps the store",
+    "↓ disk: etcd 3 saves the store",
     "↓ disk (etcd 3: +store)",
 )
 """Each in its longest form first."""
