@@ -28,7 +28,7 @@ DATABASE = (
 )
 DISK_AND_DATABASE = (
     "↑ memory  ↓ disk, where etcd 3 keeps the store",
-    "↓ disk: etcd 3 saves the store",
+    "↓ disk (etcd 3's store is here)",
     "↓ disk (etcd 3: +store)",
 )
 """Each in its longest form first."""
