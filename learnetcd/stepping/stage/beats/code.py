@@ -172,7 +172,9 @@ def code_of_beat(
     if not events:
         return NO_CODE
     step, member, event = min(events, key=rank)
-    if beat.kind == "crash" and member not in beat.focus:
+    # A single step goes on after a removed member's exit, to a message that does run code.
+    later_kinds = [one.cause.kind for one in steps if one.cause and one.number >= step.number]
+    if beat.kind == "crash" and member not in beat.focus and "crash" in later_kinds:
         return CRASHED
     if isinstance(event, storage.LogSynced):  # what the fsync allows, and not how it is reported
         return code_of_call(timeline, step.number, member, *AFTER_FSYNC)

@@ -118,7 +118,8 @@ def test_every_picture_tells_writes_apart_and_marks_its_cuts(writes, width):
     for picture in PICTURES:
         stage.show(picture)
         beat = stage.view().beat
-        lines = draw_picture(Player(stage).state(), width, 45)
+        player = Player(stage)
+        lines = draw_picture(player.state(), width, 45)
         assert max(line.width for line in lines) <= width
         terminal = in_reading_order(lines)
         svg = ElementTree.fromstring(captioned_frame(beat, WIDE))
@@ -128,7 +129,9 @@ def test_every_picture_tells_writes_apart_and_marks_its_cuts(writes, width):
             if picture != "member":  # it shows only the latest request
                 assert marks_in(drawn) == set(MARKS), drawn
         if picture == "raft":
-            assert marks_in_diagram(terminal) == set(MARKS), terminal
+            player.scrolled = 100  # the read has started a clean diagram
+            earlier = in_reading_order(draw_picture(player.state(), width, 45))
+            assert marks_in_diagram(earlier) == set(MARKS), earlier
         if beat.board:
             assert overlaps_in_image(beat.board) == []
         if picture != "member":
