@@ -18,11 +18,12 @@
 // Tasks have much code in their sentences, so they are not justified.
 #let task(head, reference, body, breakable: true) = block(
   width: 100%, spacing: 1.4em, breakable: breakable,
-  inset: (left: 11pt, y: 3pt), stroke: (left: 2pt + accent.lighten(45%)),
+  // With a vertical inset, a stub of the bar would remain below a figure that fills a page.
+  inset: (left: 11pt), stroke: (left: 2pt + accent.lighten(45%)),
   {
     set text(size: 10pt)
     set par(justify: false, spacing: 0.8em)
-    block(sticky: true, below: 0.8em, head + h(1fr) + reference)
+    block(sticky: true, inset: (top: 3pt), below: 0.8em, head + h(1fr) + reference)
     body
   },
 )
