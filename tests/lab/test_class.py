@@ -184,7 +184,8 @@ def test_a_phone_shows_the_summary(lecture: LectureApp, phones: list[Page]):
     expect(phone.get_by_role("heading", name="Leader election")).to_be_visible()
     for _ in presentation.parts:  # the first press removes the invitation
         presentation.room.on_key("next")
-    expect(phone.locator("#points li")).to_have_text(presentation.parts[-1].points)
+    points = [point.replace("**", "") for point in presentation.parts[-1].points]
+    expect(phone.locator("#points li")).to_have_text(points)
     expect(phone.locator("#stage")).to_be_hidden()
     assert phone.evaluate(CUT_OFF, "#title, #points li") == []
     save_screenshot(phone, "phone summary")

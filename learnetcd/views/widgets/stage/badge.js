@@ -24,7 +24,8 @@ export class Badge {
     const hasTargets = !label && Boolean(this.element.closest(".clickable"));
     Object.assign(this.element, { hidden: !hidesRing && !label, inert: !label && !hasTargets });
     this.element.ariaLabel = hasTargets ? "The members" : null;
-    this.element.tabIndex = label ? 0 : -1;
+    if (label) this.element.removeAttribute("tabindex");
+    else this.element.tabIndex = -1;
     if (hidesRing) patch(this.#icon, [miniature(after, hasTargets)]);
   }
 }
