@@ -33,13 +33,24 @@ def export_output(capsys: pytest.CaptureFixture[str], *args: str) -> str:
 # --- pictures -------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("picture", sorted(PICTURES.keys() - {"operations", "path"}))
-def test_every_picture_comes_as_svg_and_as_text(
-    picture: str, recording: str, capsys: pytest.CaptureFixture[str]
-):
+GRAPHS = ("causes", "roles")
+"""These need Graphviz, so their test cannot be a quick one."""
+
+
+def check_svg_and_text(capsys: pytest.CaptureFixture[str], recording: str, picture: str):
     args = (recording, "--picture", picture, "--to", "12")
     parse_svg(export_output(capsys, *args, "--format", "svg"))
     assert len(export_output(capsys, *args, "--format", "text").splitlines()) >= 4
+
+
+@pytest.mark.parametrize("picture", sorted(PICTURES.keys() - {"operations", "path", *GRAPHS}))
+def test_a_picture_comes_as_svg_and_as_text(picture, recording, capsys):
+    check_svg_and_text(capsys, recording, picture)
+
+
+@pytest.mark.parametrize("picture", GRAPHS)
+def test_a_graph_comes_as_svg_and_as_text(picture, recording, capsys):
+    check_svg_and_text(capsys, recording, picture)
 
 
 def test_the_same_run_gives_the_same_bytes(recording: str, capsys: pytest.CaptureFixture[str]):
