@@ -288,6 +288,38 @@ def test_a_slightly_slow_write_is_seen_to_be_overtaken():
     assert slow[0][1] < fast[0][1] <= fast[-1][1] < slow[-1][1]
 
 
+def test_a_request_leaves_before_the_message_that_it_crosses_arrives():
+    cluster = started()
+    cluster["S2"].configure(apply_ms=400)
+    cluster.put("x", "2")
+    cluster["S2"].get("x")
+    strokes = diagram_of(cluster).strokes
+    (question,) = (one for one in strokes if (one.arrow.kind, one.arrow.sender) == ("other", 2))
+    *_, commit = (one for one in strokes if one.arrow.content.purpose == "commit")
+    assert question.points[0][1] < commit.points[-1][1] < question.points[-1][1]
+
+
+def test_a_snapshot_leaves_beside_its_caption():
+    cluster = started(5, snapshot_entries=3, keep_entries=1)
+    cluster.partition(["S4", "S5"])
+    write(cluster, 6)
+    cluster.on(
+        events.MessageSent,
+        lambda event: event.message.drop(),
+        where=lambda event: event.kind == "InstallSnapshot" and event.receiver == "S5",
+        once=True,
+    )
+    cluster.heal()
+    cluster.run(seconds=1)
+    diagram = diagram_of(cluster)
+    extents = diagram.sheet.extents
+    top, bottom = next(ys for step, *ys in extents if step.beat.kind == "snapshot-sent")
+    (sent,) = (
+        one for one in diagram.strokes if (one.arrow.kind, one.arrow.receiver) == ("snapshot", 4)
+    )
+    assert top < sent.points[0][1] < bottom
+
+
 def test_a_read_shows_whom_it_waits_for():
     cluster = started()
     cluster["S2"].get("x")

@@ -112,6 +112,8 @@ def _network_action(step: Step, span: Span) -> Caption | None:
         case decisions.Cut() if _loses_quorum(span):
             sentence = "This partition leaves no side with a majority" + _consequence(span.after)
             return Caption(sentence, _no_quorum(span.after), label="partition")
+        case decisions.Cut() if span.after.cuts < span.before.cuts:
+            return _partial_heal(span)
         case decisions.Cut():
             leader = GroundTruth(span.after).leader
             reason = faults.PARTITION.given(membership.describe_learners(span.after, leader))
@@ -257,6 +259,17 @@ def _describe_partition(world: World) -> str:
         return compose("The link between {ends} is down.", ends=CaptionSubject(sender, receiver))
     template = "Messages from {sender} no longer reach {receiver}."
     return compose(template, sender=CaptionSubject(sender), receiver=CaptionSubject(receiver))
+
+
+def _partial_heal(span: Span) -> Caption:
+    """A cut replaces all earlier ones, so one that names fewer links heals the rest."""
+    healed = span.before.cuts - span.after.cuts
+    one, other = min(healed)
+    if healed == {(one, other), (other, one)}:
+        template = "The link between {ends} heals, but others stay down."
+        return say(template, faults.HEAL, ends=CaptionSubject(one, other), label="healed")
+    rest = _describe_partition(span.after)
+    return say("Some links heal. {rest}", faults.HEAL, rest=rest, label="healed")
 
 
 def _heal(span: Span) -> Caption:

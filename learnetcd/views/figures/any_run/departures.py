@@ -39,10 +39,16 @@ def late_messages(beats: Sequence[Beat], marks: Sequence[Mark], now: Frame) -> l
         if sent.id in reasons:
             return True
         later = (one for one in departures if one.step in meanwhile and one.id in ends)
-        if is_prompt:  # such as "take over", which explains why the next request waits
-            is_action = sent.kind == "other" and not sent.causes
-            return is_action and any(isinstance(one.sender, str) for one in later)
-        return any(ends[one.id].step in meanwhile for one in later)
+        # However prompt a snapshot is, its departure has a caption of its own.
+        if not is_prompt or sent.kind == "snapshot":
+            return any(ends[one.id].step in meanwhile for one in later)
+        if sent.kind != "other":
+            return False
+        if not sent.causes:  # such as "take over", which explains why the next request waits
+            return any(isinstance(one.sender, str) for one in later)
+        # Below the message that it has crossed, it would look like the reply.
+        opposite = (sent.receiver, sent.sender)
+        return any(one.link == opposite and one.step in meanwhile for one in ends.values())
 
     # A level arrow would cross the slanted ones of its own broadcast.
     broadcast = attrgetter("sender", "step", "kind")

@@ -39,6 +39,19 @@ def test_a_conflicting_entry_is_not_called_missing():
     assert "lack" not in captions
 
 
+@pytest.mark.parametrize(
+    ("cuts", "words"),
+    [
+        ("cut 1|2|345; cut 12|345", "link between S1 and S2 heals"),
+        ("cut 1|2|345; cut 2|1345", "Some links heal"),
+        ("cut 12|345; cut 1|2345", "A network partition separates S1"),
+    ],
+)
+def test_a_cut_is_a_heal_if_it_only_restores_links(cuts, words):
+    beat = staged(f"elect S5; settle; {cuts}", size=5).view().beat
+    assert words in beat.caption
+
+
 def test_a_split_vote_is_named_once_it_is_counted_and_has_both_tallies():
     stage = staged("crash S2; time out S1; time out S3; deliver S3>S5 vote request", size=5)
     *earlier, split, retry = next_beats(stage, 6)
