@@ -6,6 +6,8 @@ import pytest
 
 from learnetcd.etcd.tracing import TraceEvent
 from learnetcd.stepping.code_view.replay import code_of_call, names_called_or_set
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import PassTime
 from learnetcd.stepping.stage import Stage
 from learnetcd.util import compiled
@@ -38,6 +40,23 @@ def test_a_rule_appears_as_its_clauses():
         ),
     ]
     assert not any("trace(" in line.text or "granted=False" in line.text for line in view.lines)
+
+
+@pytest.mark.parametrize("picture", ["member", "store", "disk"])
+@pytest.mark.parametrize("fault", ["crash S1", "crash S2", "cut 1|23", "pause S1"])
+def test_a_fault_does_not_show_the_code_of_the_steps_before_it(picture, fault):
+    session = Session(new_cluster())
+    for command in ("elect S1", "put S1 x=1", "settle", "run 200 ms", fault):
+        session.act(command)
+    stage = Stage(session)
+    stage.show(picture)
+    assert not stage.code(stage.view().beat).lines
+
+
+def test_a_backend_commit_lists_the_servers_method():
+    stage = Stage.open("consistent-index", api="scene")
+    stage.session.act("backend commit S2")
+    assert stage.code(stage.view().beat).function == "BoltFile.commit"
 
 
 def test_a_commit_shows_the_majority_being_counted():

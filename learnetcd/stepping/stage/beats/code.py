@@ -24,7 +24,7 @@ from learnetcd.stepping.session.explain.causes import HOUSEKEEPING
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import Narration
-from learnetcd.stepping.simulator.decisions import Note
+from learnetcd.stepping.simulator.decisions import CommitBackend, Note
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world_queries import member_of
 from learnetcd.stepping.stage.captions.single_step import leading_step
@@ -81,6 +81,11 @@ COUNTING_TOPICS = ("load", "surplus")
 """A caption with one of these says whether an acknowledged entry is committed."""
 APPLY_WORK = ("result_of", "execute", "change_applied", "finish")
 
+FAULTS = ("crash", "partition", "heal", "action")
+"""Kinds of beat."""
+BACKEND_COMMIT = "learnetcd.etcd.storage.bolt.bolt_file:BoltFile.commit"
+UNTRACED_COMMIT = "A server runs this. A simulated member has no real file, so no line is marked."
+
 RECOVER = "learnetcd.etcd.member.recovery:recover"
 RECOVER_WORK = {"load": ("store_from_snapshot", "v3_store_from_snapshot"), "read": ("Raft",)}
 
@@ -120,6 +125,8 @@ def code_of_beat(
         return code
     if errors := [step.student_error for step in steps if step.student_error]:
         return replace(NO_CODE, summary=f"The error is in your own file. See {errors[0]}.")
+    if beat.board and steps and _is_fault(steps[-1], beat):
+        steps = steps[-1:]  # those before it only lacked a beat of their own in this picture
     packets = [step for step in steps if step.packet]
     if beat.kind == "lost" and packets and packets[-1].is_lost:
         return LOST
@@ -170,6 +177,9 @@ def code_of_beat(
         if event.source.startswith("learnetcd.etcd")
     ]
     if not events:
+        for step in steps:
+            if isinstance(step.decision, CommitBackend):
+                return listing(member_name(step.decision.member), BACKEND_COMMIT, UNTRACED_COMMIT)
         return NO_CODE
     step, member, event = min(events, key=rank)
     # A single step goes on after a removed member's exit, to a message that does run code.
@@ -201,6 +211,12 @@ def code_of_recovery(timeline: Timeline, *boxes: TracedStage) -> CodeView:
         return code.at_box(box.name)
     assert isinstance(box.source, TraceEvent)
     return code_of_event(timeline, box.step, box.member, box.source)
+
+
+def _is_fault(step: Step, beat: Beat) -> bool:
+    """Whether a step is the fault that a beat is about. A note only names the steps before it."""
+    is_cause = step.cause is not None and step.cause.kind == beat.kind
+    return is_cause and beat.kind in FAULTS and not isinstance(step.decision, Note)
 
 
 def _is_rejection_by_learner(event: TraceEvent) -> bool:
