@@ -241,7 +241,7 @@ def _propose(step: TinyStep) -> CodeView:
     appended = f"appends {listed(step.new_entries[-1:])}"
     notes = [
         Note("if self.role", f"{raft.name} is a {raft.role}", is_decisive=False),
-        Note("self.save(", f"{appended}, and queues it for the WAL" if is_brief else appended),
+        Note("self.save(", f"{appended}, and queues it for the WAL" if real.box else appended),
         Note("self.send(", f"to {raft.leader}"),
     ]
     if is_sent:
@@ -349,7 +349,7 @@ def _handle_append(step: TinyStep) -> CodeView:
     if not isinstance(step.body, tiny.AppendEntries):
         return _handle_snapshot(step)  # which can also advance the commit index
     if isinstance(real.event, replication.CommitLearned):
-        return _learn_commit(step, step.body)
+        return _learn_commit(step)
     arguments = f"from {step.sender}: {_describe_append(step.body)}"
     if real.has(replication.AppendNotNeeded):
         reason = f"it has already committed entry {step.raft.commit_index}"
@@ -384,11 +384,9 @@ def _handle_append(step: TinyStep) -> CodeView:
     )
 
 
-def _learn_commit(step: TinyStep, request: tiny.AppendEntries) -> CodeView:
-    old = step.real.before.raft.log.commit_index
+def _learn_commit(step: TinyStep) -> CodeView:
     new = step.raft.commit_index
-    last = request.previous_index + len(request.entries)
-    value = f"max({old}, min({request.commit_index}, {last})) is {new}"
+    value = f"rises from {step.real.before.raft.log.commit_index} to {new}"
     reason = f"{step.sender} has committed entry {new}, and {step.raft.name} has it"
     note = Note("self.commit_index =", value, [(True, reason)])
     return step.show("handle_append", note, arguments=f"from {step.sender}", only_noted=True)
@@ -441,7 +439,7 @@ def _restart(step: TinyStep) -> CodeView:
         Note("for record in saved", f"from its disk: {describe_saved(step.raft)}"),
         Note("self.load(", ""),
         Note("self.role:", "", is_decisive=False),
-        Note("self.commit_index =", is_decisive=False),
+        Note("self.commit_index =", f"back to {step.raft.commit_index}", is_decisive=False),
     )
 
 

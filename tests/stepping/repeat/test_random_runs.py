@@ -127,7 +127,7 @@ def check_values(view, member):
     for candidate in re.findall(r"votes? for S(\d)", values):
         assert raft.vote == int(candidate)
     for index in re.findall(
-        r"(?:commits entry|commits entries \d+ \w+|max\(.*\) is) (\d+)", values
+        r"(?:commits entry|(?:commits entries|rises from) \d+ \w+) (\d+)", values
     ):
         assert raft.log.commit_index == int(index)
     for peer, index in re.findall(r"S(\d): (\d+)", values):
