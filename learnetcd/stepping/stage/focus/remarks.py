@@ -1,6 +1,6 @@
 """Remarks: why the requests, the logs and the stores of the user's own run look as they do.
 
-    The request put x=3 was lost on its way to S2.
+    Unknown to its client, put x=3 was lost on its way to S2.
 
 A caption reports one event, but its consequences last. In a scene, the author's captions recall
 them. Elsewhere, the most important one gets the line below the caption.
@@ -39,7 +39,7 @@ def remark_after(beat: Beat) -> str:
 def _describe_need(frame: Frame) -> str:
     client = frame.client
     if client and (need := frame.need_of(client)) and need.remark:
-        subject = "Earlier, the request" if need.is_lost else "The request"
+        subject = "Unknown to its client," if need.is_lost else "The request"
         return f"{subject} {brief(client.request)} {need.remark}."
     return ""
 
