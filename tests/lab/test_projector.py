@@ -64,6 +64,10 @@ def test_the_code_follows_the_steps_until_a_vote(page: Page):
             page.keyboard.press("PageDown")
         expect(page.locator("#options")).to_be_visible()
         expect(code).to_be_hidden()
+        page.keyboard.press("PageDown")
+        expect(page.get_by_text("Voting is closed")).to_be_visible()
+        page.keyboard.press("c")
+        expect(code).to_contain_text("count_vote")
 
 
 def test_a_result_stays_until_the_next_screen(page: Page):

@@ -275,12 +275,15 @@ class Presenter:
 
     @property
     def _shown_edition(self) -> Edition:
-        """The code stays open from step to step, but covers an answer only on request."""
+        """The code stays open from step to step, but covers a question only on request."""
         presentation = self.presentation
-        is_answer = presentation.is_on_script and isinstance(presentation.part, AnswerPart)
-        if presentation.open_question and presentation.is_on_script:
+        if not presentation.is_on_script:
+            return self._edition
+        has_question = presentation.open_question or isinstance(presentation.part, AnswerPart)
+        is_requested = presentation.position == self._code_asked_at
+        if presentation.is_voting or (has_question and not is_requested):
             return ""
-        return "" if is_answer and presentation.position != self._code_asked_at else self._edition
+        return self._edition
 
     def publish(self) -> None:
         """Save the class, and update all pages."""
