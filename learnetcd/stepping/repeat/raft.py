@@ -30,6 +30,8 @@ from learnetcd.stepping.repeat.real_step import (
 from learnetcd.tiny import raft as tiny
 from learnetcd.util.text import join_with_and
 
+SKIPS_NO_TERMS = "does not skip whole terms"
+
 
 @dataclass(frozen=True)
 class TinyStep:
@@ -131,12 +133,13 @@ def _handle_vote_request(step: TinyStep) -> CodeView:
     (can_vote, about_vote), (up_to_date, about_log) = event.verdict.reasons()
     if can_vote != (step.raft.voted_for in ("", step.sender)):
         raise CannotRepeatError("would have another reason")
+    reply = f"yes, to {step.sender}, once it is on disk" if granted else f"no, to {step.sender}"
     return step.show(
         "handle_vote_request",
         Note("can_vote =", "", [(can_vote, about_vote)], can_vote == granted),
         Note("up_to_date =", None, [(up_to_date, about_log)], up_to_date == granted),
         Note("self.save(", f"votes for {step.sender}"),
-        Note("self.send(", f"{'yes' if granted else 'no'}, to {step.sender}", is_decisive=False),
+        Note("self.send(", reply, is_decisive=False),
         arguments=f"from {step.sender}: {step.body}",
     )
 
@@ -234,9 +237,7 @@ def _propose(step: TinyStep) -> CodeView:
     commands = raft_copy.proposals(real) or [""]
     if len(commands) > 1:
         raise CannotRepeatError("proposes one request at a time")
-    # In Inside, later boxes do the sending. And flow control may hold an entry back.
-    receivers = {name_of(each.member) for each in real.all(replication.AppendSent)}
-    is_sent = bool(receivers) and receivers == set(raft.peers) and not real.box
+    is_sent = _shows_broadcast(step)
     is_brief = raft.role == "leader" and not is_sent
     appended = f"appends {listed(step.new_entries[-1:])}"
     notes = [
@@ -248,6 +249,13 @@ def _propose(step: TinyStep) -> CodeView:
         notes.append(Note("self.broadcast_append(", f"to {join_with_and(raft.peers)}"))
         notes.append(Note("self.advance_commit(", "nothing to commit yet", is_decisive=False))
     return step.show("propose", *notes, arguments=f"command = {commands[0]!r}", only_noted=is_brief)
+
+
+def _shows_broadcast(step: TinyStep) -> bool:
+    """In Inside, later boxes do the sending. And flow control may hold a message back."""
+    appends = (each for each in step.real.sent if isinstance(each, messages.AppendEntries))
+    receivers = {name_of(each.receiver) for each in appends}
+    return bool(receivers) and receivers == set(step.raft.peers) and not step.real.box
 
 
 def _send_append(step: TinyStep) -> CodeView:
@@ -297,7 +305,7 @@ def _handle_append_reply(step: TinyStep) -> CodeView:
     moved = [each.next_index for each in real.all(replication.NextIndexMovedBack)]
     if moved != [step.raft.next_index[peer] for _ in retries]:
         if real.before.config.skip_terms:
-            raise CannotRepeatError("does not skip whole terms")
+            raise CannotRepeatError(SKIPS_NO_TERMS)
         raise differs("next index")
     return step.show(
         "handle_append_reply",
@@ -326,6 +334,7 @@ def _advance_commit(step: TinyStep) -> CodeView:
         reasons = [(is_stored, f"entry {index}: {copies}")]
         if is_stored:
             reasons.append(about_term)
+    stops_early = raft.commit_index > committed and not _shows_broadcast(step)
     indexes = ", ".join(f"{name}: {stored[name]}" for name in holders)
     return step.show(
         "advance_commit",
@@ -337,7 +346,7 @@ def _advance_commit(step: TinyStep) -> CodeView:
         Note(
             "self.commit_index =", f"commits {replication.describe_entries(committed + 1, index)}"
         ),
-        until="self.commit_index =" if real.box else "",
+        until="self.commit_index =" if stops_early else "",
     )
 
 
@@ -368,6 +377,9 @@ def _handle_append(step: TinyStep) -> CodeView:
         old = replication.describe_entries(removed.first, removed.last)
         stored = f"discards its {old}, and stores {stored}"
     is_rejected = real.has(replication.AppendRefused)
+    has_conflict = is_rejected and step.body.previous_index <= step.raft.log.last.index
+    if has_conflict and real.before.config.skip_terms:  # the reply's hint is then the whole point
+        raise CannotRepeatError(SKIPS_NO_TERMS)
     ack = f"acknowledges entry {step.body.previous_index + len(step.body.entries)}"
     return step.show(
         "handle_append",

@@ -11,6 +11,7 @@ from learnetcd.stepping.repeat import CannotRepeatError, repeat
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.stage.pictures.contents import store_contents
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller
@@ -93,6 +94,7 @@ def check_run(subjects):
         check_values(view, timeline.world_at(traced.step).member(traced.member))
         if not subject.beat.board:
             check_picture(view, subject.beat)
+            check_broadcast(view, subject.beat)
     return shown, refused
 
 
@@ -143,6 +145,13 @@ def check_picture(view, beat):
     for line in view.lines:
         if line.is_decisive and (match := re.search(r'self\.role, .* = "(\w+)"', line.text)):
             assert member.role == match[1], beat.caption
+
+
+def check_broadcast(view, beat):
+    if any(line.ran and "self.broadcast_append(" in line.text for line in view.lines):
+        messages = (each for each in beat.occurrences if isinstance(each, Transit))
+        sent = [each for each in messages if f"S{each.sender}" == view.member]
+        assert len({each.receiver for each in sent}) >= len(beat.after.members) - 1, beat.caption
 
 
 @pytest.mark.parametrize("seed", range(3))

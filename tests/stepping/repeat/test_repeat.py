@@ -56,6 +56,11 @@ def test_a_no_op_that_the_scene_lacks_is_not_marked_as_run():
     assert not line.ran
 
 
+def test_a_rejection_that_skips_a_term_shows_the_full_edition():
+    assert not first_page("log-backtracking-by-term", "mismatch").method
+    assert first_page("log-backtracking", "mismatch").method == "Raft.handle_append"
+
+
 @pytest.mark.parametrize(
     ("scene", "method"),
     [("snapshot-and-replay", "Raft.compact"), ("deleted-everywhere", "Member.apply_committed")],
