@@ -299,6 +299,29 @@ def test_a_request_leaves_before_the_message_that_it_crosses_arrives():
     assert question.points[0][1] < commit.points[-1][1] < question.points[-1][1]
 
 
+def test_a_slow_reply_leaves_before_what_happens_during_its_flight():
+    cluster = Cluster(5, seed=3)
+    cluster["S1"].configure(latency_ms=80)
+    cluster["S1"].campaign()
+    cluster.run(ms=20)
+    cluster["S5"].campaign()
+    cluster.run(ms=600)
+    diagram = diagram_of(cluster)
+    (gives_up,) = drawn(diagram, "gave-up")
+    denials = [one for one in diagram.strokes if one.arrow.kind == "crossed-ballot"]
+    starts = [one.points[0][1] for one in denials if one.arrow.receiver == 1]
+    assert starts
+    assert max(starts) < diagram.boxes[gives_up].y
+
+
+def test_a_lying_disk_only_seems_to_save():
+    cluster = started()
+    cluster["S2"].fail_disk("lying")
+    cluster.put("y", "2")
+    saves = drawn(diagram_of(cluster), "saved")
+    assert {note.party for note, words in saves.items() if "seems to save" in words} == {2}
+
+
 def test_a_snapshot_leaves_beside_its_caption():
     cluster = started(5, snapshot_entries=3, keep_entries=1)
     cluster.partition(["S4", "S5"])

@@ -202,6 +202,8 @@ class Change(NamedTuple):
     """The label for each of its indexes, if they are few and known."""
     request: int | None = None
     """The ID of the request whose entry is its object, if that is known."""
+    is_faked: bool = False
+    """Whether a lying disk has reported a save that it has not done."""
 
     @property
     def tally(self) -> str:

@@ -15,6 +15,8 @@ from learnetcd.views.figures.whole_scene.thinning import sent_in
 
 PROMPT_FLIGHT_MS = 25
 """A link is faster than this, unless the user has slowed it."""
+SIMULTANEOUS_MS = 10
+"""What happens within this time of a slow message's departure or arrival seems part of it."""
 
 
 def late_messages(beats: Sequence[Beat], marks: Sequence[Mark], now: Frame) -> list[Transit]:
@@ -25,6 +27,9 @@ def late_messages(beats: Sequence[Beat], marks: Sequence[Mark], now: Frame) -> l
     reasons = reasons_for_delay(visible, Backdrop.of(beats[0].before))
     departures = [message for message in sent_in(*beats) if message.id in drawn]
     ends = {one.id: one for one in visible if isinstance(one, Transit) and one.phase in ENDS}
+
+    noted = {mark.id for mark in marks if isinstance(mark, Note)}
+    times_ms = [one.at_ms for one in visible if one.id in noted or one.id in ends]
 
     def is_late(sent: Transit) -> bool:
         end = ends.get(sent.id)
@@ -37,6 +42,9 @@ def late_messages(beats: Sequence[Beat], marks: Sequence[Mark], now: Frame) -> l
             notes = (one for one in marks if isinstance(one, Note) and one.step in meanwhile)
             return sent.id in reasons and any(note.party == sent.sender for note in notes)
         if sent.id in reasons:
+            return True
+        during_ms = range(sent.at_ms + SIMULTANEOUS_MS, end.at_ms - SIMULTANEOUS_MS + 1)
+        if not is_prompt and any(at_ms in during_ms for at_ms in times_ms):
             return True
         later = (one for one in departures if one.step in meanwhile and one.id in ends)
         # However prompt a snapshot is, its departure has a caption of its own.

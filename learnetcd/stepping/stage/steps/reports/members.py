@@ -20,6 +20,7 @@ from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
+from learnetcd.stepping.simulator.disks.disk_faults import LYING
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.meters import voters_in
 from learnetcd.stepping.stage.model.occurrences import (
@@ -189,6 +190,7 @@ def _report_entries(
         tallies=tallies,
         entries=map(label, listed),
         request=entry_request_id(entries[named]) if named in entries else None,
+        is_faked=kind == "saved" and report.span.after.machine(member).disk_fault == LYING,
     )
 
 

@@ -39,6 +39,7 @@ class Report:
         by_lease: bool = False,
         entries: Iterable[str] = (),
         request: int | None = None,
+        is_faked: bool = False,
     ) -> None:
         """Add a change that follows from the latest occurrence, and from any further causes."""
         change = Change(
@@ -56,6 +57,7 @@ class Report:
             by_lease=by_lease,
             entries=tuple(entries),
             request=request,
+            is_faked=is_faked,
         )
         self.occurrences.append(change)
         if isinstance(party, int) and kind not in DROPS:
