@@ -322,6 +322,16 @@ def test_a_lying_disk_only_seems_to_save():
     assert {note.party for note, words in saves.items() if "seems to save" in words} == {2}
 
 
+@pytest.mark.parametrize("is_slow", [False, True])
+def test_a_vote_is_not_drawn_on_a_disk_that_is_slow(is_slow):
+    cluster = Cluster(3, seed=1)
+    if is_slow:
+        cluster["S2"].configure(fsync_ms=400)
+    cluster["S1"].campaign()
+    cluster.run(ms=100)
+    assert ("written to disk" not in diagram_of(cluster).sheet.key) == is_slow
+
+
 def test_a_snapshot_leaves_beside_its_caption():
     cluster = started(5, snapshot_entries=3, keep_entries=1)
     cluster.partition(["S4", "S5"])

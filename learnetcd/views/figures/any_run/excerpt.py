@@ -7,9 +7,11 @@ from dataclasses import replace
 from operator import attrgetter
 from typing import NamedTuple
 
+from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.table_runs import is_at_table, table_of
+from learnetcd.stepping.simulator.decisions import FailDisk, SlowDisk
 from learnetcd.stepping.stage import Beat, Stage
 from learnetcd.stepping.stage.captions.deferred_endings import defer_endings
 from learnetcd.stepping.stage.diagram.history import condensed_occurrences
@@ -33,7 +35,7 @@ class Excerpt(NamedTuple):
     steps: list[Step]
     omits_start: bool
     votes_are_saved: bool
-    """The tiny edition reports a vote before its fsync, so a crash can still undo it."""
+    """A vote is reported before its fsync, which takes steps of its own in the tiny edition."""
     stale: frozenset[str]
     """The IDs of the responses to stale reads."""
     is_played: bool = False
@@ -83,7 +85,7 @@ def excerpt_of(run: Beats, view: StageView, first: int, last: int, *, is_played:
     return Excerpt(
         _fold_and_edit(drafts, is_played=is_played),
         omits_start,
-        votes_are_saved=isinstance(run, Stage),
+        votes_are_saved=isinstance(run, Stage) and _saves_promptly(run.session),
         stale=_stale_responses(drafts),
         is_played=is_played,
     )
@@ -105,10 +107,16 @@ def excerpt_of_history(history: History, first_step: int) -> Excerpt:
         return Excerpt(
             _fold_and_edit(drafts, is_played=False),
             omits_start=first_step > opening + 1,
-            votes_are_saved=True,
+            votes_are_saved=_saves_promptly(session),
             stale=_stale_responses(drafts),
             starts_at_table=has_table,
         )
+
+
+def _saves_promptly(session: ReadableSession) -> bool:
+    """Whether no disk has been slowed or broken."""
+    decisions = session.history.timeline.decisions() if isinstance(session, Session) else ()
+    return not any(isinstance(decision, SlowDisk | FailDisk) for decision in decisions)
 
 
 def _as_draft(step: Step, *, is_played: bool) -> Draft:

@@ -19,7 +19,8 @@ from learnetcd.views.figures.whole_scene.shapes import width_of, without_symbol
 from learnetcd.views.figures.whole_scene.thinning import sent_in
 from learnetcd.views.figures.whole_scene.wording import Wording
 
-MAX_SUBJECT_LENGTH = 12
+MAX_SUBJECT_LENGTH = 10
+"""With more, the labels of two acknowledgments collide at a leader between narrow lanes."""
 NOTE_ROOM = 90
 ARROW_ROOM = 72
 """For the entries in a note and on an arrow, in points."""
