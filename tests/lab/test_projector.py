@@ -65,7 +65,7 @@ def test_the_code_follows_the_steps_until_a_vote(page: Page):
         expect(page.locator("#options")).to_be_visible()
         expect(code).to_be_hidden()
         page.keyboard.press("PageDown")
-        expect(page.get_by_text("Voting is closed")).to_be_visible()
+        expect(page.locator(".sentence > p").first).to_have_text(parts[vote + 1].caption)
         page.keyboard.press("c")
         expect(code).to_contain_text("count_vote")
 
