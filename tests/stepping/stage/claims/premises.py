@@ -63,6 +63,11 @@ def is_cut(now, sender, receiver):
     return (sender, receiver) in now.world.cuts
 
 
+@premise("link between <member> and <member> heals, but others stay down")
+def only_this_link_works(now, one, other):
+    return now.world.cuts and now.world.cuts.isdisjoint({(one, other), (other, one)})
+
+
 @premise("partition separates <members> from <members>")
 def are_separated(now, side, others):
     return all({(a, b), (b, a)} <= now.world.cuts for a in side for b in others)

@@ -119,7 +119,7 @@ CONCERNS = [
     Concern("A crashed client", "crashes", "CrashClient"),
     Concern("from a slow member", "cut off|no longer reach|works again", "CutClient HealClient"),
     Concern("across a broken link", "partition|link|no longer reach", "Cut"),
-    Concern("link works again|still down when it is due", "heals", "Heal"),
+    Concern("link works again|still down when it is due", r"heals?\b", "Heal Cut"),
     Concern("lost message|message is lost", "lost|cannot reach|Nobody resends", "Drop Deliver"),
     Concern("delay, reorder or duplicate", "delayed|duplicates", "Hold Release Duplicate"),
     Concern("keeps starting elections", "cannot win a majority", "ElectionStarted"),
