@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from learnetcd.checks.raft_lab.member import Member
-from learnetcd.checks.raft_lab.rules import PropertyError
+from learnetcd.checks.raft_lab.rules import LostRecordError, PropertyError
 from learnetcd.tiny.raft import Entry, Message, Snapshot
 
 
@@ -98,15 +98,14 @@ class Properties:
         self.check_log(member)
         lost = [entry for entry in promised.entries if not member.holds(entry)]
         if member.term < promised.term:
-            raise PropertyError(
-                "Durability",
+            raise LostRecordError(
                 f"{name} had sent a message in term {promised.term}, but restarts in term "
                 f"{member.term}.",
             )
         if lost or member.last.index < promised.snapshot.index:
             missing = describe(lost[0]) if lost else f"the entries up to {promised.snapshot.index}"
             detail = f"{name} had {missing} when it last sent a message, but not after its restart."
-            raise PropertyError("Durability", detail)
+            raise LostRecordError(detail)
 
     def check_log(self, member: Member) -> None:
         """Entries with the same index and term have the same command and the same predecessor."""

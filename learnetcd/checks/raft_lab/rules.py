@@ -204,3 +204,10 @@ class PropertyError(Exception):
     def headline(self) -> str:
         """`Log Matching is violated`, or only the title if it does not name a property."""
         return f"{self.title} is violated" if self.is_violation else self.title
+
+
+class LostRecordError(PropertyError):
+    """A member restarted without something on which it had already acted."""
+
+    def __init__(self, detail: str) -> None:
+        super().__init__("Durability", detail)

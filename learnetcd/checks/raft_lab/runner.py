@@ -31,6 +31,8 @@ class Failure:
     events: list[Event]
     goal: Goal | None
     error: PropertyError
+    original: PropertyError | None = None
+    """What the run had shown before it was shrunk."""
 
 
 def first_failure(
@@ -88,7 +90,7 @@ class Shrinker:
 
     def __init__(self, program: Program, failure: Failure) -> None:
         self.program = program
-        self.failure = failure
+        self.failure = replace(failure, original=failure.error)
         self.steps_left = SHRINK_STEPS
 
     def shrink(self) -> Failure:
