@@ -3,5 +3,6 @@
 The harness replaces only the disk and the network. It runs `learnetcd/tiny`, a student's copy of
 that folder, or a copy with a planted bug: `learnetcd check tiny`.
 
-Modules, in reading order: `editions`, `cluster`, `invariants`, `harness`, `breakpoints`.
+Modules, in reading order: `editions`, `cluster`, `invariants`, `conflicts`, `harness`,
+`breakpoints`.
 """

@@ -7,16 +7,16 @@ cluster doesn't recover and converge once the faults end.
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field
+from math import inf
 from typing import Any
 from unittest.mock import patch
 
 import trio
 
-from learnetcd.checks.jepsen_history import check_history
 from learnetcd.checks.tiny.cluster import NAMES, Cluster, Step, simulate
+from learnetcd.checks.tiny.conflicts import Call, HistoryRow, describe_conflict, find_conflict
 from learnetcd.checks.tiny.editions import Edition
 from learnetcd.checks.tiny.invariants import Invariants, ViolationError
-from learnetcd.stepping.simulator.histories.linearizability import Linearizable
 
 FAULTS = 12
 CLIENTS = 2
@@ -32,14 +32,19 @@ class Run:
 
     seed: int
     steps: list[Step] = field(default_factory=list)
-    history: list[tuple[int, str, str, tuple[str, str | None]]] = field(default_factory=list)
+    history: list[HistoryRow] = field(default_factory=list)
     """The clients' operations, in the format of `jepsen_history`."""
+    calls: dict[object, Call] = field(default_factory=dict)
+    """By their process in the history."""
     violation: str = ""
+    violated_at_s: float = inf
+    """When the last of some conflicting requests ended. They are noticed only after the run."""
 
     def summary(self, last: int = 8) -> str:
         """The violation, after the latest faults and role changes that led to it."""
         routine = ("sends", "receives", "saves", "applies", "proposes")
-        landmarks = [str(step) for step in self.steps if step.verb not in routine]
+        earlier = (step for step in self.steps if step.time_s <= self.violated_at_s)
+        landmarks = [str(step) for step in earlier if step.verb not in routine]
         return "\n".join([f"Seed {self.seed}:", *landmarks[-last:], self.violation])
 
 
@@ -146,19 +151,23 @@ async def run_client(cluster: Cluster, result: Run, number: int) -> None:
         unique_value = str(len(result.history))
         value = random.choice([None, unique_value])  # None makes it a read
         if name in cluster.members and cluster.members[name].raft.leader:
-            await call(cluster, result, name, key, value)
+            await call(cluster, result, f"client {number + 1}", name, key, value)
 
 
-async def call(cluster: Cluster, result: Run, name: str, key: str, value: str | None) -> bool:
+async def call(
+    cluster: Cluster, result: Run, client: str, name: str, key: str, value: str | None
+) -> bool:
     """Write a value, or read if there is none. Record it, and return whether it completed."""
     # Each call is a new process of the history, because one that times out never completes.
     process = len(result.history)
     action = "read" if value is None else "write"
     method = "GET" if value is None else "PUT"
     result.history.append((process, "invoke", action, (key, value)))
+    record = result.calls[process] = Call(client, name, trio.current_time())
     response = await cluster.request(name, method, key, value or "")
     if response is None:
         return False
+    record.answered_s = trio.current_time()
     seen: str | None
     if not isinstance(response, int):
         seen = response.node.value
@@ -174,8 +183,10 @@ async def check_recovery(cluster: Cluster, result: Run) -> None:
     """Without faults, the cluster must serve every key and end up with equal stores."""
     for key in KEYS:
         await _read_with_retries(cluster, result, key)
-    if check_history(result.history, keyed=True) is Linearizable.NOT_LINEARIZABLE:
-        raise ViolationError("Linearizability: a client read a stale value, or a write was lost.")
+    if conflict := find_conflict(result.history):
+        calls = (result.calls[operation.process] for operation in conflict)
+        result.violated_at_s = max(call.answered_s or call.sent_s for call in calls)
+        raise ViolationError(describe_conflict(conflict, result.calls))
     stores = [member.store for member in cluster.members.values()]
 
     def have_converged() -> bool:
@@ -199,6 +210,6 @@ async def _read_with_retries(cluster: Cluster, result: Run, key: str) -> None:
     for _ in range(READ_ATTEMPTS):
         if not await cluster.wait_until(cluster.leader):
             raise ViolationError("Liveness: no leader was elected after the faults ended.")
-        if await call(cluster, result, cluster.leader(), key, value=None):
+        if await call(cluster, result, "the last client", cluster.leader(), key, value=None):
             return
     raise ViolationError("Liveness: reads still time out after the faults ended.")

@@ -1,5 +1,6 @@
 """The seeded harness passes the tiny edition, and finds bugs that are planted in a copy."""
 
+import re
 import shutil
 
 import pytest
@@ -71,3 +72,32 @@ def test_a_raft_that_depends_on_its_member_does_not_fail_the_labs_tests(tmp_path
     tick = '"""Advance the clock by one heartbeat interval."""'
     raft = editions.load(copy_with(tmp_path, "raft.py", {tick: line})).raft
     assert check_tiny_lab.check(raft) == 0
+
+
+def test_a_raft_that_installs_any_snapshot_fails_the_labs_tests(tmp_path, capsys):
+    edits = {
+        "if snapshot.index > self.commit_index:": "if True:",
+        "if self.log.term_at(snapshot.index) != snapshot.term:": "if True:",
+    }
+    raft = editions.load(copy_with(tmp_path, "raft.py", edits)).raft
+    assert check_tiny_lab.check(raft) == 1
+    assert "Durability is violated" in capsys.readouterr().out
+
+
+def test_a_record_that_the_member_may_be_saving_is_no_finding(tmp_path, capsys):
+    raft = editions.load(
+        copy_with(tmp_path, "raft.py", {"self.unsaved.append(record)": "pass"})
+    ).raft
+    assert check_tiny_lab.check(raft) == 0
+    assert "may still be correct" in capsys.readouterr().out
+
+
+def test_a_lost_write_is_explained_by_a_few_requests(tmp_path):
+    edits = {"self.nodes = {row[0]: Node(*row) for row in rows}": "pass"}
+    edition = editions.load(copy_with(tmp_path, "store.py", edits))
+    run = harness.first_failure(edition, range(1, 20))
+    heading, *requests = run.violation.splitlines()
+    assert re.search("Linearizability: .* for /[xyz] ", heading)
+    assert 2 <= len(requests) <= 4
+    assert re.search(r'client \d writes "\d+" at \w+: OK', run.violation)
+    assert " reads at " in requests[-1]

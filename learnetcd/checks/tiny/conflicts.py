@@ -1,0 +1,70 @@
+"""Explains why a history is not linearizable, with the few requests that contradict each other.
+
+    Linearizability: no order of these requests for /x explains their responses.
+      2.104 to 2.131 s  client 1 writes "17" at S2: OK
+      2.950 to 2.977 s  client 2 writes "31" at S1: OK
+      3.412 to 3.440 s  client 1 reads at S3: "17"
+
+It starts with all requests for the key, and drops each one that the contradiction does not need.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from learnetcd.checks.jepsen_history import Operation, check_each_key, operations_of
+from learnetcd.stepping.simulator.histories.linearizability import Linearizable
+
+HistoryRow = tuple[int, str, str, tuple[str, str | None]]
+"""An event in the format of `jepsen_history`."""
+
+
+@dataclass
+class Call:
+    """What a history omits about a request: who sent it, to which member, and when."""
+
+    client: str
+    member: str
+    sent_s: float
+    answered_s: float | None = None
+
+
+def find_conflict(history: Sequence[HistoryRow]) -> list[Operation]:
+    """The fewest requests for one key that contradict each other; none if it is linearizable."""
+    operations = operations_of(history, keyed=True)
+    for key, result in check_each_key(operations).items():
+        if result.finding is Linearizable.NOT_LINEARIZABLE:
+            return _shrink([operation for operation in operations if operation.key == key])
+    return []
+
+
+def describe_conflict(conflict: Sequence[Operation], calls: dict[object, Call]) -> str:
+    """List the requests in the order of sending. `calls` has them by process."""
+    key = conflict[0].key
+    lines = [f"Linearizability: no order of these requests for {key} explains their responses."]
+    for operation in sorted(conflict, key=lambda operation: operation.called):
+        call = calls[operation.process]
+        end = "…" if call.answered_s is None else f"{call.answered_s:.3f} s"
+        lines.append(f"  {call.sent_s:.3f} to {end}  {call.client} {_describe(operation, call)}")
+    return "\n".join(lines)
+
+
+def _shrink(conflict: list[Operation]) -> list[Operation]:
+    # The reads go first. A write stays while a read returns its value, because without it, that
+    # value would seem to come from nowhere.
+    for operation in sorted(conflict, key=lambda other: (other.f != "read", -other.called)):
+        rest = [other for other in conflict if other is not operation]
+        is_read_later = operation.f == "write" and any(
+            other.value == operation.value for other in rest
+        )
+        findings = (result.finding for result in check_each_key(rest).values())
+        if not is_read_later and Linearizable.NOT_LINEARIZABLE in findings:
+            conflict = rest
+    return conflict
+
+
+def _describe(operation: Operation, call: Call) -> str:
+    value = "not found" if operation.value is None else f'"{operation.value}"'
+    if operation.f == "read":
+        return f"reads at {call.member}: {value}"
+    response = "no response" if call.answered_s is None else "OK"
+    return f"writes {value} at {call.member}: {response}"
