@@ -13,6 +13,13 @@ from textwrap import dedent
 from typing import Any
 
 from learnetcd.errors import RequestError, UserError
+from learnetcd.stepping.cluster.command_lines import (
+    SEPARATOR,
+    check_lines,
+    has_command,
+    is_scene_command,
+    split_lines,
+)
 from learnetcd.stepping.cluster.request import LIMIT_MS, Request
 from learnetcd.stepping.cluster.results import Output
 from learnetcd.stepping.cluster.runner import Runner
@@ -21,13 +28,8 @@ from learnetcd.stepping.simulator.decisions import Submit
 from learnetcd.stepping.simulator.language import conditions, limits, scene_commands
 from learnetcd.stepping.simulator.step_sizes import StepSize
 
-COMMAND_SEPARATOR = re.compile(r"[;\n]|&&|\|\|")
 NOT_UNDERSTOOD = re.compile(r"\S+: (command not found|There is no member|expected a member)|sh: ")
 """How the shell's errors about a line itself begin."""
-PUT_AT_MEMBER = r"[ \t]*(?:[\w -]+: )?(?:v[23] )?put +S\d +[^\s=]+="
-LINE = re.compile(rf"""^(?:{PUT_AT_MEMBER}(?:"[^"]*"|'[^']*'))?.*""", re.MULTILINE)
-"""A line, or several if a quoted value spans them."""
-PUT_AND_MORE = re.compile(rf"""{PUT_AT_MEMBER}(?:"[^"]*"|'[^']*'|[^;"'])*?(?:;|&&)(?P<rest>.+)""")
 
 
 def run_typed(runner: Runner, text: str) -> Request[Any] | Output | None:
@@ -36,8 +38,9 @@ def run_typed(runner: Runner, text: str) -> Request[Any] | Output | None:
         return run_scene_command(runner, text)
     request = None
     outputs = []
-    lines = LINE.findall(dedent(text).lstrip())
-    _check_puts(runner, lines)
+    lines = split_lines(dedent(text).lstrip())
+    check_lines(lines)
+    first_step = runner.world.step
     with runner.move():
         while lines:
             if _is_scene_command(runner, lines[0]):
@@ -46,68 +49,33 @@ def run_typed(runner: Runner, text: str) -> Request[Any] | Output | None:
             # These stay together, because a command such as `txn` reads the lines after it.
             shell_lines = list(takewhile(lambda line: not _is_scene_command(runner, line), lines))
             del lines[: len(shell_lines)]
-            if any(map(_has_command, shell_lines)):
-                outputs.append(_run_in_shell(runner, "\n".join(shell_lines)))
+            if any(map(has_command, shell_lines)):
+                outputs.append(_run_in_shell(runner, "\n".join(shell_lines), first_step))
     return Output("\n".join(filter(None, outputs))) if outputs else request
 
 
 def run_scene_commands(runner: Runner, text: str) -> Request[Any] | None:
     """Run one scene command for each line, and return the last request that they have sent."""
     request = None
-    lines = [line for line in LINE.findall(text) if _has_command(line)]
+    lines = [line for line in split_lines(text) if has_command(line)]
     for line in lines or [text]:  # without a command, let the parser say so
         request = run_scene_command(runner, line) or request
     return request
-
-
-def _has_command(line: str) -> bool:
-    return bool(line.strip()) and not line.lstrip().startswith("#")
-
-
-def _check_puts(runner: Runner, lines: list[str]) -> None:
-    """Refuse `put S1 x=1; crash S3`, which the shell would read as a put of the key `S1`."""
-    for number, line in enumerate(lines):
-        found = PUT_AND_MORE.match(line)
-        if found is None or _is_unfinished(lines[:number]):
-            continue
-        rest = found["rest"].strip()
-        if not _is_scene_command(runner, line):
-            scene_commands.parse(line)  # raises, and says that a command needs its own line
-        elif rest.startswith(("sleep ", "etcdctl ")) or _is_scene_command(runner, rest):
-            # This is a valid value, which a program may rely on.
-            note = f"{rest!r} is part of the value. To run it, give it a line of its own."
-            print(f"learnetcd: {note}", file=sys.stderr)
-
-
-def _is_unfinished(lines: list[str]) -> bool:
-    """Whether the next line continues a here-document, a loop or a quoted text."""
-    from learnetcd.stepping.prompt.shell import parser, syntax
-
-    try:
-        parser.parse("\n".join(lines) + "\n")
-    except syntax.ShellError as error:
-        return isinstance(error, syntax.IncompleteInputError)
-    return False
 
 
 def _is_scene_command(runner: Runner, line: str) -> bool:
     restart = re.fullmatch(r"\s*restart +S(\d)\s*", line)
     if restart and int(restart[1]) in runner.world.alive_ids:
         return False  # only the shell restarts a running member
-    try:
-        return scene_commands.try_parse(line) is not None
-    except UserError:
-        # A single command has a wrong argument, and running it will say so.
-        return not COMMAND_SEPARATOR.search(line)
+    return is_scene_command(line)
 
 
-def _run_in_shell(runner: Runner, text: str) -> Output:
-    """Like `run_at_prompt`, but undo a mistyped scene command, and raise its correction."""
-    first_step = runner.world.step
+def _run_in_shell(runner: Runner, text: str, first_step: int) -> Output:
+    """Like `run_at_prompt`, but after a mistyped scene command, rewind and raise its correction."""
     try:
         return run_at_prompt(runner, text)
     except RequestError as error:
-        if NOT_UNDERSTOOD.match(str(error)) and not COMMAND_SEPARATOR.search(text.strip()):
+        if NOT_UNDERSTOOD.match(str(error)) and not SEPARATOR.search(text.strip()):
             runner.session.seek(first_step)
             scene_commands.parse(text)
         raise

@@ -177,6 +177,40 @@ def test_act_refuses_a_command_after_a_put_at_a_member(before):
     assert (cluster.now_ms, cluster["S3"].running) == (0, True)
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "crash S3; put S1 x=1",
+        "crash S3 && Ann: put S1 x=1",
+        "crash S3; get S1 x",
+        "get S1 x; crash S3",
+        "crash S3\nput S1 x=1 ttl:never",
+        "crash S3\ncrsh S1",
+    ],
+)
+def test_act_changes_nothing_if_any_command_is_wrong(text):
+    cluster = Cluster(3)
+    with pytest.raises(UserError):
+        cluster.act(text)
+    assert cluster._runner.world.step == 0
+
+
+@pytest.mark.parametrize(
+    ("written", "value"),
+    [
+        ('{"a": 1,\n   "b": "}"}', '{"a": 1, "b": "}"}'),
+        ("[1,\n[2],\n3]", "[1, [2], 3]"),
+        ("one\nand two", "one and two"),
+        ("{", "{"),
+    ],
+)
+def test_a_scene_command_continues_inside_a_bracket_or_with_and(written, value):
+    cluster = Cluster(3)
+    cluster.act("elect S1")
+    cluster.act(f"put S1 x={written}\nsettle\ncrash S3").wait()
+    assert (cluster["S1"].store, cluster["S3"].running) == ({"x": value}, False)
+
+
 def test_a_command_in_a_value_or_a_here_document_stays_text(capsys):
     cluster = Cluster(3)
     cluster.act("elect S1\nput S1 x=1; sleep 1").wait()
