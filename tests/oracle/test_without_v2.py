@@ -65,6 +65,11 @@ def test_v2_commands_report_that_the_v2_api_is_disabled(server):
         assert "does not serve the v2 API" in result.err, line
 
 
+def test_both_clients_report_a_peer_port(server):
+    assert "peer port" in run("--endpoints", server.peer_url, "get", "b").err
+    assert "peer port" in run_program("etcdctl", "--endpoints", server.peer_url, "get", "b").err
+
+
 @pytest.mark.usefixtures("long_attach_timeout")
 def test_an_attached_session_shows_the_role_the_keys_and_each_change(server, request):
     etcdctl(server.url, "put", "a", "1")

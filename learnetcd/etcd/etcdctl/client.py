@@ -97,6 +97,7 @@ class EndpointClient:
                 self.on_response(request, response)
                 is_missing = is_v2_endpoint_missing(request, response)
                 if is_missing and self._is_etcd_without_v2(endpoint, deadline):
+                    self._reject_peer_port(endpoint)
                     raise V2ApiUnavailableError(str(endpoint))
                 return response
         raise AllEndpointsFailedError(errors)
@@ -115,6 +116,14 @@ class EndpointClient:
         except RequestError:
             return False
         return members.status == 404 and b'"etcdserver"' in version.body
+
+    def _reject_peer_port(self, endpoint: Endpoint) -> None:
+        """Raise `RequestError` if an etcd lacks an API only because this is its port for peers."""
+        if self.probe(endpoint, Request("GET", "/raft/probing")).status == 200:
+            raise RequestError(
+                f"{endpoint} is the peer port of an etcd, which only its members use. Use one of "
+                "its client URLs, which usually have the port 2379."
+            )
 
     def _deadline(self, request: Request) -> float | None:
         """Return when a request times out, or None for a watch without a limit."""

@@ -19,6 +19,8 @@ Source: etcd 3.4 etcdserver/api/rafthttp/http.go, etcdserver/api/etcdhttp/peer.g
 Differs: a message from a removed member is rejected with status 403, so that the sender learns the
 reason and stops. etcd 3.4 responds with 500.
 
+Differs: the peer port serves no clients. etcd also accepts their gRPC calls there.
+
 Left out: `/members/hashkv`, which etcd members can be configured to use to compare their v3 stores.
 """
 

@@ -144,6 +144,7 @@ class BalancingClient(EndpointClient):
         """Raise `RequestError` if this server, which has no gateway, is nevertheless an etcd."""
         version = self._fetch_version(endpoint, self.settings.total_timeout or TRUSTED_S)
         if b'"etcdserver"' in version:
+            self._reject_peer_port(endpoint)
             raise RequestError(
                 f"the etcd at {endpoint} does not serve the JSON gateway at /v3/, which this "
                 "client needs. Start it with --enable-grpc-gateway=true (etcd 3.4 or later), or "
