@@ -184,14 +184,15 @@ class RaftLog:
         last = self.last_index
         return self.entries(self.saving_index + 1, last) if self.saving_index < last else ()
 
-    def entries_to_apply(self, max_bytes: int) -> tuple[Entry, ...]:
+    def entries_to_apply(self, max_bytes: int, before: int = UNLIMITED) -> tuple[Entry, ...]:
         """Return the committed entries that can be applied now.
 
         An entry is applied only once it is durable on this member, so the store never gets ahead of
         the log that it would be rebuilt from. Nothing is applied while a snapshot is pending.
-        `max_bytes` limits the total size of the entries being applied.
+        `max_bytes` limits the total size of the entries being applied, and `before` their indexes.
         """
         high = min(self.commit_index, self.durable_index)
+        high = min(high, before - 1)
         if high <= self.applying_index or self.pending_snapshot is not None:
             return ()
         if max_bytes >= UNLIMITED:

@@ -9,7 +9,8 @@
     `Setup()`, `Config()`                  none             no                 0
 
 The columns are `CORRECTIONS`, `profile_settings` and `Setup.fidelity`. The last row cannot change,
-because recordings and scenes omit the settings that they leave at its values.
+because recordings and scenes omit the settings that they leave at its values. Only the first row
+also gets `LATER_FIXES`.
 
 `learnetcd.views.widgets.Cluster()` gets the same as `Session.open()`. With `--impl`, or with piped
 input for `--narrate`, the TUI's cluster has the corrections but no profile settings, so that its
@@ -25,6 +26,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.errors import UserError
+from learnetcd.etcd.raft.config import LATER_FIXES
 from learnetcd.stepping.simulator.setup import V3, Setup, profile_fidelity, profile_settings
 
 MAX_TIMEOUT_MS = 100_000
@@ -36,7 +38,8 @@ def default_setup(size: int = 3, *, seed: int = 1, profile: str = "paper") -> Se
     if not 1 <= size <= 7:
         raise UserError(f"A cluster must have 1 to 7 members, not {size}.")
     setup = Setup(members=tuple(range(1, size + 1)), seed=seed, profile=profile, api=V3)
-    setup = setup.with_corrections().with_knobs(empty_entry=True, **profile_settings(profile))
+    setup = setup.with_corrections().with_knobs(**LATER_FIXES)
+    setup = setup.with_knobs(empty_entry=True, **profile_settings(profile))
     return replace(setup, fidelity=profile_fidelity(profile))
 
 

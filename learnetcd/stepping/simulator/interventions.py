@@ -397,12 +397,22 @@ def _change_settings(world: World, members: tuple[int, ...], settings: str) -> N
     # Build every config first, so that an invalid setting changes nothing.
     configs = {member: with_settings(world.config(member), settings) for member in members}
     world.begin_step(world.now)
+    was_concurrent = any(world.config(member).allows_concurrent_changes for member in members)
     for member, config in configs.items():
         machine = world.writable_machine(member)
         machine.config = config
         if running := machine.member:
             # Not `config`, which may have a profile that takes effect only after a restart.
             running.config = running.raft.config = with_settings(running.config, settings)
+    if was_concurrent or any(config.allows_concurrent_changes for config in configs.values()):
+        _stop_recovering_changes(world)
+
+
+def _stop_recovering_changes(world: World) -> None:
+    """Once any leader could start concurrent changes, a second one no longer proves the first."""
+    for member in world.member_ids:
+        machine = world.writable_machine(member)
+        machine.config = replace(machine.config, recover_changes=False)
 
 
 def _switch_rule(world: World, machine: Machine, rule: str, on: bool) -> None:
@@ -411,6 +421,8 @@ def _switch_rule(world: World, machine: Machine, rule: str, on: bool) -> None:
         rules = rules.with_restored(rule)
     elif not on and rule not in rules.broken:
         rules = rules.without(rule)
+    if rule == "one-change" and rules is not machine.config.rules:
+        _stop_recovering_changes(world)
     machine.config = replace(machine.config, rules=rules)
     machine.disk.set_rules(rules)
     if machine.member is not None:
