@@ -31,7 +31,9 @@ def open_lesson(request, monkeypatch):
         lesson = Lesson(number)
         if not any("^Z" in block.text for block in terminal_blocks(lesson.chapter)):
             # No command is meant to time out.
-            monkeypatch.setattr(f"{Shell.__module__}.environment", lambda: environment() | PATIENT)
+            monkeypatch.setattr(
+                f"{Members.__module__}.environment", lambda: environment() | PATIENT
+            )
         request.addfinalizer(lesson._sessions.close)
         return lesson
 
@@ -90,9 +92,49 @@ def test_even_a_frozen_member_ends_with_a_kernel_that_cannot_clean_up(shell):
 
 
 def test_the_shell_keeps_its_variables_and_directory_and_takes_input(shell):
-    list(shell.run("name='a b'\nmkdir inner\ncd inner\nunset ETCDCTL_ENDPOINTS"))
-    *_, output = shell.run('$ echo "$name" ${PWD##*/} $ETCDCTL_ENDPOINTS $(cat)\n> typed')
-    assert output == "a b inner http://127.0.0.1:2379 typed"
+    list(shell.run("name='a b'\nmkdir inner\ncd inner\nsay() { echo \"$@\"; }; exit"))
+    *_, output = shell.run('$ say "$name" ${PWD##*/} $(cat)\n> typed')
+    assert output == "a b inner typed"
+
+
+@pytest.mark.parametrize(
+    ("cell", "expected"),
+    [
+        ("for key in a b; do\n  echo $key\ndone", "a\nb"),
+        ("$ for key in a b; do\n> echo $key\n> done", "a\nb"),
+        ("cat <<EOF\n  a\n\n# b\n> c\n$ d\nEOF", "  a\n\n# b\n> c\n$ d"),
+        ("echo 'a \\\n b'", "a \\\n b"),
+        ("$ echo a \\\n> file; cat file", "a"),
+        ("    echo a |\n    tr a b", "b"),
+        ("echo 10.0.0.1:2379 | tr : ' '", "10.0.0.1 2379"),
+        ("nonesuch", "bash: line 1: nonesuch: command not found"),
+    ],
+)
+def test_bash_gets_a_whole_command_unchanged(shell, cell, expected):
+    _, output = shell.run(cell)
+    assert output == expected
+
+
+@pytest.mark.parametrize("mistake", ["echo 'a", "for a in b; do )\necho\ndone", "cat <<EOF\na"])
+def test_a_cell_that_bash_cannot_read_runs_nothing(shell, mistake):
+    with pytest.raises(UserError, match="Nothing was run"):
+        list(shell.run(f"touch file\n{mistake}"))
+    assert not (shell.members.folder / "file").exists()
+
+
+def test_a_members_line_sees_the_variables_but_has_its_own_directory(shell):
+    cell = "DATA='my data'; mkdir inner; cd inner\nm1$ ETCD_NAME=oak etcd --data-dir \"$DATA\""
+    *_, output = shell.run(cell)
+    assert output == "(m1 is running)"
+    assert (shell.members.folder / "my data/member").is_dir()
+    assert "oak" in (shell.members.folder / "m1.log").read_text("utf-8")
+
+
+@pytest.mark.parametrize("prompt", ["$", "m1$"])
+def test_asking_for_the_version_starts_no_member(shell, prompt):
+    _, output = shell.run(f"{prompt} etcd --version")
+    assert output.startswith("learnetcd ")
+    assert not shell.members.processes
 
 
 def test_ctrl_c_ends_a_command_once_it_has_printed(shell):

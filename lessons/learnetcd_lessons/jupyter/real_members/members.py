@@ -1,11 +1,12 @@
 """The real members of a terminal session: m1, m2 and so on, in a temporary folder.
 
-Free ports stand in for the chapters' 2379, 2380 and so on. Several notebooks can therefore run at
-once, and a chapter's commands never reach another etcd on this machine.
+Spare ports stand in for the chapters' 2379, 2380 and so on, as `launchers` describes. Several
+notebooks can therefore run at once, beside another etcd on this machine.
 """
 
 from __future__ import annotations
 
+import os
 import re
 import signal
 import subprocess
@@ -23,10 +24,12 @@ from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd_lessons.checks.server_requests import fetch, post_v3
 from learnetcd_lessons.checks.server_state import last_log_line
 from learnetcd_lessons.checks.servers import environment, stop_process
+from learnetcd_lessons.jupyter.real_members.launchers import Start, write_launchers
 
 PORTS = range(2379, 2397)
 """A client port and a peer port for each of m1 to m9."""
-PORT = re.compile(r"(?<=:)\d+\b")
+OLD_CLIENT_PORT = 4001
+"""A client of the v2 API tries this port too."""
 KEYS = ("^C", "^\\", "^Z", "fg")
 START_TIMEOUT_S = 120
 RECOVERY_TIMEOUT_S = 15
@@ -52,9 +55,12 @@ class Members:
         self._names: dict[str, str] = {}
         """The founders' names, by their hexadecimal IDs."""
         self._reported_lines: dict[str, int] = {}
-        self._ports = dict(zip(map(str, PORTS), map(str, free_ports(len(PORTS))), strict=True))
+        printed_ports = [*PORTS, OLD_CLIENT_PORT]
+        self._ports = dict(zip(printed_ports, free_ports(len(printed_ports)), strict=True))
         folder = TemporaryFolder()
         self.folder = folder.path
+        self.launcher_directory = self.folder / ".bin"
+        self.launchers = write_launchers(self.launcher_directory, self._ports)
         self._watchdog = subprocess.Popen(
             ["bash", "-c", WATCHDOG], stdin=subprocess.PIPE, bufsize=0, process_group=0
         )
@@ -63,7 +69,7 @@ class Members:
     def start_all(self) -> None:
         """Start the founding members, and make m1 the leader, as the chapters assume."""
         for name in self.founders:
-            self._spawn(name, ())
+            self._spawn(name, Start((), self.environment(), self.folder))
         if not _wait_until(self._make_m1_lead, START_TIMEOUT_S):
             raise UserError(
                 f"The members did not start in {START_TIMEOUT_S} s. Run the cell again."
@@ -71,7 +77,15 @@ class Members:
         for name in self.founders:
             member_id = int(self._status(name)["header"]["member_id"])
             self._names[f"{member_id:x}"] = name
-        list(self.election_news())  # the first election is not part of the session
+        list(self.election_lines())  # the first election is not part of the session
+
+    def environment(self) -> dict[str, str]:
+        """Return the variables with which a program finds the launchers, and the spare ports."""
+        variables = environment()
+        for name in ("PATH", "PYTHONPATH"):
+            paths = [str(self.launcher_directory), variables.get(name, "")]
+            variables[name] = os.pathsep.join(filter(None, paths))
+        return variables
 
     def keep_alive(self) -> bool:
         """Postpone the idle timeout. Return False if it is too late."""
@@ -83,11 +97,11 @@ class Members:
 
     # -- what a reader does in a member's terminal ------------------------------------------------
 
-    def start(self, name: str, flags: Sequence[str]) -> str:
+    def start(self, name: str, start: Start) -> str:
         """Start a member, and say what came of it."""
         if self._is_alive(name):
             return f"({name} is already running. To stop it: {name}$ ^C)"
-        self._spawn(name, flags)
+        self._spawn(name, start)
         _wait_until(lambda: not self._is_alive(name) or self._is_listening(name), START_TIMEOUT_S)
         self._wait_for_recovery()
         if self._is_alive(name):
@@ -97,7 +111,7 @@ class Members:
     def press(self, name: str, key: str) -> str:
         """Stop, kill, freeze or resume a member with one of `KEYS`, and say which it was."""
         if not self._is_alive(name):
-            return f"({name} is not running. To start it: {name}$ learnetcd serve)"
+            return f"({name} is not running. To start it: {name}$ etcd)"
         process = self.processes[name]
         self._frozen.discard(name)
         if key == "^Z":
@@ -117,7 +131,7 @@ class Members:
         self._wait_for_recovery()
         return f"({name} {outcome})"
 
-    def election_news(self) -> Iterator[str]:
+    def election_lines(self) -> Iterator[str]:
         """Yield what the members of a cluster have logged about elections since the last call."""
         if len(self.founders) == 1:
             return
@@ -130,53 +144,43 @@ class Members:
                 yield f"    {name}'s server log: {named}"
             self._reported_lines[name] = len(lines)
 
-    # -- addresses --------------------------------------------------------------------------------
-
-    def with_real_ports(self, text: str) -> str:
-        """Replace the chapters' ports by those on which the members listen."""
-        return PORT.sub(lambda port: self._ports.get(port[0], port[0]), text)
-
-    def with_documented_ports(self, text: str) -> str:
-        """The inverse of `with_real_ports`."""
-        documented = {real: port for port, real in self._ports.items()}
-        return PORT.sub(lambda port: documented.get(port[0], port[0]), text)
-
-    def client_url(self, name: str) -> str:
-        """The URL at which a member really listens for clients."""
-        return self.with_real_ports(localhost_url(_client_port(name)))
-
-    def _peer_url(self, name: str) -> str:
-        return self.with_real_ports(localhost_url(_client_port(name) + 1))
-
     # -- processes --------------------------------------------------------------------------------
 
-    def _spawn(self, name: str, typed_flags: Sequence[str]) -> None:
+    def _spawn(self, name: str, start: Start) -> None:
+        defaults = [
+            f"--{flag}={value}"
+            for flag, value in self._default_settings(name).items()
+            if not start.environment.get(_variable_of(flag))  # etcd rejects both together
+        ]
         with self._log_path(name).open("ab") as log:
             self.processes[name] = subprocess.Popen(
-                [*LEARNETCD_SERVE, *self._default_flags(name), *typed_flags],
-                cwd=self.folder,
-                env=environment(),
+                [*LEARNETCD_SERVE, *defaults, *start.flags],
+                cwd=start.directory,
+                env=start.environment,
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
                 process_group=self._watchdog.pid,
             )
 
-    def _default_flags(self, name: str) -> list[str]:
-        flags = [
-            f"--listen-client-urls={self.client_url(name)}",
-            f"--advertise-client-urls={self.client_url(name)}",
-            f"--listen-peer-urls={self._peer_url(name)}",
-        ]
+    def _default_settings(self, name: str) -> dict[str, str]:
+        settings = {
+            "listen-client-urls": localhost_url(_client_port(name)),
+            "advertise-client-urls": localhost_url(_client_port(name)),
+            "listen-peer-urls": _peer_url(name),
+        }
         if self.founders == [name]:  # its well-known ID comes from the default peer URL
-            return flags
-        peers = ",".join(f"{founder}={self._peer_url(founder)}" for founder in self.founders)
-        return [
-            *flags,
-            f"--name={name}",
-            f"--initial-advertise-peer-urls={self._peer_url(name)}",
-            f"--initial-cluster={peers}",
-        ]
+            return settings
+        peers = ",".join(f"{founder}={_peer_url(founder)}" for founder in self.founders)
+        return settings | {
+            "name": name,
+            "initial-advertise-peer-urls": _peer_url(name),
+            "initial-cluster": peers,
+        }
+
+    def _spare_url(self, name: str) -> str:
+        """The URL at which this process, which has no launcher, reaches a member."""
+        return localhost_url(self._ports[_client_port(name)])
 
     def _log_path(self, name: str) -> Path:
         return self.folder / f"{name}.log"
@@ -186,22 +190,22 @@ class Members:
 
     def _is_listening(self, name: str) -> bool:
         with suppress(TimeoutError):  # without a quorum, it accepts a request but does not respond
-            fetch(f"{self.client_url(name)}/version", timeout_s=1)
+            fetch(f"{self._spare_url(name)}/version", timeout_s=1)
         return True
 
     def _status(self, name: str) -> dict[str, Any]:
-        return post_v3(self.client_url(name), "maintenance/status")
+        return post_v3(self._spare_url(name), "maintenance/status")
 
     def _make_m1_lead(self) -> bool:
         for name in self.founders:
             if not self._is_alive(name):
                 raise UserError(f"{name} could not start: {last_log_line(self._log_path(name))}")
-            if "not_decided" in fetch(f"{self.client_url(name)}/version"):
+            if "not_decided" in fetch(f"{self._spare_url(name)}/version"):
                 return False  # the cluster's version is an entry, which the chapters' indexes count
         leader = self._agreed_leader(self.founders)
         if leader and leader != "m1":
             target = self._status("m1")["header"]["member_id"]
-            post_v3(self.client_url(leader), "maintenance/transfer-leadership", targetID=target)
+            post_v3(self._spare_url(leader), "maintenance/transfer-leadership", targetID=target)
         return leader == "m1"
 
     def _wait_for_recovery(self) -> None:
@@ -227,6 +231,14 @@ class Members:
 def _client_port(name: str) -> int:
     number = int(name.removeprefix("m"))
     return PORTS[2 * (number - 1)]
+
+
+def _peer_url(name: str) -> str:
+    return localhost_url(_client_port(name) + 1)
+
+
+def _variable_of(flag: str) -> str:
+    return f"ETCD_{flag.upper().replace('-', '_')}"
 
 
 def _wait_until(condition: Callable[[], bool], timeout_s: float) -> bool:

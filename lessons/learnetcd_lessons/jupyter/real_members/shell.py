@@ -1,10 +1,7 @@
-r"""Run the lines of a terminal session, each to its end, next to real members.
+"""Run a cell's commands in bash, each to its end, next to real members.
 
-    $ etcdctl put x 1        a command for bash; the `$` is optional
-    > put x 1                a line of input for that command
-    $ ^C                     ends that command, such as a watch, soon after its first output
-    m1$ ^\                   a key in a member's terminal: ^C, ^\, ^Z or fg
-    m1$ learnetcd serve      starts that member again
+Each command gets a new bash, which loads the variables and functions that the last one saved. All
+terminals share those, but a member's terminal has a working directory of its own.
 
 Left out: commands that keep running beside later ones. The simulated prompt has those.
 """
@@ -15,50 +12,47 @@ import os
 import re
 import shlex
 from collections.abc import Iterator
-from itertools import pairwise, takewhile
 
 from learnetcd.errors import UserError
 from learnetcd.student_code.subprocess_run import run_isolated
 from learnetcd.util.transcript_format import (
-    COMMAND,
-    MEMBER_TERMINAL,
+    INPUT,
     OWN_TERMINAL,
-    Step,
     match_output,
     parse_steps,
     with_real_ids,
 )
-from learnetcd_lessons.checks.servers import environment
-from learnetcd_lessons.jupyter.programs import write_launchers
+from learnetcd_lessons.jupyter.real_members.cell_commands import Command, parse_cell
+from learnetcd_lessons.jupyter.real_members.launchers import START_FILE_VARIABLE, take_start
 from learnetcd_lessons.jupyter.real_members.members import KEYS, Members
 
 COMMAND_TIMEOUT_S = 30
 MAX_OUTPUT_CHARS = 20_000
-STARTS_MEMBER = re.compile(r"(?:etcd|learnetcd serve|learnetcd cluster(?: --member m\d)?)( .*|$)")
-SCRIPT = """\
+STARTS_MEMBER = re.compile(r"(etcd|learnetcd serve|learnetcd cluster)(\s|$)")
+ASKS_FOR_TEXT = re.compile(r"\s--?(h|help|version)\b")
+SETUP = """\
+_state={state}
+_directory=$_state/$1.directory
+source "$_state/variables"
+[[ -f $_directory ]] && source "$_directory"
+# Even after a change to PATH, the launchers' names must not find the machine's own programs.
+[[ $PATH == {launchers}:* ]] || PATH={launchers}:$PATH
+{functions}
+_save() {{
+    unset {start_file_variable}
+    {{ export -p; declare -f; }} > "$_state/variables"
+    printf 'cd %q' "$PWD" > "$_directory"
+}}
+trap '_save 2> /dev/null' EXIT
 set -a
-source "$1"
-default_endpoint=$2
-: "${ETCDCTL_ENDPOINTS:=$default_endpoint}"
-learnetcd() (
-    # etcdctl warns if it gets both the flag and the variable.
-    if [[ $* == *--endpoints* && $ETCDCTL_ENDPOINTS == "$default_endpoint" ]]; then
-        unset ETCDCTL_ENDPOINTS
-    fi
-    command learnetcd "$@"
-)
-etcdctl() { learnetcd etcdctl "$@"; }
-eval "$3"
-{ export -p; printf 'cd %q\\n' "$PWD"; } > "$1"
 """
-"""Runs the command $3 with the default endpoint $2. The file $1 keeps the shell's state."""
+"""Loads the state of the terminal $1, and saves it when the shell exits."""
 UNTIL_INTERRUPTED = """\
-printed=$(mktemp)
-eval {command} > "$printed" 2>&1 &
-until [[ -s $printed || $SECONDS -ge 20 ]]; do sleep 0.2; done
+eval {command} > {file} 2>&1 &
+until [[ -s {file} || $SECONDS -ge 20 ]]; do sleep 0.2; done
 sleep 1
-cat "$printed"
-rm "$printed"
+cat {file}
+rm {file}
 """
 """Waits for a command's output, however slow the machine is. The command ends with the shell."""
 
@@ -70,61 +64,61 @@ class Shell:
         self.members = members
         self.ids: dict[str, str] = {}
         """The real ID for each one in the chapter's text."""
-        self._state_file = members.folder / ".shell"
-        self._state_file.touch()
-        launchers = members.folder / ".bin"
-        write_launchers(launchers)
-        path = os.pathsep.join([str(launchers), *os.get_exec_path()])
-        self._environment = environment() | {"PATH": path}
+        self._state = members.folder / ".shell"
+        self._state.mkdir()
+        (self._state / "variables").touch()
+        setup = SETUP.format(
+            state=shlex.quote(str(self._state)),
+            launchers=shlex.quote(str(members.launcher_directory)),
+            functions="\n".join(
+                f'{path.name}() {{ {shlex.quote(str(path))} "$@"; }}' for path in members.launchers
+            ),
+            start_file_variable=START_FILE_VARIABLE,
+        )
+        (self._state / "setup").write_bytes(os.fsencode(setup))
 
-    def run(self, commands: str, transcript: str = "") -> Iterator[str]:
-        """Yield each line, and then its output. The chapter's `transcript` has the IDs to match."""
-        steps = _parse(commands)
-        interrupted = {
-            index for index, pair in enumerate(pairwise(steps)) if _is_interrupted(*pair)
-        }
-        for index, step in enumerate(steps):
-            if step.kind != "command":
-                continue
+    def run(self, text: str, transcript: str = "") -> Iterator[str]:
+        """Yield each command, and then its output. The chapter's `transcript` has IDs to match."""
+        commands = parse_cell(text)
+        for command in commands:
+            _check_terminal(command)
+        for command in commands:
             self.members.keep_alive()
-            inputs = list(takewhile(lambda later: later.kind == "input", steps[index + 1 :]))
-            command = with_real_ids(step.text, self.ids)
-            prompt = "$" if step.terminal == OWN_TERMINAL else f"{step.terminal}$"
-            yield f"{prompt} {command}"
-            yield from (line.line for line in inputs)
-            if index - 1 in interrupted:
-                continue  # this is the ^C
-            if index in interrupted:
-                command = UNTIL_INTERRUPTED.format(command=shlex.quote(command))
-            output = self._execute(step.terminal, self.members.with_real_ports(command), inputs)
-            output = self.members.with_documented_ports(output).rstrip()
-            self._learn_ids(step, output, transcript)
+            typed = with_real_ids(command.text, self.ids)
+            yield f"{command.prompt} {typed}"
+            yield from (INPUT + line for line in command.inputs)
+            output = self._execute(command, typed).rstrip()
+            self._learn_ids(command, output, transcript)
             if output:
                 yield output
-            yield from self.members.election_news()
+            yield from self.members.election_lines()
+            if command.is_interrupted:
+                yield f"{command.prompt} ^C"
 
-    def _execute(self, terminal: str, command: str, inputs: list[Step]) -> str:
-        start = STARTS_MEMBER.match(command)
-        if not start and command not in KEYS:
-            return self._run_in_bash(command, "".join(f"{line.text}\n" for line in inputs))
-        if not MEMBER_TERMINAL.fullmatch(terminal):
-            raise UserError(f"This line needs a member's terminal, as in: m1$ {command}")
-        if not start:
-            return self.members.press(terminal, command)
-        try:
-            flags = shlex.split(start[1])
-        except ValueError as error:
-            raise UserError(f"Cannot read the flags of {terminal}: {error}.") from None
-        return self.members.start(terminal, flags)
+    def _execute(self, command: Command, typed: str) -> str:
+        if typed in KEYS:
+            return self.members.press(command.terminal, typed)
+        if command.is_interrupted:
+            file = shlex.quote(str(self._state / "printed"))
+            typed = UNTIL_INTERRUPTED.format(command=shlex.quote(typed), file=file)
+        output = self._run_in_bash(command, typed)
+        if start := take_start(self._state / "start"):
+            output += self.members.start(command.terminal, start)
+        return output
 
-    def _run_in_bash(self, command: str, stdin: str) -> str:
-        arguments = [str(self._state_file), self.members.client_url("m1"), command]
+    def _run_in_bash(self, command: Command, typed: str) -> str:
+        environment = self.members.environment()
+        terminal = OWN_TERMINAL
+        if command.is_for_member:
+            environment[START_FILE_VARIABLE] = str(self._state / "start")
+            terminal = command.terminal
+        # The command shares the first line, so that bash's errors have its own line numbers.
+        # It is passed in UTF-8 whatever the locale, which may lack some of its characters.
+        script = f"source {shlex.quote(str(self._state / 'setup'))} {terminal}; "
+        script += os.fsdecode(typed.encode())
+        stdin = "".join(f"{line}\n" for line in command.inputs).encode()
         result = run_isolated(
-            ["bash", "-c", SCRIPT, "bash", *arguments],
-            COMMAND_TIMEOUT_S,
-            self.members.folder,
-            self._environment,
-            stdin.encode(),
+            ["bash", "-c", script], COMMAND_TIMEOUT_S, self.members.folder, environment, stdin
         )
         output = result.printed
         if len(output) > MAX_OUTPUT_CHARS:
@@ -133,25 +127,15 @@ class Shell:
             output += f"(Stopped after {COMMAND_TIMEOUT_S} s: a cell runs one command at a time.)"
         return output
 
-    def _learn_ids(self, step: Step, output: str, transcript: str) -> None:
+    def _learn_ids(self, command: Command, output: str, transcript: str) -> None:
         for documented in parse_steps(transcript):
-            if documented.text == step.text:
+            if documented.text.split() == command.text.replace("\\\n", "").split():
                 expected = documented.output.get(documented.terminal, [])
-                self.ids |= match_output(expected, output, self.ids, step.text) or {}
+                self.ids |= match_output(expected, output, self.ids, documented.text) or {}
 
 
-def _is_interrupted(step: Step, following: Step) -> bool:
-    """Whether a step is a client's command, and the next one is Ctrl+C in its terminal."""
-    if MEMBER_TERMINAL.fullmatch(step.terminal) or STARTS_MEMBER.match(step.text):
-        return False
-    return following.terminal == step.terminal and following.text == "^C"
-
-
-def _parse(commands: str) -> list[Step]:
-    """Split a cell's text into steps. Unlike in a transcript, a bare line is a command."""
-    unwrapped = re.sub(r" +\\\n *", " ", commands)
-    lines = []
-    for line in filter(None, map(str.strip, unwrapped.splitlines())):
-        has_prompt = COMMAND.match(line) or line.startswith((">", "#"))
-        lines.append(line if has_prompt else f"$ {line}")
-    return parse_steps("\n".join(lines))
+def _check_terminal(command: Command) -> None:
+    """Reject a member's command in the reader's terminal, which it would block."""
+    starts_member = STARTS_MEMBER.match(command.text) and not ASKS_FOR_TEXT.search(command.text)
+    if (starts_member or command.text in KEYS) and not command.is_for_member:
+        raise UserError(f"This line needs a member's terminal, as in: m1$ {command.text}")
