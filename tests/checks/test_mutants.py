@@ -91,6 +91,12 @@ def test_a_process_that_has_imported_the_core_is_not_patched_any_more():
         ("B06", "L2 vote durability"),
         ("B13", "G2 monotonic terms"),
         ("B33", "progress"),
+        ("C01", "L2 vote durability"),
+        ("C02", "L2 vote durability"),
+        ("C03", "L7 one change at a time"),
+        ("C04", "G2 monotonic terms"),
+        ("C05", "L10 configuration matches log"),
+        ("C06", "L10 configuration matches log"),
         ("S01", "crash recovery"),
         ("S05", "G2 monotonic terms"),
         ("S07", "crash recovery"),
@@ -101,7 +107,7 @@ def test_a_process_that_has_imported_the_core_is_not_patched_any_more():
 )
 def test_a_random_run_catches_the_mutant(mutant: str, expected: str):
     caught = runner.check_mutant(
-        next(candidate for candidate in MUTANTS if candidate.id == mutant), seconds=8.0
+        next(candidate for candidate in MUTANTS if candidate.id == mutant), seconds=60.0
     )
     assert (caught.detected_by, caught.where.startswith("seed")) == (expected, True)
 

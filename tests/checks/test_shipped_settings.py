@@ -9,7 +9,7 @@ from learnetcd.checks.model.model_checker import Search
 from learnetcd.checks.model.moves import Bounds
 from learnetcd.checks.model.start_states import server_start_states
 from learnetcd.checks.random_runs.swarm import run
-from learnetcd.checks.random_runs.swarm_plans import add_shipped_settings, draw_plan
+from learnetcd.checks.random_runs.swarm_plans import SHIPPED, add_shipped_settings, draw_plan
 from learnetcd.etcd.raft.config import SERVER_SETTINGS
 from learnetcd.etcd.server.options.raft_config import build_raft_config
 from learnetcd.etcd.server.options.settings import Settings
@@ -56,3 +56,11 @@ def test_the_model_checker_tells_a_sound_server_from_a_broken_one(broken):
     search = Search(depth=5)
     list(search.rounds([start], Bounds(writes=1, crashes=0), seed=1))
     assert bool(search.counterexample) == bool(broken)
+
+
+@pytest.mark.parametrize("seed", [3, 19, 44, 50])
+def test_correct_code_survives_reboots(seed):
+    """With `crash_mutants` C03 or C04, each of these runs fails."""
+    plan = draw_plan(seed, SHIPPED)
+    assert "reboots" in plan.features
+    assert run(plan).finding is None

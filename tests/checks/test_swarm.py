@@ -62,7 +62,7 @@ def test_seeds_vary_the_faults_sizes_and_profiles():
 @pytest.mark.parametrize("hint", HINTS)
 def test_hint_selects_the_disk_kind_or_a_feature_of_the_plan(hint: str):
     plan = draw_plan(3, hint)
-    assert hint in ("any", plan.disks) or hint in plan.features
+    assert hint in ("any", "shipped", plan.disks) or hint in plan.features
 
 
 def test_some_runs_use_file_disks_and_torn_writes():

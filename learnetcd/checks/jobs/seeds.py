@@ -17,7 +17,7 @@ from learnetcd.checks.jobs.pool import Report
 from learnetcd.checks.jobs.runner import RANDOM_WALK, SPREAD
 from learnetcd.checks.jobs.searches import search
 from learnetcd.checks.random_runs.swarm import run
-from learnetcd.checks.random_runs.swarm_plans import add_shipped_settings, draw_plan
+from learnetcd.checks.random_runs.swarm_plans import SHIPPED, draw_plan
 from learnetcd.stepping.simulator.setup import FILES
 from learnetcd.stepping.simulator.share import make_share_code
 from learnetcd.student_code.file import StudentCode
@@ -25,9 +25,7 @@ from learnetcd.student_code.file import StudentCode
 
 def run_swarm_seed(seed: int, student_code: StudentCode | None = None, hint: str = "") -> Report:
     """One random run. Only a search for a mutant gives a hint."""
-    plan = draw_plan(seed, hint or "any")
-    if student_code is None and not hint:
-        add_shipped_settings(plan)
+    plan = draw_plan(seed, hint or (SHIPPED if student_code is None else "any"))
     plan.student_code = student_code
     result = run(plan)
     report: Report = {

@@ -37,6 +37,7 @@ from learnetcd.stepping.simulator.decisions import (
     FireTimer,
     Restart,
     SetWallClock,
+    StartMember,
     Submit,
     Sync,
 )
@@ -49,6 +50,9 @@ HOUR_MS = 3_600_000
 
 TEARS = 4
 """How many of the many possible outcomes of a torn write are tried."""
+
+MAX_ADDED = 2
+"""How many members can be added. Two changes are enough for disjoint majorities."""
 
 LONG_VALUE_LENGTH = 2_000
 """The length of a value that spans several disk sectors."""
@@ -66,7 +70,7 @@ class Bounds:
     crashes: int = 1
     reads: int = 0
     changes: int = 0
-    """Member removals."""
+    """Additions and removals of members."""
     heartbeats: int = 0
     duplicates: int = 0
     losses: int = 0
@@ -119,12 +123,17 @@ def moves(world: World, bounds: Bounds) -> list[Decision]:
 
 def progress_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
     """Moves for in-flight messages and the members' running tasks."""
+    starting: set[int] = set()
     for member in world.alive_ids:
         machine = world.machine(member)
         if machine.sync is not None:
             yield Sync(member)
         if machine.apply is not None:
             yield ApplyCommitted(member)
+        for added in world.member(member).raft.configuration.voters:
+            if added not in world.member_ids and added not in starting:
+                starting.add(added)
+                yield StartMember(added)
     for sender, receiver, number, copy in oldest_packets(world):
         yield Deliver(sender, receiver, number, copy)
         if bounds.losses:
@@ -160,9 +169,8 @@ def request_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
             read = KeyRequest(Method.GET, "/x", read=ReadKind.INDEX)
             yield Submit(member, next_id, read)
         if bounds.changes:
-            for other in raft.configuration.voters:
-                if other != member:
-                    yield Submit(member, next_id, remove_member_request(other))
+            for change in possible_changes(world, member):
+                yield Submit(member, next_id, MembershipRequest(ConfigChange((change,))))
         if bounds.heartbeats:
             yield FireTimer(member)
 
@@ -176,9 +184,15 @@ def write_request(world: World, bounds: Bounds) -> Request:
     return KeyRequest(Method.PUT, "/x", value, ttl=ttl)
 
 
-def remove_member_request(member: int) -> Request:
-    """A membership change that removes a member."""
-    return MembershipRequest(ConfigChange((Change(ChangeKind.REMOVE, member),)))
+def possible_changes(world: World, leader: int) -> Iterator[Change]:
+    """The removal of each other voter, and the addition of a new one."""
+    voters = world.member(leader).raft.configuration.voters
+    for voter in voters:
+        if voter != leader:
+            yield Change(ChangeKind.REMOVE, voter)
+    new = max(*voters, *world.member_ids) + 1
+    if new <= max(world.setup.members) + MAX_ADDED:
+        yield Change(ChangeKind.ADD_VOTER, new)
 
 
 def fault_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
@@ -191,7 +205,9 @@ def fault_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
         if bounds.elections and raft.promotable and not isinstance(raft.role, Leader):
             yield Campaign(member)
         if bounds.crashes:
-            yield Crash(member)
+            disk = world.disk(member)
+            # A crash keeps any prefix of the unsynced records.
+            yield from (Crash(member, kept) for kept in range(disk.written - disk.synced + 1))
             if world.setup.disks == FILES:
                 yield from (Crash(member, torn=torn) for torn in range(1, TEARS + 1))
         if bounds.clocks:

@@ -1,6 +1,7 @@
 """The complete list of mutants.
 
     B01 to B42    consensus                                       `raft_mutants`
+    C01 to C06    acting on what a crash can undo                 `crash_mutants`
     S01 to S10    the disk                                        `disk_mutants`
     S11 to S33    the store and client responses                  `store_mutants`, `server_mutants`
     A01 to A10    accounts                                        `access_mutants`
@@ -14,6 +15,7 @@
 from __future__ import annotations
 
 from learnetcd.checks.mutation.access_mutants import ACCESS_MUTANTS
+from learnetcd.checks.mutation.crash_mutants import CRASH_MUTANTS
 from learnetcd.checks.mutation.disk_mutants import DISK_MUTANTS
 from learnetcd.checks.mutation.etcd_mutants import ETCD_MUTANTS
 from learnetcd.checks.mutation.raft_mutants import RAFT_MUTANTS
@@ -25,6 +27,7 @@ MUTANTS = tuple(
     sorted(
         (
             *RAFT_MUTANTS,
+            *CRASH_MUTANTS,
             *DISK_MUTANTS,
             *STORE_MUTANTS,
             *SERVER_MUTANTS,

@@ -132,7 +132,7 @@ class SwarmRun:
 
     def _run_final_checks(self, since: int) -> None:
         if not verdict.is_settled(self.world, since):
-            if verdict.is_unrecoverable(self.world):
+            if verdict.is_unrecoverable(self.world, self.checker):
                 return
             raise CheckFailedError("progress", verdict.describe_unsettled(self.world, since))
         if problem := verdict.check_stores_equal(self.world):

@@ -169,16 +169,22 @@ def is_settled(world: World, since: int) -> bool:
     return min(applied) >= min(done) and min(applied) == max(applied)
 
 
-def is_unrecoverable(world: World) -> bool:
+def is_unrecoverable(world: World, checker: InvariantChecker) -> bool:
     """Whether the cluster can never elect a leader, by Raft's own rules.
 
     Suppose that S1 and S2 are the voters, and the leader S2 removes itself but is partitioned
     before S1 learns that the removal is committed. S2 can no longer campaign, and it won't vote for
     S1 because its own log is longer, so S1 can't win. etcd/raft's README warns about this and
     recommends at least three voters.
+
+    That is no excuse if the leader that committed the change has stayed, because with
+    `durable_changes` it cannot forget the commit.
     """
-    newest = newest_configuration(world)
-    voters = {*newest.voters, *newest.outgoing}
+    newest = _most_advanced_member(world)
+    voters = {*newest.raft.configuration.voters, *newest.raft.configuration.outgoing}
+    committer = _committer_of_last_change(checker, newest.applied_index)
+    if newest.config.durable_changes and committer in voters:
+        return False
     configurations = [
         world.member(member).raft.configuration for member in voters if world.alive(member)
     ]
@@ -187,6 +193,19 @@ def is_unrecoverable(world: World) -> bool:
             if half and len(voters.intersection(half)) < majority(len(half)):
                 return True
     return False
+
+
+def _committer_of_last_change(checker: InvariantChecker, index: int) -> int:
+    """The leader that committed the last membership change up to `index`, or 0."""
+    history = checker.history
+    assert history is not None, "members were started"
+    term = history.commit_term(history.last_change_index(index))
+    leaders_by_term = _election_safety(checker).leaders
+    return leaders_by_term[term] if leaders_by_term.start <= term < leaders_by_term.end else 0
+
+
+def _election_safety(checker: InvariantChecker) -> ElectionSafety:
+    return next(check for check in checker.invariants if isinstance(check, ElectionSafety))
 
 
 def describe_unsettled(world: World, since: int) -> str:
@@ -308,9 +327,8 @@ def _is_delete(record: ClientRecord) -> bool:
 
 def check_leader_count(checker: InvariantChecker) -> str:
     """Check that a run without faults elected at most two leaders."""
-    safety = next(check for check in checker.invariants if isinstance(check, ElectionSafety))
     # One election is enough, but a split vote may need a second one.
-    elected = sum(1 for leader in safety.leaders if leader)
+    elected = sum(1 for leader in _election_safety(checker).leaders if leader)
     return f"{elected} leaders were elected in a run without faults" if elected > 2 else ""
 
 

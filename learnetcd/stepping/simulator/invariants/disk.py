@@ -33,13 +33,14 @@ def vote_text(vote: int) -> str:
 class ShadowDisk:
     """The durable part of one disk, and the records awaiting a sync."""
 
-    __slots__ = ("start_index", "term", "terms", "unsynced", "vote")
+    __slots__ = ("commit_index", "start_index", "term", "terms", "unsynced", "vote")
 
     def __init__(self, raft: Raft) -> None:
         """Initialize from a member that has just started, whose memory mirrors its disk."""
         log = raft.log
         self.term = raft.term
         self.vote = raft.vote
+        self.commit_index = log.commit_index
         self.terms: Chunks[int] = Chunks((log.snapshot_term,), start=log.snapshot_index)
         """The term of each durable entry, starting with the last entry in the snapshot."""
         self.terms.extend(entry.term for entry in log.entries(log.first_index, log.last_index))
@@ -98,6 +99,7 @@ class ShadowDisk:
             if effect.hard_state is not None:
                 self.term = effect.hard_state.term
                 self.vote = effect.hard_state.vote
+                self.commit_index = max(self.commit_index, effect.hard_state.commit_index)
             if effect.entries:
                 return self._persist_entries(effect.entries)
         elif isinstance(effect, SaveSnapshot):
@@ -161,6 +163,7 @@ class ShadowDisk:
         copy = ShadowDisk.__new__(ShadowDisk)
         copy.term = self.term
         copy.vote = self.vote
+        copy.commit_index = self.commit_index
         copy.start_index = self.start_index
         copy.terms = self.terms.fork()
         copy.unsynced = self.unsynced.copy()

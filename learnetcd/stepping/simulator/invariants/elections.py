@@ -60,6 +60,11 @@ class ElectionSafety(Invariant):
             return ""
         first = leaders[term]
         leaders[term] = step.id
+        if first == step.id and step.raft.config.durable_campaigns:
+            return Finding(
+                f"it was elected in term {term} for the second time",
+                f"{member_name(step.id)} won term {term} twice",
+            )
         if first in (NO_MEMBER, step.id):
             return ""
         return Finding(
@@ -89,6 +94,9 @@ class MonotonicTerms(Invariant):
                     f"it restarted in term {after.term}, but its disk had term {disk.term}",
                     f"{member_name(step.id)}'s term went backward",
                 )
+            last_term = step.log.last_term
+            if after.term < last_term and step.raft.config.durable_campaigns:
+                return f"it restarted in term {after.term} with an entry of term {last_term}"
         elif after.term < before.term:
             return Finding(
                 f"its term fell from {before.term} to {after.term}",

@@ -120,6 +120,19 @@ class History:
             end = first - 1
         return end
 
+    def commit_term(self, index: int) -> int:
+        """The term in which the entry at `index` was committed, or 0 if that is not known."""
+        return max((term for term, first in self._terms if first <= index), default=0)
+
+    def last_change_index(self, index: int) -> int:
+        """The index of the last committed membership change up to `index`, or 0."""
+        changes = self._configurations
+        for position in range(changes.end - 1, changes.start, -1):  # the first is no change
+            since, _ = changes[position]
+            if since <= index:
+                return since
+        return 0
+
     def configuration_at(self, index: int) -> Configuration | None:
         """The configuration once everything up to `index` is applied; None if not known."""
         changes = self._configurations
