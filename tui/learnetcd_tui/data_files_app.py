@@ -18,7 +18,7 @@ from learnetcd.views.data_files.contents import read_data_files
 from learnetcd.views.data_files.findings import ReadingProgress
 from learnetcd.views.data_files.paths import DataPaths
 from learnetcd.views.data_files.redaction import Redaction
-from learnetcd_tui.app.screen import Parts
+from learnetcd_tui.app.layout import Parts
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.canvas import preformatted
 from learnetcd_tui.dialogs import show_help

@@ -94,7 +94,7 @@ def render_screen(state: StageState) -> list[Line]:
     width, height = SIZE
     title = draw_title(state, width, offers_help=False)
     picture_height = height - len(title) - CAPTION_ROWS
-    picture = fill(draw_picture(state, width, picture_height), picture_height)
+    picture = fill(draw_picture(state, width, picture_height, picture_height), picture_height)
     caption = [Line(" ").append(row) for row in draw_sentence(state.view.beat.caption, width - 2)]
     rows = fill([*title, *picture, Line(), *caption], height)
     return [Line().append(row).fit(width) for row in rows]

@@ -23,7 +23,7 @@ from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.terminal.view import LectureView
 from learnetcd_tui.app import Application
 from learnetcd_tui.app.commands import TABS
-from learnetcd_tui.app.screen import Parts
+from learnetcd_tui.app.layout import Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.state import StageState
 

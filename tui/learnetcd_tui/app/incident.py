@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.run import Film
 from learnetcd.views.controller.on_call import OnCall, OnCallView
-from learnetcd_tui.app.screen import Parts
+from learnetcd_tui.app.layout import Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.console import Console
 from learnetcd_tui.console.incident import IncidentPanel

@@ -70,6 +70,7 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
         frame,
         members=with_membership(drawn, members, world),
         marks=marks_of(world),
+        voters=_newest_voters(members, voters),
         max_timeout_ms=max(one.longest_election_ticks * one.tick_ms for one in configs),
         step=world.step,
         now_ms=builder.now,
@@ -77,6 +78,16 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
         messages=tuple(message_from_packet(one, builder.now, world) for one in world.packets()),
     )
     return with_split_vote(frame)
+
+
+def _newest_voters(
+    members: Sequence[MemberView], voters: Mapping[int, Voters]
+) -> tuple[tuple[str, tuple[int, ...]], ...]:
+    """The configuration of the running member that has applied the most."""
+    informed = (view for view in members if view.alive and any(voters[view.id].values()))
+    newest = max(informed, key=lambda view: view.applied_index, default=None)
+    groups = voters[newest.id].items() if newest else ()
+    return tuple((group, tuple(sorted(ids))) for group, ids in groups)
 
 
 def frame_from_view(view: ClusterView) -> Frame:

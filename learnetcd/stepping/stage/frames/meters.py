@@ -86,15 +86,16 @@ def candidate_meters(member: MemberView, voters: Voters) -> Iterator[Meter]:
             yield replace(meter, saving=(member.id,)) if is_saving else meter
 
 
-def empty_meter(slots: int) -> Meter:
+def empty_meter(slots: int, quorum: int = 0) -> Meter:
     """A meter without an owner, which shows how many votes a candidate will need."""
-    text = f"A leader needs {majority(slots)} of {slots} votes"
+    needed = quorum or majority(slots)
+    text = f"A leader needs {needed} of {slots} votes"
     wordings = text, text.removeprefix("A leader ")
     return Meter(
         "votes",
         owner=0,
         slots=slots,
-        needed=majority(slots),
+        needed=needed,
         yes=(),
         no=(),
         reached=False,
@@ -227,7 +228,8 @@ def _count(
     """A meter without its words."""
     counted = _voters_among(voters, yes, owner)
     needed = majority(len(voters))
-    return Meter(kind, owner, len(voters), needed, counted, (), reached, text="", group=group)
+    meter = Meter(kind, owner, len(voters), needed, counted, (), reached, text="", group=group)
+    return replace(meter, voters=tuple(sorted(voters)))
 
 
 def shortfall(counted: int, needed: int) -> str:
