@@ -10,7 +10,7 @@ Modules, in reading order: `view` (what a pane draws), `tracer` (records calls),
 values in a statement without running it again), `abridging` (what a pane leaves out), `conditions`
 (a rule's condition as one line), `replay` (the full edition's code for an event), `task_outline`
 (the calls of one step, by task), `rerun` (a request to repeat in the tiny edition), `landmarks`
-(finding a statement in a student's code).
+(finding a statement in a student's code), `edits` (whether the tiny edition has been edited).
 """
 
 from learnetcd.stepping.code_view.tracer import Call, call_of, record

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.stepping.tiny_cluster.beats.frames import QUORUM
+from learnetcd.etcd.raft.quorum import majority
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import TinyRun
 from learnetcd.stepping.tiny_cluster.sources import Sources
@@ -24,7 +24,9 @@ def record(sources: Sources, seed: int) -> TinyRun:
     states = run.moment.states
     entries = states[leader].log.entries[-1:]
     lacking = [name for name in states if not all(map(states[name].durable.holds, entries))]
-    if len(lacking) >= QUORUM:  # the response came too early, so show what that can cost
+    if len(lacking) >= majority(
+        len(run.names)
+    ):  # the response came too early, so show what that can cost
         for name in states:
             run.perform(Command("crash", name))
         for name in lacking:

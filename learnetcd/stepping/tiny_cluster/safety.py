@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.state import Log, State
@@ -186,4 +187,4 @@ def _may_remove(request: Request, write: Request) -> bool:
 
 
 def _is_write(entry: Entry) -> bool:
-    return bool(entry.command) and not command_text(entry.command).startswith("get ")
+    return bool(entry.command) and Label(command_text(entry.command)).verb != "get"

@@ -6,13 +6,14 @@ count toward a majority are added if the class keeps them as the tiny edition do
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sized
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import lru_cache
 from operator import attrgetter
 from typing import Any, NamedTuple
 
+from learnetcd.etcd.raft.quorum import majority
 from learnetcd.stepping.tiny_cluster.guard import InterfaceError, OtherDesignError
 from learnetcd.tiny.raft import Entry, Snapshot
 
@@ -97,6 +98,8 @@ class State:
     match_index: Mapping[str, int] | None = field(default=None, compare=False)
     """How far a leader knows each peer's log to match its own."""
     next_index: Mapping[str, int] | None = field(default=None, compare=False)
+    quorum: int = field(default=0, compare=False)
+    """The votes or copies that it requires, if that is not a majority."""
     stall: Stall | None = field(default=None, compare=False)
 
     @property
@@ -149,7 +152,16 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
         voters=_voters(raft) if role in ("candidate", "leader") else None,
         match_index=_indexes(raft, "match_index") if role == "leader" else None,
         next_index=_indexes(raft, "next_index") if role == "leader" else None,
+        quorum=_unusual_quorum(raft),
     )
+
+
+def _unusual_quorum(raft: object) -> int:
+    quorum = getattr(raft, "quorum", None)
+    peers = getattr(raft, "peers", None)
+    if not isinstance(quorum, int) or not isinstance(peers, Sized):
+        return 0
+    return 0 if quorum == majority(len(peers) + 1) else max(1, quorum)
 
 
 def _role(name: str, raft: Any) -> str:  # noqa: ANN401

@@ -7,7 +7,7 @@ import pytest
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
-from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage import Member, Stage
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
 from tests.stepping.tiny_cluster.claims import assert_truthful
@@ -28,6 +28,16 @@ STORY = (
 OMISSIONS = {
     "Member.heartbeat_ms": "A tiny leader has no heartbeat timer: it sends on every tick.",
 }
+NOT_APPLICABLE = {
+    "Member.paused": "A tiny member cannot be paused.",
+    "Member.membership": "The members never change.",
+    "Member.is_new": "All members start at once.",
+    "Member.notes": "Only a scene has labels.",
+    "Member.has_led": "A tiny leader steps down only for a later term.",
+    "Member.alarms": "Only an attached member reports them.",
+    "Member.may_be_learner": "Only an attached member's role is uncertain.",
+}
+"""The fields that the story fills in neither edition."""
 
 
 @pytest.fixture(scope="module")
@@ -81,8 +91,25 @@ def test_both_editions_fill_the_same_fields_of_members_and_entries(story):
     assert filled_fields(full_story()) ^ filled_fields(story) == OMISSIONS.keys()
 
 
+def test_no_field_of_a_member_keeps_its_default_unnoticed(story):
+    """`Animation.member` is a second constructor. Set a new field there, or say why it has none."""
+    unfilled = {f"Member.{field.name}" for field in fields(Member)} - filled_fields(story)
+    assert unfilled == OMISSIONS.keys() | NOT_APPLICABLE.keys()
+
+
 def test_no_step_omits_a_write_or_suggests_a_false_rule(story):
     assert_truthful(story)
+
+
+def test_with_a_quorum_of_three_two_votes_and_two_copies_are_not_enough(tmp_path):
+    run = open_run(copy_with(tmp_path, "raft.py", {"(len(peers) + 1) // 2 + 1": "3"}))
+    assert run.moment.beat.after.empty_meter.text == "A leader needs 3 of 3 votes"
+    play_until(run, IDLE)
+    meters = [meter for beat in run.beats() for meter in beat.after.meters]
+    pairs = {(meter.kind, meter.text) for meter in meters if len(meter.yes) == 2}
+    assert pairs == {("votes", "2 of 3: needs 1 more"), ("commit", "2 of 3: needs 1 more")}
+    assert not any("majority" in beat.caption for beat in run.beats())
+    assert "Your code's quorum is 3 of 3." in beat_with(run, "makes a quorum of 3").why
 
 
 def test_the_shortest_timer_runs_out_at_the_time_that_it_showed(story):

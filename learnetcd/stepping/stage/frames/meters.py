@@ -53,10 +53,11 @@ def vote_meters(
     no: Collection[int] = (),
     *,
     has_won: bool = False,
+    quorum: int = 0,
 ) -> Iterator[Meter]:
     """The votes that a candidate has counted in a term, or its pre-votes if `term` is 0."""
     for group, members in voters.items():
-        meter = _count("votes", owner, members, yes, group, reached=has_won)
+        meter = _count("votes", owner, members, yes, group, reached=has_won, quorum=quorum)
         meter = replace(meter, no=_voters_among(members, no, owner), term=term)
         verdict = shortfall(len(meter.yes), meter.needed)
         if has_won:
@@ -157,12 +158,14 @@ def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> 
     voters = dict(copies.voters)
     yes = [member for member, match_index in copies.match_indexes if match_index >= tile.index]
     reached = tile.index <= leader.commit_index
-    has_majorities = _has_majorities(voters, yes)
+    has_majorities = _has_majorities(voters, yes, frame.quorum)
     if reached and not has_majorities and not (copies.is_fixed and tile.term == leader.term):
         return  # an earlier leader or an earlier configuration committed it
     headings = _commit_headings(leader, tile, frame)
     for group, members in voters.items():
-        meter = _count("commit", leader.id, members, yes, group, reached=reached)
+        meter = _count(
+            "commit", leader.id, members, yes, group, reached=reached, quorum=frame.quorum
+        )
         verdict = shortfall(len(meter.yes), meter.needed)
         if reached:
             verdict = "committed"
@@ -224,10 +227,11 @@ def _count(
     group: str = "",
     *,
     reached: bool,
+    quorum: int = 0,
 ) -> Meter:
     """A meter without its words."""
     counted = _voters_among(voters, yes, owner)
-    needed = majority(len(voters))
+    needed = quorum or majority(len(voters))
     meter = Meter(kind, owner, len(voters), needed, counted, (), reached, text="", group=group)
     return replace(meter, voters=tuple(sorted(voters)))
 
@@ -256,9 +260,10 @@ def _with_words(meter: Meter, owner: str, headings: Sequence[str], verdict: str)
     return replace(meter, heading=headings[0], text=": ".join(result), wordings=distinct)
 
 
-def _has_majorities(voters: Voters, yes: Collection[int]) -> bool:
+def _has_majorities(voters: Voters, yes: Collection[int], quorum: int) -> bool:
     return all(
-        len(set(members) & set(yes)) >= majority(len(members)) for members in voters.values()
+        len(set(members) & set(yes)) >= (quorum or majority(len(members)))
+        for members in voters.values()
     )
 
 

@@ -20,7 +20,7 @@ def split_votes(frame: Frame) -> dict[int, int]:
     term = max((member.term for member in frame.members), default=0)
     voters = [one for one in frame.members if one.role != "learner" and not one.membership]
     votes = Counter(one.voted_for for one in voters if one.term == term and one.voted_for)
-    needed = majority(len(voters))
+    needed = frame.quorum or majority(len(voters))
     if len(votes) < 2 or max(votes.values()) >= needed or _is_undecided(frame, term):
         return {}
     if any(one.role == "leader" and one.term == term for one in voters):

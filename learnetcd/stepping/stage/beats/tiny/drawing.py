@@ -8,12 +8,14 @@ A *frame* is a picture of the cluster, and a *beat* leads from one frame to the 
 the movement of a message during a beat, and a *tile* is a log entry.
 """
 
+from __future__ import annotations
+
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from itertools import combinations
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from learnetcd.stepping.labels import Label, key_label, option, pair_label
 from learnetcd.stepping.labels.entries import NO_OP
@@ -24,7 +26,11 @@ from learnetcd.stepping.stage.frames.meters import vote_meters, with_commit_mete
 from learnetcd.stepping.stage.model import EntryState, Fate, Waypoint
 from learnetcd.stepping.stage.model.message_labels import Gist
 from learnetcd.stepping.stage.model.occurrences import MessageKind
-from learnetcd.tiny.raft import Entry, Message, Snapshot
+
+if (
+    TYPE_CHECKING
+):  # the full edition's views import this module, even if an edit has broken that one
+    from learnetcd.tiny.raft import Entry, Message, Snapshot
 
 MAX_TILES = 12
 MIDWAY = 0.5
@@ -126,6 +132,7 @@ class Animation:
         now_ms: int = 0,
         *,
         is_at_risk: bool = False,
+        quorum: int = 0,
     ) -> model.Frame:
         """Draw the cluster, with only the end of the logs and the place where they diverge."""
         last = max(member.last_index for member in members)
@@ -151,10 +158,13 @@ class Animation:
             violation="",
             diverges_at=diverges_at,
             is_at_risk=is_at_risk,
+            quorum=quorum,
         )
         return with_commit_meters(frame)
 
-    def votes(self, member: model.Member, voters: Collection[str]) -> Iterator[model.Meter]:
+    def votes(
+        self, member: model.Member, voters: Collection[str], quorum: int = 0
+    ) -> Iterator[model.Meter]:
         """Draw the votes that a member has counted. A student's may win with any number."""
         name = member.name
         yes = [id_ for voter, id_ in self.ids.items() if voter == name or voter in voters]
@@ -165,6 +175,7 @@ class Animation:
             {"": self.ids.values()},
             yes,
             has_won=member.role == "leader",
+            quorum=quorum,
         )
 
     def with_copies(self, leader: model.Member, match_index: Mapping[str, int]) -> model.Member:

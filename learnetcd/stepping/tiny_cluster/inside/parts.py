@@ -1,0 +1,161 @@
+"""The rows of Inside's board: the client, a member's five parts, and its peers."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.etcd.raft.quorum import majority
+from learnetcd.stepping.labels import Label, pair_label
+from learnetcd.stepping.stage.beats.tiny.drawing import command_text
+from learnetcd.stepping.stage.model.board import (
+    COMMITTED_MARK,
+    BoardRow,
+    Card,
+    FaultText,
+    Holding,
+    Item,
+    Text,
+    Tone,
+)
+from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures import member_holdings as held
+from learnetcd.stepping.stage.pictures.request_path import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL
+from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.inside.route import CLIENT, Route
+from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.tiny.raft import Entry
+from learnetcd.util.text import count
+
+STATUSES = {"waiting": (Text("waiting", "active"),), "unknown": (Text("got no response", "bad"),)}
+
+
+def rows(now: Moment, route: Route, request: Request | None) -> list[BoardRow]:
+    """The rows in the order that the map expects. The last peer counts those that do not fit."""
+    peers = [_peer_row(now, route, name) for name in route.peers]
+    if hidden := len(now.states) - 1 - len(peers):
+        peers[-1] = replace(peers[-1], label=f"{peers[-1].label} (+{hidden} more)")
+    return [_client_row(request), *_part_rows(now, route, request), *peers]
+
+
+def _client_row(request: Request | None) -> BoardRow:
+    if request is None:
+        return BoardRow(CLIENT, CLIENT, Card((Text("no request", "muted"),)))
+    status = STATUSES.get(request.response.state, ())
+    return BoardRow(CLIENT, CLIENT, Card((Text(request.label, style="code"), *status)))
+
+
+def _part_rows(now: Moment, route: Route, request: Request | None) -> list[BoardRow]:
+    state = now.states[route.name]
+    holdings = {
+        HTTP: _waiting(now, route.name, request),
+        STORE: Holding(tuple(map(Item, _keys(state))), held.NO_KEYS),
+        RAFT: _log(state, route.entry),
+        WAL: _wal(state, route.entry),
+        SNAPSHOT: _snapshot(state),
+    }
+    if not state.is_up:
+        holdings |= dict.fromkeys((HTTP, STORE, RAFT), Holding((), held.ERASED))
+    role = _role(state)
+    row = BoardRow("", "", group=f"inside {state.name} ({role})", member=now.id_of(state.name))
+    notes = {RAFT: _fate(now, route)}
+    return [
+        replace(
+            row,
+            id=part,
+            label=part,
+            role=role,
+            notes=notes.get(part, ()),
+            holds=replace(holdings[part], purposes=(purpose, *held.BRIEF_PURPOSES.get(part, ()))),
+        )
+        for part, purpose in PARTS.items()
+    ]
+
+
+def _waiting(now: Moment, name: str, request: Request | None) -> Holding:
+    items = (
+        Item(sent.label, "active", is_own=sent is request)
+        for sent in now.requests
+        if sent.name == name and sent.response.state == "waiting"
+    )
+    return Holding(tuple(items), Text("none waiting", "muted"), name="waiting:")
+
+
+def _keys(state: State) -> list[str]:
+    return [pair_label(key, value) for key, value in state.store.items()]
+
+
+def _log(state: State, own: Entry | None) -> Holding:
+    entries = state.log.entries[-held.MAX_ENTRIES :]
+    items = (
+        _item(entry, "good" if entry.index <= state.commit_index else "active", own)
+        for entry in entries
+    )
+    if_empty = Text("log: compacted" if state.log.snapshot.index else "log: empty", "muted")
+    return Holding(tuple(items), if_empty, name="log:", has_earlier=entries != state.log.entries)
+
+
+def _wal(state: State, own: Entry | None) -> Holding:
+    """What is durable, and then the entries that a crash would lose."""
+    durable = state.durable
+    unsynced = [entry for entry in state.log.entries if not durable.holds(entry)]
+    items = [_item(entry, "plain", own) for entry in durable.entries]
+    items += (_item(entry, "active", own) for entry in unsynced)
+    return Holding(
+        tuple(items[-held.MAX_ENTRIES :]),
+        Text("no entries", "muted"),
+        Text("not synced yet", "active") if unsynced else None,
+        has_earlier=len(items) > held.MAX_ENTRIES,
+    )
+
+
+def _snapshot(state: State) -> Holding:
+    index = state.durable.snapshot.index
+    due = held.DUE_NOW if state.log.snapshot.index > index else None
+    if not index:
+        return Holding((), due or held.NO_SNAPSHOT)
+    return Holding((Item(f"up to entry {index}"),), held.NO_SNAPSHOT, due)
+
+
+def _item(entry: Entry, tone: Tone, own: Entry | None) -> Item:
+    mark = COMMITTED_MARK if tone == "good" else ""
+    text = Label(f"{entry.index}: ", command_text(entry.command), mark)
+    return Item(text, tone, is_own=entry == own)
+
+
+def _fate(now: Moment, route: Route) -> tuple[Text, ...]:
+    """What has become of an entry that this member has not committed. Only its leader counts."""
+    state, entry = now.states[route.name], route.entry
+    if entry is None or not state.is_up:
+        return ()
+    if state.log.last_index >= entry.index and not state.log.holds(entry):
+        return (Text("overwritten, and never applied", "bad"),)
+    if state.commit_index >= entry.index or state.match_index is None or state.term != entry.term:
+        return ()
+    copies = sum(index >= entry.index for index in state.match_index.values())
+    copies += state.durable.holds(entry)
+    needed = state.quorum or majority(len(now.states))
+    return (Text(f"{count(copies, 'copy', 'copies')}, needs {needed}", "active"),)
+
+
+def _peer_row(now: Moment, route: Route, name: str) -> BoardRow:
+    state = now.states[name]
+    label = f"{name} (leader)" if state.role == "leader" else name
+    row = BoardRow(name, label, member=now.id_of(name), role=_role(state))
+    if not state.is_up:
+        return replace(row, card=Card((Text("crashed", "bad"),), "bad"))
+    keys = _keys(state)
+    parts = {
+        "log": _log(state, None).items,
+        "keys": [Item(contents.format_contents(keys, contents.TILE_LENGTH))] if keys else [],
+        "WAL": [item for item in _wal(state, None).items if item.tone != "active"],
+    }
+    last = {part: items[-1] if items else Item("none", "muted") for part, items in parts.items()}
+    lines = [Text(Label(f"{part:5}", item.text), item.tone, "code") for part, item in last.items()]
+    if {name, route.name} in now.cut_links:
+        lines.append(FaultText(f"cut off from {route.name}", "bad"))
+    return replace(row, card=Card(tuple(lines)))
+
+
+def _role(state: State) -> str:
+    return state.role if state.is_up else "crashed"

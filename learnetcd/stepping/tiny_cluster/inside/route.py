@@ -1,0 +1,183 @@
+"""The route of a request through one member, read from the members' states after each step.
+
+    1 receive   2 append   3 fsync (each member's)   4 commit   5 apply   6 respond
+
+A box appears when the states show that it has happened, and is numbered in that order. Nothing
+here knows the correct order, so code that commits before its fsync is drawn that way.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from learnetcd.stepping.stage.beats.tiny.drawing import command_text
+from learnetcd.stepping.stage.model.board import BoardArrow, Tile, Tone
+from learnetcd.stepping.stage.pictures.request_path import (
+    HTTP,
+    MAX_PEERS,
+    RAFT,
+    RESULT,
+    SNAPSHOT,
+    STORE,
+    WAL,
+    stage_id,
+)
+from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.tiny.raft import Entry
+
+CLIENT = "client"
+
+
+def latest_request(moment: Moment, member: str = "") -> Request | None:
+    """The latest request to a member, or to any."""
+    return next((sent for sent in reversed(moment.requests) if member in ("", sent.name)), None)
+
+
+def is_answered(request: Request) -> bool:
+    """Whether its client has a response, as opposed to a timeout or a lost connection."""
+    return request.response.state in ("ok", "failed")
+
+
+def steps_of(request: Request, moments: Sequence[Moment]) -> range:
+    """The steps from a request's arrival until its end, or until the last of these moments."""
+    states = {
+        number: moment.requests[request.id - 1].response.state
+        for number, moment in enumerate(moments)
+        if len(moment.requests) >= request.id
+    }
+    last = next((number for number, state in states.items() if state != "waiting"), max(states))
+    return range(min(states), last + 1)
+
+
+class Route:
+    """The boxes of a request at one member, and the arrows between them."""
+
+    def __init__(self, name: str, now: Moment) -> None:
+        self.name = name
+        others = (other for other in now.states if other != name)
+        self.peers = sorted(others, key=lambda other: other != now.leader)[:MAX_PEERS]
+        self.entry: Entry | None = None
+        self.leader = now.leader
+        """The member that has appended the entry."""
+        self.tiles: dict[str, Tile] = {}
+        self.arrows: list[BoardArrow] = []
+        self._head = CLIENT
+
+    def follow(self, request: Request, moments: Sequence[Moment]) -> None:
+        """Look at each moment since the request was sent, as long as the roles stay the same."""
+        self._head = self._add(HTTP, "receive")
+        for moment in moments:
+            request = moment.requests[request.id - 1]
+            if request.command and self.entry is None:
+                self._find_entry(moment, request.command)
+            if self.entry:
+                self._follow_fsyncs(moment, self.entry)
+                self._follow_commit(moment, self.entry)
+            if is_answered(request):
+                self._respond(request)
+
+    def has_roles_of(self, now: Moment) -> bool:
+        """Whether the entry's leader still leads. Otherwise, a follower would seem to append."""
+        if self.entry is None:
+            return True
+        leader, own = now.states[self.leader], now.states[self.name]
+        return leader.role == "leader" and leader.term == own.term == self.entry.term
+
+    def keep_only_own_part(self, now: Moment) -> None:
+        """Under other roles, show only that the request came in, and what became of its entry."""
+        assert self.entry is not None
+        log = now.states[self.name].log
+        receive = self.tiles[stage_id(HTTP, "receive")]
+        verb = "append" if self.leader == self.name else "forward"
+        taken = self.tiles.get(stage_id(RAFT, verb), receive)
+        if log.last_index >= self.entry.index and not log.holds(self.entry):
+            taken = replace(
+                taken, text=command_text(self.entry.command), tone="bad", style="dashed"
+            )
+        elif taken is not receive:
+            taken = replace(taken, text=f"{verb} in term {self.entry.term}")
+        self.tiles = {receive.id: receive, taken.id: taken}
+        self.arrows = [arrow for arrow in self.arrows if arrow.target in self.tiles]
+
+    def _find_entry(self, moment: Moment, command: str) -> None:
+        if moment.states[self.name].role != "leader":
+            self._head = self._add(RAFT, "forward")
+        for state in moment.states.values():
+            for entry in state.log.entries:
+                if entry.command == command:
+                    self.entry, self.leader = entry, state.name
+                    self._head = self._add(self._row(state.name, RAFT), "append")
+                    return
+
+    def _follow_fsyncs(self, moment: Moment, entry: Entry) -> None:
+        append = stage_id(self._row(self.leader, RAFT), "append")
+        for name in (self.name, *self.peers):
+            state = moment.states[name]
+            has_room = name == self.name or name != self.leader  # a peer has two boxes at most
+            # Without either, the code has skipped the fsync, or has yet to begin it.
+            is_synced = state.durable.holds(entry)
+            if has_room and state.log.holds(entry) and (is_synced or name in moment.syncing):
+                self._add(self._row(name, WAL), "fsync", [append], is_done=is_synced)
+
+    def _follow_commit(self, moment: Moment, entry: Entry) -> None:
+        leader, own = moment.states[self.leader], moment.states[self.name]
+        if _has_committed(leader, entry):
+            row = self._row(self.leader, RAFT)
+            sources = self._counted_fsyncs(leader, entry) or [stage_id(row, "append")]
+            self._head = self._add(row, "commit", sources)
+        if not _has_committed(own, entry):
+            return
+        self._head = self._add(RAFT, "commit")
+        if own.applied_index >= entry.index:
+            self._head = self._add(STORE, "apply")
+        if own.log.snapshot.index >= entry.index:
+            self._add(SNAPSHOT, "save", is_done=own.durable.snapshot.index >= entry.index)
+
+    def _counted_fsyncs(self, leader: State, entry: Entry) -> list[str]:
+        matches = {**(leader.match_index or {}), leader.name: entry.index}
+        counted = (name for name, index in matches.items() if index >= entry.index)
+        boxes = (self.tiles.get(stage_id(self._row(name, WAL), "fsync")) for name in counted)
+        return [box.id for box in boxes if box and box.style == "filled"]
+
+    def _respond(self, request: Request) -> None:
+        if self.entry is None and request.verb == "get":
+            self._head = self._add(STORE, "read")
+        if RESULT not in self.tiles:
+            respond = self._add(HTTP, "respond")
+            column = self.tiles[respond].first
+            tone: Tone = "good" if request.response.state == "ok" else "plain"
+            self.tiles[RESULT] = Tile(RESULT, CLIENT, column, column, request.response.text, tone)
+            self.arrows.append(BoardArrow(f"{respond} to {RESULT}", respond, RESULT))
+
+    def _row(self, name: str, part: str) -> str:
+        return part if name == self.name else name
+
+    def _add(
+        self, row: str, verb: str, sources: Sequence[str] = (), *, is_done: bool = True
+    ) -> str:
+        """Return the ID of a box. Its first time counts, but an fsync may finish later."""
+        id_ = stage_id(row, verb)
+        if id_ not in self.tiles:
+            column = self._column(verb)
+            tone: Tone = "good" if verb in ("commit", "apply", "save") else "active"
+            self.tiles[id_] = Tile(id_, row, column, column, verb, tone)
+            for source in sources or [self._head]:
+                self.arrows.append(BoardArrow(f"{source} to {id_}", source, id_))
+        if is_done:
+            self.tiles[id_] = replace(self.tiles[id_], style="filled")
+        return id_
+
+    def _column(self, verb: str) -> int:
+        """A new box gets the next number, unless it runs beside the previous one."""
+        last = next(reversed(self.tiles.values()), None)
+        if last is None:
+            return 0
+        is_parallel = verb == last.text == "fsync" and last.style != "filled"
+        return last.first if is_parallel or verb == "save" else last.first + 1
+
+
+def _has_committed(state: State, entry: Entry) -> bool:
+    return state.commit_index >= entry.index and state.log.holds(entry)
