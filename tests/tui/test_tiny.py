@@ -25,7 +25,7 @@ WAKES = "execute() wakes the client handler"
 
 def test_a_small_screen_shows_the_cluster_with_the_decisive_line():
     async def scenario(user):
-        await user.type("right", "right")
+        await user.type("right")
         await user.type("right")
         for text in ("vote? ─", "counts votes", "up_to_date = ", "(0, 0) >= (0, 0) is True"):
             assert text in user.screen
@@ -128,11 +128,21 @@ def test_the_tour_elects_a_leader_before_it_follows_an_early_write():
 
 
 def screen_of(seed, keys, size=(120, 40)):
-    """The screen after keys that are separated by spaces. `→3` is three times `→`."""
-    items = []
-    for key in keys.split():
-        items += ["right"] * int(key[1:]) if key.startswith("→") else [key]
-    return screen_after(RunApplication(open_run(seed=seed), animates=False), *items, size=size)
+    """The screen after keys that are separated by spaces. `→3` takes three steps, not rounds."""
+    run = open_run(seed=seed)
+
+    async def scenario(user):
+        for key in keys.split():
+            if key.startswith("→"):
+                for _ in range(int(key[1:])):
+                    user.app.player.move(run.next)
+                user.app.redraw()
+                await user.wait()
+            else:
+                await user.type(key)
+        return user.screen
+
+    return use(RunApplication(run, animates=False), scenario, size)
 
 
 def test_an_entry_that_is_committed_before_it_is_saved_has_both_marks():

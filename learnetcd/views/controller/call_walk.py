@@ -74,7 +74,11 @@ class CallWalk:
         outline = self.outline
         if outline and outline.position + 1 < outline.stops.stop:
             self.select(outline.position + 1)
-            return
+        else:
+            self.next_step()
+
+    def next_step(self) -> None:
+        """Go to the first stop of the next step."""
         trail = self._trail
         self._move(self._run.next)
         outline = self._run.task_outline()

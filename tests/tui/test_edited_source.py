@@ -1,0 +1,118 @@
+"""Plain `learnetcd tui` runs the tiny edition once its source has been edited."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from learnetcd.cli import main
+from learnetcd.stepping.code_view import edits
+from learnetcd_tui import main as tui
+from tests.paths import ROOT
+from tests.stepping.tiny_cluster.test_replay import save
+from tests.tui.test_input_bytes import assert_quits_normally, start
+
+__all__ = ["start"]
+
+RIGHT = b"\x1b[C"
+
+
+@pytest.fixture
+def clone(tmp_path, monkeypatch):
+    """The tiny edition's folder in a copy of the package, which new processes import."""
+    package = tmp_path / "clone" / "learnetcd"
+    package.mkdir(parents=True)
+    for path in (ROOT / "learnetcd").iterdir():
+        if path.name == "tiny":
+            shutil.copytree(path, package / "tiny", ignore=shutil.ignore_patterns("__pycache__"))
+        else:
+            (package / path.name).symlink_to(path)
+    monkeypatch.setenv("PYTHONPATH", str(package.parent))
+    monkeypatch.setenv("PYTHONSAFEPATH", "1")
+    return package / "tiny"
+
+
+def test_the_fingerprints_are_those_of_this_release():
+    """After a change to `learnetcd/tiny/`, copy the left side into `edits.RELEASED`."""
+    found = {file.name: edits.fingerprint(file) for file in edits.FOLDER.glob("[!_]*.py")}
+    assert found == edits.RELEASED
+
+
+def test_only_code_counts_as_an_edit(clone, monkeypatch):
+    monkeypatch.setattr(edits, "FOLDER", clone)
+    for file in clone.glob("*.py"):
+        text = f"# My notes\n\n{file.read_text('utf-8')}".replace(
+            "\nimport os\n", "\nimport os  # I\n"
+        )
+        file.write_text(text, "utf-8-sig", newline="\r\n")
+    assert edits.edited_files() == ()
+    save(clone, "wal.py", {"file.flush()": "pass"})
+    assert edits.edited_files() == ("wal.py",)
+
+
+@pytest.mark.parametrize(
+    ("options", "edition"),
+    [
+        ("", "tiny"),
+        ("--members 5 --seed 2 --snapshot-count 3 --light --no-animation", "tiny"),
+        ("one-write", "full"),
+        ("--scene one-write", "full"),
+        ("--profile etcd-3.5", "full"),
+        ("--narrate", "full"),
+    ],
+)
+def test_only_a_plain_cluster_changes_its_edition(options, edition, monkeypatch):
+    opened = []
+    monkeypatch.setitem(edits.RELEASED, "raft.py", 0)
+    monkeypatch.setattr(tui, "has_screen", lambda: True)
+    for function, name in {
+        "show_run": "tiny",
+        "run_on_screen": "full",
+        "run_narrated": "full",
+    }.items():
+        monkeypatch.setattr(tui, function, lambda *_, name=name, **__: opened.append(name) or 0)
+    assert (main(["tui", *options.split()]), opened) == (0, [edition])
+
+
+def test_the_readmes_edit_splits_every_vote_until_it_is_undone(clone, start):
+    old, new = re.search(
+        r"replace `(.+?)` with `(.+?)`", (ROOT / "README.md").read_text("utf-8")
+    ).groups()
+    original = (clone / "raft.py").read_bytes()
+    save(clone, "raft.py", {old: new})
+    terminal = start("tui --no-animation")
+    terminal.wait_for(b"Your edit of raft.py")
+    os.write(terminal.master_fd, RIGHT * 3)
+    terminal.wait_for(b"split 3 ways")
+    (clone / "raft.py").write_bytes(original)
+    terminal.wait_for(b"becomes the leader")
+    os.write(terminal.master_fd, b"$")
+    terminal.wait_for(b"Only the full edition has $")
+    os.write(terminal.master_fd, b"*")
+    terminal.wait_for(b"Tour")
+    assert_quits_normally(terminal)
+
+
+@pytest.mark.parametrize(
+    ("file", "change", "problem"),
+    [
+        ("raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = = 64"}, r"raft.py, line \d+.*syntax"),
+        ("member.py", {"SECONDS = 0.1": "SECONDS = 1 / 0"}, r"member.py, line \d+.*ZeroDivision"),
+        ("member.py", {"TICK_SECONDS = ": "TICK = "}, r"edit of member.py.*TICK_SECONDS"),
+        ("wal.py", {"import trio": "import trio as"}, r"wal.py, line \d+.*syntax"),
+    ],
+)
+def test_a_mistake_at_the_start_is_reported_as_the_users(file, change, problem, clone):
+    save(clone, file, change)
+    program = (
+        "from learnetcd.cli import main; import learnetcd_tui.main as tui\n"
+        "tui.has_screen = lambda: True; raise SystemExit(main(['tui']))"
+    )
+    result = subprocess.run(
+        [sys.executable, "-c", program], capture_output=True, text=True, check=False
+    )
+    assert (result.returncode, "Traceback" in result.stderr) == (2, False)
+    assert re.search(problem, result.stderr)

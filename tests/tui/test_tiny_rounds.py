@@ -1,0 +1,204 @@
+"""The tiny edition in the terminal: whole rounds, Inside and Logs, without a screen."""
+
+from random import Random
+
+import pytest
+
+from learnetcd.stepping.stage.pictures.catalog import LOGS, RAFT
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.controller.keys import KEYS_BY_NAME
+from learnetcd.views.controller.target import Target
+from learnetcd_tui.stage.tiny_controller import INSIDE, TinyController
+from learnetcd_tui.stage.tiny_player import TinyPlayer
+from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
+
+SEND_FIRST = {
+    "await self.save_records()\n                self.send_messages()": (
+        "self.send_messages()\n                await self.save_records()"
+    )
+}
+NO_FSYNC = {"os.fsync(file.fileno())": "pass"}
+
+
+def captions_until(controller, words):
+    captions = []
+    while not captions or words not in captions[-1]:
+        assert len(captions) < 30, captions
+        controller.next()
+        captions.append(controller.view().beat.caption)
+    return captions
+
+
+def idle(folder=None, **options):
+    run = open_run(folder, **options)
+    play_until(run, "Only heartbeats")
+    return TinyController(run)
+
+
+def after_write(controller, member="S1"):
+    act(controller.run, f"Write to {member}", "x=1")
+    captions_until(controller, "responds")
+    return controller
+
+
+def route(controller):
+    """The boxes by their numbers."""
+    return {tile.id: tile.first + 1 for tile in controller.view().beat.board.tiles}
+
+
+def roles(controller):
+    return {row.member: row.role for row in controller.view().beat.board.rows if row.member}
+
+
+def test_three_presses_elect_a_leader_and_back_retraces_them():
+    controller = TinyController(open_run())
+    timeout, votes, elected = captions_until(controller, "becomes the leader")
+    assert "times out" in timeout
+    assert votes.endswith("votes for S1. S3 does the same.")
+    assert [meter.text for meter in controller.view().beat.after.tally] == ["2 of 3: elected"]
+    for caption in (votes, timeout):
+        controller.back()
+        assert controller.view().beat.caption == caption
+    controller.next()
+    controller.next()
+    assert controller.view().beat.caption == elected
+
+
+def test_next_does_not_repeat_the_single_steps_that_were_shown():
+    controller = TinyController(open_run())
+    controller.next()
+    controller.press(KEYS_BY_NAME["full_stop"])
+    assert controller.view().beat.caption.startswith("S2 ")
+    controller.next()
+    assert controller.view().beat.caption.startswith("S3 ")
+
+
+def test_a_round_ends_where_a_member_stops(tmp_path):
+    mistake = {"granted = can_vote and up_to_date": "granted = can_vote and up_to_dat"}
+    controller = TinyController(open_run(copy_with(tmp_path, "raft.py", mistake)))
+    controller.next()
+    controller.next()
+    assert list(controller.run.moment.failures) == ["S2"]
+    assert "raft.py, line" in controller.view().beat.caption
+
+
+@pytest.mark.parametrize("animates", [True, False])
+def test_play_goes_by_rounds_and_hides_the_winner_of_a_race(animates):
+    player = TinyPlayer(open_run(), animates=animates)
+    player.state()
+    player.toggle_play()
+    captions = {}
+    for _ in range(200):
+        state = player.state()
+        if state.is_racing:
+            assert {member.role for member in state.view.beat.after.members} == {"follower"}
+        else:
+            captions[state.view.beat.caption] = None
+        if player.run.moment.leader:
+            break
+        player.tick(0.25)
+    assert list(captions) == captions_until(TinyController(open_run()), "becomes the leader")
+
+
+def test_another_picture_keeps_the_caption_and_the_code():
+    controller = after_write(idle())
+    controller.next()
+    beat, outline = controller.view().beat, controller.outline
+    for picture in (INSIDE, LOGS, RAFT):
+        controller.press(KEYS_BY_NAME["tab"])
+        view = controller.view()
+        assert (view.picture, view.beat.caption) == (picture, beat.caption)
+        assert controller.outline is outline
+        assert (view.beat.after.log_grid is not None) == (picture == LOGS)
+
+
+def test_a_replay_has_the_roles_of_its_time_and_returns_to_the_present():
+    controller = after_write(idle())
+    act(controller.run, "Crash S1")
+    captions_until(controller, "becomes the leader")
+    present = controller.view().beat
+    controller.show(INSIDE)
+    assert (route(controller), roles(controller)[1]) == ({}, "crashed")
+    assert "replay put x=1" in controller.remark
+    captions_until(controller, "responds")
+    assert controller.view().beat.board.is_replay
+    assert (roles(controller)[1], "Raft commit" in route(controller)) == ("leader", True)
+    controller.next()
+    assert controller.view().beat.caption == present.caption
+    assert not controller.view().beat.board.is_replay
+    controller.show(LOGS)
+    controller.show(INSIDE)
+    assert controller.offer is None
+
+
+def test_inside_numbers_the_boxes_as_the_edited_code_reaches_them(tmp_path):
+    def route_with(file, change):
+        controller = after_write(idle(copy_with(tmp_path / str(len(change)) / file, file, change)))
+        controller.show(INSIDE)
+        return route(controller)
+
+    usual = route_with("raft.py", {})
+    order = ["Raft append", "WAL fsync", "S2 fsync", "Raft commit", "store apply"]
+    assert [usual[box] for box in order] == [2, 3, 4, 5, 6]
+    assert not any("fsync" in box for box in route_with("wal.py", NO_FSYNC))
+    alone = route_with("raft.py", {"(len(peers) + 1) // 2 + 1": "1"})
+    assert alone["Raft commit"] < alone.get("S2 fsync", 99)
+
+
+def test_the_next_call_lights_commit_and_then_apply():
+    controller = idle()
+    controller.show(INSIDE)
+    act(controller.run, "Write to S1", "x=1")
+    lit = {}
+    while "HTTP server respond" not in route(controller):
+        controller.select_next_call()
+        for box in {"Raft commit", "store apply"}.intersection(controller.view().beat.subjects):
+            lit.setdefault(box, controller.outline.selected.view().function)
+    assert lit == {"Raft commit": "advance_commit", "store apply": "put"}
+
+
+def test_inside_counts_copies_and_marks_an_overwritten_entry():
+    controller = idle()
+    controller.show(INSIDE)
+    act(controller.run, "Isolate S1")
+    act(controller.run, "Write to S1", "x=1")
+
+    def notes():
+        return [note.text for row in controller.view().beat.board.rows for note in row.notes]
+
+    captions_until(controller, "times out")
+    assert notes() == ["1 copy, needs 2"]
+    captions_until(controller, "commits")
+    act(controller.run, "Heal the network")
+    captions_until(controller, "discards x=1")
+    assert notes() == ["overwritten, and never applied"]
+    assert list(route(controller)) == ["HTTP server receive", "Raft append"]
+
+
+def test_inside_shows_the_snapshot_that_covers_a_write():
+    controller = after_write(idle(snapshot_count=2))
+    controller.show(INSIDE)
+    assert "snapshot save" in route(controller)
+
+
+@pytest.mark.parametrize("size", [1, 2, 3, 5])
+def test_inside_agrees_with_the_cluster_in_a_random_run(size):
+    random = Random(size)
+    controller = idle(size=size, seed=size, snapshot_count=3)
+    verbs = ("put", "put", "get", "crash", "restart", "restart", "time_out", "partition", "heal")
+    for _ in range(40):
+        verb = random.choice(verbs) if random.random() < 0.35 else ""
+        if actions := [action for action in controller.actions() if action.verb == verb]:
+            controller.perform(random.choice(actions))
+        else:
+            controller.next()
+        controller.select(Target("member", member=random.randint(1, size)))
+        controller.show(INSIDE)
+        beat = controller.view().beat
+        members = {member.id: member for member in beat.after.members}
+        assert roles(controller).items() <= {(id_, it.status) for id_, it in members.items()}
+        own = members[controller.selected_member]
+        appends = [tile for tile in beat.board.tiles if (tile.row, tile.text) == ("Raft", "append")]
+        assert own.role == "leader" or not appends
+        assert own.up or not beat.board.tiles
+        controller.show(RAFT)
