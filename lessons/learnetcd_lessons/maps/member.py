@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from learnetcd.stepping.stage.pictures.request_path import HTTP, RAFT, SNAPSHOT, STORE, WAL
+from learnetcd.views.figures.sequence.shapes import line
 from learnetcd.views.figures.stage.colors import (
     BAND,
     COMMITTED,
@@ -22,7 +23,6 @@ from learnetcd.views.figures.stage.colors import (
     WIRE,
 )
 from learnetcd.views.figures.svg import Markup, Point
-from learnetcd.views.figures.whole_scene.shapes import line
 from learnetcd_lessons.maps.shapes import Box, arrow, background_arrow, heading, note, panel
 
 MEMBER = Box(172, 58, 997, 607)

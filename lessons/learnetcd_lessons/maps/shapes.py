@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from learnetcd.stepping.stage.model.palette import Color
 from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.sequence.shapes import text
 from learnetcd.views.figures.stage.colors import BAND, DIM, INK, WHITE, WIRE, dark_theme
 from learnetcd.views.figures.stage.stage_sprites import SANS
 from learnetcd.views.figures.svg import Markup, Point, element, points_text
-from learnetcd.views.figures.whole_scene.shapes import text
 
 WIDTH = 1020
 HEIGHT = 630

@@ -11,7 +11,7 @@ from learnetcd.stepping.stage.diagram.model import Note
 from learnetcd.views.figures.any_run import drawing
 from learnetcd.views.figures.any_run.excerpt import excerpt_of, excerpt_of_history
 from learnetcd.views.figures.exports import ExportRequest, export
-from learnetcd.views.figures.whole_scene.shapes import width_of, wrap
+from learnetcd.views.figures.sequence.shapes import width_of, wrap
 from tests.views.figures.event_order import assert_keeps_the_order
 from tests.views.figures.faulty_runs import faulty_run
 
@@ -42,7 +42,7 @@ def test_folding_never_changes_the_story(seed, is_tiny):
     else:
         excerpt = excerpt_of_history(run.session.history, 1)
     diagram = drawing.lay_out(excerpt, drawing.IMAGE)
-    assert_keeps_the_order(diagram, excerpt.steps)
+    assert_keeps_the_order(diagram, [step for step, _, _ in diagram.sheet.extents])
     crosses = [one.points[-1][1] for one in diagram.strokes if one.arrow.ending == "lost"]
     for step, top, bottom in diagram.sheet.extents:
         if step.beat.kind == "lost":

@@ -10,6 +10,7 @@ from learnetcd.etcd.raft.messages import AppendEntriesReply
 from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS
 from learnetcd.stepping.stage.frames import message_id
 from learnetcd.views.figures.any_run import drawing, excerpt, skimming
+from learnetcd.views.figures.any_run.passes import summary
 from tests.views.figures.event_order import assert_keeps_the_order
 from tests.views.figures.faulty_runs import busy_run
 
@@ -226,7 +227,7 @@ def test_skimming_changes_nothing_but_the_work(monkeypatch):
 
 @pytest.mark.parametrize(
     ("module", "limit", "value"),
-    [(excerpt, "MAX_CAUSES", 6), (skimming, "MAX_REPLAYED_STEPS", 500)],
+    [(summary, "MAX_CAUSES", 6), (skimming, "MAX_REPLAYED_STEPS", 500)],
 )
 def test_a_run_that_cannot_be_folded_keeps_both_ends(module, limit, value, monkeypatch):
     cluster = started()

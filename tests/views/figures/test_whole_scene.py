@@ -8,9 +8,9 @@ import pytest
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.diagram.notes import WORDINGS
 from learnetcd.views.figures.drawing import preview
-from learnetcd.views.figures.whole_scene.glosses import Gloss
+from learnetcd.views.figures.sequence.glosses import Gloss
+from learnetcd.views.figures.sequence.sheet import MAX_HEIGHT
 from learnetcd.views.figures.whole_scene.scene import steps_ahead, whole_scene
-from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 from tests.views.figures.event_order import assert_diagram_keeps_the_order

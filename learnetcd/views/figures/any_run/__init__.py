@@ -1,9 +1,10 @@
 """Any run as the book's sequence diagram, for the player's Diagram tab, `draw` and exports.
 
-A scene has an author, who chooses its steps. For any other run, `repetition` chooses the beats that
-are only counted, `editing` those that keep their captions, and `folding` the arrows and notes. All
-decide by the run's occurrences.
+    a run ──excerpt──▶ drafts ──passes──▶ bands ──drawing──▶ a sheet
 
-Modules, in reading order: `draft`, `skimming`, `captions`, `replay`, `repetition`, `summary`,
-`excerpt`, `editing`, `folding`, `series`, `departures`, `bands`, `wording`, `state`, `drawing`.
+A scene has an author, who chooses what to show. For any other run, `passes` makes those choices.
+They start from a *draft* of each beat, because most beats of a long run are never drawn.
+
+Modules, in reading order: `draft`, `excerpt`, `replay`, `skimming`, `captions` (reading the run);
+the package `passes`; `drawing`, `wording`, `state` (filling the sheet, with `sequence`).
 """

@@ -14,7 +14,7 @@ from learnetcd.stepping.stage.frames.clients import client_from_record, is_drawn
 from learnetcd.stepping.stage.model.sentence import Sentence
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import count, join_with_and
-from learnetcd.views.figures.any_run.summary import PREDICATES
+from learnetcd.views.figures.any_run.passes.summary import PREDICATES
 
 CONDITIONS = (
     decisions.Delay,
@@ -64,7 +64,11 @@ def _other_failures(steps: Sequence[Step], world: World) -> Iterator[str]:
     updates = (update for step in steps for update in step.client_updates)
     ended = [new for old, new in updates if not old.watches and new.request_id != told]
     for state in ("failed", "unknown"):
-        records = (one for one in ended if is_drawn(one) and client_from_record(one).state == state)
+        records = (
+            record
+            for record in ended
+            if is_drawn(record) and client_from_record(record).state == state
+        )
         if names := [describe_request(record, world) for record in records]:
             singular, plural = PREDICATES[state]
             subject = join_with_and(names)

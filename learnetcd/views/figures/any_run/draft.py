@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.stage.model import Client
 from learnetcd.stepping.stage.model.occurrences import Occurrence
-from learnetcd.views.figures.whole_scene.sheet import Step
+from learnetcd.views.figures.sequence.steps import Step
 
 
 class Draft(NamedTuple):
@@ -18,7 +18,7 @@ class Draft(NamedTuple):
     clients: Sequence[Client]
     """They include the requests that end in it."""
     build: Callable[[], Step]
-    is_news: bool = False
+    is_always_drawn: bool = False
     """Whether it is drawn whatever its occurrences are, like a disk that becomes slow."""
 
 

@@ -1,10 +1,15 @@
-"""Draws an excerpt of a run on a sheet."""
+"""Draws what the passes have chosen, between the state at the start and the state at the end.
+
+names and roles
+the snapshots and logs at the start
+a band for each step                   with the names again after each screenful
+the roles, logs and stores at the end
+the key
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import replace
-from itertools import permutations
+from collections.abc import Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -12,25 +17,23 @@ from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.stepping.labels.requests import brief_label
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Frame
+from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.beats import titles
-from learnetcd.stepping.stage.diagram.order import is_grouped, lane_order
-from learnetcd.stepping.stage.model import Member, Sides, partitions_in
 from learnetcd.stepping.stage.run import Beats
-from learnetcd.views.figures.any_run.bands import build_bands
 from learnetcd.views.figures.any_run.excerpt import Excerpt, excerpt_of, excerpt_of_history
+from learnetcd.views.figures.any_run.passes.order import select
+from learnetcd.views.figures.any_run.passes.summary import MAX_LISTED_REQUESTS
 from learnetcd.views.figures.any_run.state import StatePanel
-from learnetcd.views.figures.any_run.summary import MAX_LISTED_REQUESTS
 from learnetcd.views.figures.any_run.wording import RunWording
 from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.sequence.diagram import Diagram
+from learnetcd.views.figures.sequence.glosses import Gloss
+from learnetcd.views.figures.sequence.lanes import Lanes, lane_shares
+from learnetcd.views.figures.sequence.sheet import Sheet
+from learnetcd.views.figures.sequence.steps import Band
 from learnetcd.views.figures.stage.colors import DIM
 from learnetcd.views.figures.svg import Markup
-from learnetcd.views.figures.whole_scene.glosses import Gloss
-from learnetcd.views.figures.whole_scene.lanes import Lanes, lane_shares
-from learnetcd.views.figures.whole_scene.sequence import Diagram
-from learnetcd.views.figures.whole_scene.sheet import Sheet
 
-MAX_REORDERED_MEMBERS = 5
 MIN_ROWS_AFTER_NAMES = 12
 """With fewer rows to go, the names at the foot are near enough."""
 OMISSIONS = "left out: heartbeats, no-ops, retries and replies that decide nothing"
@@ -72,82 +75,62 @@ def draw_session(session: Session, first_step: int, last_step: int) -> Figure:
 
 def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
     """Fill a sheet."""
-    start = excerpt.steps[0].beat
-    opening = replace(start, after=start.before, board=start.board_before, occurrences=())
-    beats = [opening, *(step.beat for step in excerpt.steps)]
-    end = beats[-1].after
-    members = {member.id: member for beat in beats for member in beat.after.members}
-    everyone = replace(end, members=tuple(members.values()))
-    order = _best_order(members, partitions_in(beats))
-    bands, late = build_bands(excerpt.steps, order, everyone)
-    shares = lane_shares(bands, order)
+    opening, cast, bands, late = select(excerpt)
+    beats = [opening, *(band.step.beat for band in bands)]
+    shares = lane_shares(bands, cast.order)
     needed_width = round(sizes.margin + sizes.min_lane_width * sum(shares.values()))
     sheet = Sheet(sizes.margin, max(sizes.min_width, needed_width))
     # A player's numbers have gaps, which would look like missing rows.
     sheet.shows_numbers = not excerpt.is_played
-    lanes = Lanes(sheet, shares, everyone)
+    lanes = Lanes(sheet, shares, cast.frame)
     wording = RunWording(beats, bands, lanes, excerpt)
-    diagram = Diagram(sheet, lanes, wording, late, everyone)
+    diagram = Diagram(sheet, lanes, wording, {sent.id: sent.step for sent in late}, cast.frame)
     diagram.distance_to_go = lanes.width / 3
-    diagram.add_head(opening.after)
+    panel = StatePanel(sheet, lanes, excerpt, shows_indexes=wording.shows_indexes)
 
-    def add_state(when: str, frame: Frame) -> StatePanel:
-        panel = StatePanel(sheet, lanes, frame)
-        if not excerpt.is_played:  # a player's frames only say how far each log is compacted
-            panel.add_snapshots()
-        panel.add_logs(when, shows_indexes=wording.shows_indexes, is_table=excerpt.starts_at_table)
-        return panel
-
-    add_state("at the start", opening.after)
-    if excerpt.starts_at_table:
-        sheet.glosses.add(Gloss.TABLE_ENTRY)
-    diagram.start_lifelines(opening.after)
-    if excerpt.omits_start:
-        omission = (
-            f"The steps before this point, at {opening.after.now_ms / 1000:.1f} s, are left out."
-        )
-        sheet.add_remark(omission, lanes.middle, DIM)
-    named_at = 0.0
-    rows_left = sum(len(band.rows) for band in bands)
-    for previous, band in zip(beats, bands, strict=False):
-        is_due = sheet.y - named_at > sizes.names_every
-        if is_due and rows_left >= MIN_ROWS_AFTER_NAMES and not diagram.has_open_arrows:
-            named_at = sheet.y
-            lanes.repeat_names()
-        diagram.add_band(band, previous)
-        rows_left -= len(band.rows)
+    _add_start(diagram, panel, excerpt, opening.after)
+    _add_bands(diagram, bands, beats, sizes.names_every)
+    end = beats[-1].after
     if not excerpt.is_played:  # a player has a card for them
         sheet.add_remark(_waiting_requests(end), lanes.middle, DIM)
     if sheet.y > sizes.names_every:
         lanes.add_names()
     lanes.add_roles(end)
-    panel = add_state("at the end", end)
-    if lanes.has_clients and all(map(_has_no_write, end.members)):
-        sheet.add_remark("No log has a write.", lanes.middle, DIM)
-    elif end.stores:
-        panel.add_stores(end.stores)
+    panel.add_logs("at the end", end)
+    panel.add_stores(end)
     if len(bands) > 1 or not bands[0].step.is_current:
         sheet.key[OMISSIONS] = Markup()
     diagram.finish()
     return diagram
 
 
+def _add_start(diagram: Diagram, panel: StatePanel, excerpt: Excerpt, start: Frame) -> None:
+    diagram.add_head(start)
+    panel.add_logs("at the start", start)
+    if excerpt.starts_at_table:
+        diagram.sheet.glosses.add(Gloss.TABLE_ENTRY)
+    diagram.start_lifelines(start)
+    if excerpt.omits_start:
+        omission = f"The steps before this point, at {start.now_ms / 1000:.1f} s, are left out."
+        diagram.sheet.add_remark(omission, diagram.lanes.middle, DIM)
+
+
+def _add_bands(
+    diagram: Diagram, bands: Sequence[Band], beats: Sequence[Beat], names_every: float
+) -> None:
+    named_at = 0.0
+    rows_left = sum(len(band.rows) for band in bands)
+    for previous, band in zip(beats, bands, strict=False):
+        is_due = diagram.sheet.y - named_at > names_every
+        if is_due and rows_left >= MIN_ROWS_AFTER_NAMES and not diagram.has_open_arrows:
+            named_at = diagram.sheet.y
+            diagram.lanes.repeat_names()
+        diagram.add_band(band, previous)
+        rows_left -= len(band.rows)
+
+
 def _waiting_requests(frame: Frame) -> str:
-    waiting = [brief_label(one.request) for one in frame.clients if one.state == "waiting"]
+    waiting = [brief_label(client.request) for client in frame.clients if client.state == "waiting"]
     if len(waiting) > MAX_LISTED_REQUESTS:
         return f"no response yet: {waiting[-1]}, and earlier requests"
     return f"no response yet: {', '.join(waiting)}" if waiting else ""
-
-
-def _has_no_write(member: Member) -> bool:
-    return member.reports_log and sum(tile.is_no_op for tile in member.log) == member.last_index
-
-
-def _best_order(members: Iterable[int], partitions: Sequence[Sides]) -> tuple[int, ...]:
-    """The order of the lanes in which the most partitions can be drawn as walls."""
-    usual = lane_order(members, partitions)
-    if len(usual) > MAX_REORDERED_MEMBERS or all(is_grouped(usual, one) for one in partitions):
-        return usual
-    return max(
-        permutations(usual), key=lambda order: sum(is_grouped(order, one) for one in partitions)
-    )

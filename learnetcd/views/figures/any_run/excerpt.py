@@ -1,10 +1,13 @@
-"""An excerpt: as much of a run as one figure has room for."""
+"""An excerpt: the drafts for a part of a run, and the facts about it that the figure mentions.
+
+A player or a tiny run has its beats already, so `excerpt_of` wraps those. A simulated run may have
+a million steps, so `excerpt_of_history` replays it without building beats.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from operator import attrgetter
 from typing import NamedTuple
 
 from learnetcd.stepping.session.real.read_only import ReadableSession
@@ -17,22 +20,18 @@ from learnetcd.stepping.stage.captions.deferred_endings import defer_endings
 from learnetcd.stepping.stage.diagram.history import condensed_occurrences
 from learnetcd.stepping.stage.model import StageView, Stop
 from learnetcd.stepping.stage.run import Beats
-from learnetcd.views.figures.any_run.draft import OMITTED, Draft
-from learnetcd.views.figures.any_run.editing import CAUSES, edit
-from learnetcd.views.figures.any_run.repetition import exchanges_in, find_folds
+from learnetcd.views.figures.any_run.draft import Draft
+from learnetcd.views.figures.any_run.passes.joining import CAUSES
 from learnetcd.views.figures.any_run.replay import Replay
-from learnetcd.views.figures.any_run.summary import summarize
-from learnetcd.views.figures.whole_scene.sheet import Step
+from learnetcd.views.figures.sequence.steps import Step
 
 MAX_BEATS_PER_CAUSE = 20
-MAX_CAUSES = 100
-"""With more requests, timeouts and faults that repeat nothing, a figure loses its middle."""
 
 
 class Excerpt(NamedTuple):
-    """At least one step. For a player, they have the numbers that it shows."""
+    """At least one draft. For a player, their steps have the numbers that it shows."""
 
-    steps: list[Step]
+    drafts: list[Draft]
     omits_start: bool
     votes_are_saved: bool
     """A vote is reported before its fsync, which takes steps of its own in the tiny edition."""
@@ -55,7 +54,7 @@ def earliest_beat(stops: Sequence[Stop], last: int, max_causes: int) -> int:
 
 
 def excerpt_of(run: Beats, view: StageView, first: int, last: int, *, is_played: bool) -> Excerpt:
-    """Edit the beats `first` to `last`, which include the view's. A player marks that one."""
+    """Take the beats `first` to `last`, which include the view's. A player marks that one."""
     current = view.beat
     opening = view.stops[0].step
     written_until = 0
@@ -83,7 +82,7 @@ def excerpt_of(run: Beats, view: StageView, first: int, last: int, *, is_played:
     omits_start = steps[0].beat.first > opening + 1
     drafts = [_as_draft(step, is_played=is_played) for step in steps]
     return Excerpt(
-        _fold_and_edit(drafts, is_played=is_played),
+        drafts,
         omits_start,
         votes_are_saved=isinstance(run, Stage) and _saves_promptly(run.session),
         stale=_stale_responses(drafts),
@@ -92,7 +91,7 @@ def excerpt_of(run: Beats, view: StageView, first: int, last: int, *, is_played:
 
 
 def excerpt_of_history(history: History, first_step: int) -> Excerpt:
-    """Edit a simulated run, from a step to its end, at which its timeline must be."""
+    """Take a simulated run, from a step to its end, at which its timeline must be."""
     timeline = history.timeline
     session = Session(history)
     opening = Stage(session).find_opening(session)
@@ -105,7 +104,7 @@ def excerpt_of_history(history: History, first_step: int) -> Excerpt:
     with defer_endings():
         drafts = list(Replay(history, opening).drafts(max(first_step, opening + 1)))
         return Excerpt(
-            _fold_and_edit(drafts, is_played=False),
+            drafts,
             omits_start=first_step > opening + 1,
             votes_are_saved=_saves_promptly(session),
             stale=_stale_responses(drafts),
@@ -123,40 +122,13 @@ def _as_draft(step: Step, *, is_played: bool) -> Draft:
     """A player keeps each request, because its user has sent them one by one."""
     beat = step.beat
     is_action = beat.kind == "action" or (is_played and beat.kind in ("request", "response"))
-    is_news = step.is_current or step.is_written or is_action
-    return Draft(beat.kind, beat.occurrences, beat.after.clients, lambda: step, is_news)
+    is_always_drawn = step.is_current or step.is_written or is_action
+    return Draft(beat.kind, beat.occurrences, beat.after.clients, lambda: step, is_always_drawn)
 
 
 def _stale_responses(drafts: Sequence[Draft]) -> frozenset[str]:
     clients = (client for draft in drafts for client in draft.clients)
     return frozenset(f"response-{client.id}" for client in clients if client.state == "stale")
-
-
-def _fold_and_edit(drafts: Sequence[Draft], *, is_played: bool) -> list[Step]:
-    exchanges = exchanges_in(drafts)
-    folds = list(find_folds(drafts, exchanges))
-    if middle := _excess(drafts, folds):
-        folds = [*(fold for fold in folds if fold.start not in middle), middle]
-    steps: list[Step] = []
-    position = 0
-    for fold in sorted(folds, key=attrgetter("start")):
-        steps += (draft.build() for draft in drafts[position : fold.start])
-        steps.append(summarize(drafts, fold, exchanges, repeats=fold is not middle))
-        position = fold.stop
-    steps += (draft.build() for draft in drafts[position:])
-    if is_played:
-        return edit(steps)
-    return [step._replace(number=number) for number, step in enumerate(edit(steps), 1)]
-
-
-def _excess(drafts: Sequence[Draft], folds: Sequence[range]) -> range:
-    """The positions of the drafts for which even the folded figure has no room."""
-    folded = {position for fold in folds for position in fold}
-    causes = [at for at, draft in enumerate(drafts) if draft.kind in CAUSES and at not in folded]
-    ends = [at for at, draft in enumerate(drafts) if draft.kind == OMITTED]
-    if len(causes) > MAX_CAUSES:
-        ends += [causes[MAX_CAUSES // 2], causes[-MAX_CAUSES // 2] - 1]
-    return range(min(ends), max(ends) + 1) if ends else range(0)
 
 
 def _before(beat: Beat, current: Beat) -> Beat:

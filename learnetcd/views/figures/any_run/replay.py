@@ -42,7 +42,7 @@ from learnetcd.views.figures.any_run.skimming import (
     requests_between,
     sections_of,
 )
-from learnetcd.views.figures.whole_scene.sheet import Step
+from learnetcd.views.figures.sequence.steps import Step
 
 GIVING_UP = (decisions.Cancel, decisions.Expire)
 SLOW_APPLY_MS = 50
@@ -59,7 +59,9 @@ class Replay:
         self._outline = Outline(history, opening)
         self._frames: dict[int, Frame] = {}
         captions = history.storyboard.for_run(history.timeline.decisions()).captions
-        self._written_until = max((one.last for one in captions if one.last > opening), default=0)
+        self._written_until = max(
+            (caption.last for caption in captions if caption.last > opening), default=0
+        )
 
     def drafts(self, first_step: int) -> Iterator[Draft]:
         """At least one draft, from a step on."""
@@ -92,14 +94,14 @@ class Replay:
         items = sorted(chain(_slow_applies(context), *reports), key=attrgetter("step"))
         occurrences = tuple(condense(items))
         records = (new for step in context.steps for _, new in step.client_updates)
-        clients = [annotate_client(client_from_record(one), context.world) for one in records]
+        clients = [annotate_client(client_from_record(record), context.world) for record in records]
         kind = next((step.cause.kind for step in context.steps if step.cause), "heartbeat")
         is_routine = all(
             isinstance(step.decision, ROUTINE_DECISIONS + GIVING_UP) for step in context.steps
         )
-        is_news = passage.last <= self._written_until or not is_routine
+        is_always_drawn = passage.last <= self._written_until or not is_routine
         return Draft(
-            kind, occurrences, clients, partial(self._build, passage, occurrences), is_news
+            kind, occurrences, clients, partial(self._build, passage, occurrences), is_always_drawn
         )
 
     def _build(self, passage: Passage, occurrences: Sequence[Occurrence]) -> Step:
@@ -146,7 +148,7 @@ class Replay:
         after = self._timeline.world_at(section.steps[-1])
         occurrences: list[Occurrence] = []
         if section.kind == SKIMMED:
-            occurrences += (one for one in self._puts(before, after) if one.step in section.steps)
+            occurrences += (put for put in self._puts(before, after) if put.step in section.steps)
             occurrences += _snapshots(before, after)
             occurrences.sort(key=attrgetter("step"))
 
@@ -189,10 +191,14 @@ class Replay:
 
 def _with_latest_snapshots(frame: Frame, world: World) -> Frame:
     """A frame only has the index up to which a log is compacted, but a snapshot can cover more."""
-    latest = {one.id: one.snapshot_index for one in running_members(world) if one.snapshot_index}
+    latest = {
+        member.id: member.snapshot_index
+        for member in running_members(world)
+        if member.snapshot_index
+    }
     members = (
-        replace(one, snapshot_index=latest[one.id]) if one.id in latest else one
-        for one in frame.members
+        replace(member, snapshot_index=latest[member.id]) if member.id in latest else member
+        for member in frame.members
     )
     return replace(frame, members=tuple(members))
 
@@ -209,7 +215,8 @@ def _with_failures(frame: Frame, world: World) -> Frame:
         return replace(tile, text=Label("failed ", tile.text)) if has_failed else tile
 
     members = (
-        replace(one, log=tuple(marked(tile, one.id) for tile in one.log)) for one in frame.members
+        replace(member, log=tuple(marked(tile, member.id) for tile in member.log))
+        for member in frame.members
     )
     return replace(frame, members=tuple(members))
 

@@ -69,12 +69,12 @@ def sections_of(timeline: Timeline, first: int, scripted_until: int) -> Iterator
 def requests_between(timeline: Timeline, before: World, after: World) -> list[ClientRecord]:
     """The requests that wait at any time between two worlds, with their final outcomes."""
     made = timeline.decisions_between(before.step, after.step)
-    sent = (one.request_id for one in made if isinstance(one, decisions.Submit))
+    sent = (decision.request_id for decision in made if isinstance(decision, decisions.Submit))
     return [timeline.world.clients[id_] for id_ in (*before.clients.pending, *sent)]
 
 
 def _pattern(timeline: Timeline, before: World, after: World) -> Hashable:
-    """What a block has in common with those that it repeats; None if it may have news."""
+    """What a block has in common with those that it repeats; None if it may interrupt them."""
     state = _steady_state(before)
     if state is None or state != _steady_state(after):
         return None
@@ -92,11 +92,14 @@ def _pattern(timeline: Timeline, before: World, after: World) -> Hashable:
 def _steady_state(world: World) -> Hashable:
     """What an election or an expiry would change; None if the cluster is in trouble."""
     members = running_members(world)
-    has_late_message = any(world.now - one.sent_at >= LONG_FLIGHT_MS for one in world.packets())
+    has_late_message = any(
+        world.now - packet.sent_at >= LONG_FLIGHT_MS for packet in world.packets()
+    )
     if world.cuts or has_late_message or not all(member.raft.leader for member in members):
         return None
     states = (
-        (one.raft.term, len(one.store.deadlines), len(one.v3.store.leases.by_id)) for one in members
+        (member.raft.term, len(member.store.deadlines), len(member.v3.store.leases.by_id))
+        for member in members
     )
     return len(violations(world)), *states
 

@@ -7,17 +7,16 @@ from collections.abc import Iterator, Sequence
 
 from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.labels.entries import is_no_op
-from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
 from learnetcd.stepping.stage.model.occurrences import Change, Party, Transit
-from learnetcd.views.figures.any_run.editing import has_request, is_housekeeping
 from learnetcd.views.figures.any_run.excerpt import Excerpt
-from learnetcd.views.figures.whole_scene.bands import Band
-from learnetcd.views.figures.whole_scene.glosses import Gloss
-from learnetcd.views.figures.whole_scene.lanes import Lanes
-from learnetcd.views.figures.whole_scene.shapes import width_of, without_symbol
-from learnetcd.views.figures.whole_scene.thinning import sent_in
-from learnetcd.views.figures.whole_scene.wording import Wording
+from learnetcd.views.figures.any_run.passes.joining import has_request, is_housekeeping
+from learnetcd.views.figures.sequence.glosses import Gloss
+from learnetcd.views.figures.sequence.lanes import Lanes
+from learnetcd.views.figures.sequence.shapes import width_of, without_symbol
+from learnetcd.views.figures.sequence.steps import Band, occurrences_of, sent_in
+from learnetcd.views.figures.sequence.wording import Wording
 
 MAX_SUBJECT_LENGTH = 10
 """With more, the labels of two acknowledgments collide at a leader between narrow lanes."""
@@ -41,19 +40,15 @@ class RunWording(Wording):
         self._names = lanes.names
         self._labels = {label for change in self._changes.values() for label in change.entries}
         self._requests = {
-            one.id: one.label for one in sent_in(*beats) if isinstance(one.sender, str)
+            sent.id: sent.label for sent in sent_in(*beats) if isinstance(sent.sender, str)
         }
         marks = [mark for band in bands for mark in band.marks if isinstance(mark, Arrow | Note)]
         drawn = [self._changes[mark.id] for mark in marks if isinstance(mark, Note)]
         self._ambiguous = _ambiguous_labels(drawn)
         self.shows_indexes = (
             excerpt.starts_at_table
-            or any(member.snapshot_index for member in beats[-1].after.members)
-            or any(
-                mark.kind in ("reject", "has-newer-log", "discarded", "violated") for mark in marks
-            )
-            or any(is_no_op(label) for change in drawn for label in change.entries)
             or bool(self._ambiguous)
+            or _is_about_positions(marks, drawn, beats[-1].after)
         )
         """Whether the story depends on the positions of entries."""
         if excerpt.starts_at_table:
@@ -77,7 +72,9 @@ class RunWording(Wording):
             return self._list(self._numbered(entries, content.indexes), content.indexes, ARROW_ROOM)
         if arrow.kind == "reject" and content.log_index:
             return f"no match at #{content.log_index}"
-        if arrow.id in self._rejected and arrow.kind == "heartbeat":  # its news has no effect
+        if (
+            arrow.id in self._rejected and arrow.kind == "heartbeat"
+        ):  # its commit index has no effect
             return f"have entry #{self._rejected[arrow.id]}?"
         if content.purpose == "probe":
             return f"have entry #{content.log_index}?"
@@ -91,7 +88,9 @@ class RunWording(Wording):
     def of_note(self, note: Note, beat: Beat) -> str:
         """A note's text. A client may have sent its request many steps before it gives up."""
         causes = self._changes[note.id].causes
-        if note.kind == "no-response" and (ids := [one for one in causes if one in self._requests]):
+        if note.kind == "no-response" and (
+            ids := [cause for cause in causes if cause in self._requests]
+        ):
             return f"{note.short_text} to {self._fit(self._requests[ids[-1]], NOTE_ROOM)}"
         if note.kind == "took-snapshot":
             return f"snapshot at #{note.object}"
@@ -133,12 +132,14 @@ class RunWording(Wording):
                 Label(label, f" #{index}") if label in self._ambiguous or is_no_op(label) else label
                 for label, index in zip(labels, indexes, strict=True)
             ]
-        return [one for one in labels if is_no_op(one) or not is_housekeeping(one)] or labels
+        return [
+            label for label in labels if is_no_op(label) or not is_housekeeping(label)
+        ] or labels
 
     def _find_subjects(self, beats: Sequence[Beat]) -> Iterator[tuple[str, str]]:
         """The IDs of the messages that report an fsync or a commit, each with that entry."""
         labels: dict[tuple[str, Party, int], str] = {}
-        for item in (item for beat in beats for item in beat.occurrences):
+        for item in occurrences_of(*beats):
             match item:
                 case Change(kind="saved" | "committed") if item.entries:
                     entries = self._numbered(item.entries, item.indexes)
@@ -170,6 +171,14 @@ class RunWording(Wording):
         return fit_label(label, room, self._labels, width_of)
 
 
+def _is_about_positions(marks: Sequence[Arrow | Note], drawn: Sequence[Change], end: Frame) -> bool:
+    return (
+        any(member.snapshot_index for member in end.members)
+        or any(mark.kind in ("reject", "has-newer-log", "discarded", "violated") for mark in marks)
+        or any(is_no_op(label) for change in drawn for label in change.entries)
+    )
+
+
 def _named(entries: Sequence[str]) -> Sequence[str]:
     """The entries of requests, or else one no-op."""
     return [label for label in entries if not is_no_op(label)] or entries[-1:]
@@ -177,7 +186,9 @@ def _named(entries: Sequence[str]) -> Sequence[str]:
 
 def _ambiguous_labels(changes: Sequence[Change]) -> set[str]:
     """The labels of entries at more than one index, such as a write and its retry."""
-    entries = {pair for one in changes for pair in zip(one.entries, one.indexes, strict=False)}
+    entries = {
+        pair for change in changes for pair in zip(change.entries, change.indexes, strict=False)
+    }
     labels = Counter(label for label, _ in entries if not is_housekeeping(label))
     return {label for label, number in labels.items() if number > 1}
 
@@ -185,18 +196,22 @@ def _ambiguous_labels(changes: Sequence[Change]) -> set[str]:
 def _rejected_messages(beats: Sequence[Beat]) -> Iterator[tuple[str, int]]:
     """The ID of each, with the index at which the logs do not match."""
     ids: dict[str, str] = {}
-    for item in (item for beat in beats for item in beat.occurrences):
+    for item in occurrences_of(*beats):
         match item:
             case Transit(phase="arrived"):
                 ids |= dict.fromkeys(item.names, item.id)
             case Transit(kind="reject", phase="sent"):
-                yield from ((ids[one], item.content.log_index) for one in item.causes if one in ids)
+                yield from (
+                    (ids[cause], item.content.log_index) for cause in item.causes if cause in ids
+                )
 
 
 def _late_acknowledgments(beats: Sequence[Beat]) -> Iterator[str]:
     """The IDs of those that reach a member that no longer leads."""
-    leaders: set[Party] = {one.id for one in beats[0].after.members if one.role == "leader"}
-    for item in (item for beat in beats for item in beat.occurrences):
+    leaders: set[Party] = {
+        member.id for member in beats[0].after.members if member.role == "leader"
+    }
+    for item in occurrences_of(*beats):
         match item:
             case Change(kind="elected"):
                 leaders.add(item.party)

@@ -183,37 +183,21 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     is_narrow = width < MIN_WIDE_WIDTH
     if is_narrow:
         radius = 36 if len(ids) <= 3 else 25
-        cluster, panel = _narrow_areas(width, len(ids), has_logs=length > 0)
-        meter_count = min(MAX_NARROW_METERS, max(1, *(len(frame.meters) for frame in frames)))
-        panel = panel._replace(bottom=panel.bottom + METER_PITCH * (meter_count - 1))
+        cluster, panel = _narrow_areas(width, len(ids), frames)
     else:
         radius = 44 if len(ids) <= 5 else 36
-        has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)
-        share = 0.43 if has_long_entries else 0.4
-        if length > LONG_LOG and len(ids) <= 3:
-            share = max(share, 1 - MIN_CLUSTER_WIDTH / width)
-        cluster, panel = _wide_areas(width, len(ids), share)
+        cluster, panel = _wide_areas(width, len(ids), _panel_share(width, len(ids), length, texts))
     positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
     if any(frame.client for frame in frames):
         positions[CLIENT] = _client_position(cluster, list(positions.values()))
     if has_stores and is_narrow:
-        has_stores = length <= SHORT_LOG and all(
-            width_in_cells(one) <= len("no-op") for one in texts
-        )
+        has_stores = _leaves_room_for_stores(length, texts)
     elif has_stores:  # the image grows, so that the logs lose nothing
         width += STORE_WIDTH
         panel = panel._replace(width=panel.width + STORE_WIDTH)
-    first_log = None
-    if length:
-        first_log = _first_log(panel, STORE_WIDTH if has_stores else 0)
-        meters_top = panel.top + INDEX_HEIGHT + panel.row_height * len(ids)
-    elif is_narrow:
-        meters_top = panel.top
-    else:
-        meters_top = 0
+    first_log = _first_log(panel, STORE_WIDTH if has_stores else 0) if length else None
+    meters = _meters_area(panel, len(ids) if length else 0, is_narrow=is_narrow)
     height = panel.bottom
-    meters_x = panel.left + panel.width / 2
-    meters = PixelBox(meters_x, (meters_top + height) / 2, panel.width, height - meters_top)
     if not is_narrow and any(member.notes for member in members):
         height += 20
     labels = {label for frame in frames for label in frame.labels}
@@ -222,13 +206,40 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     )
 
 
-def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[PixelBox, _Panel]:
+def _panel_share(width: float, member_count: int, length: int, texts: Sequence[str]) -> float:
+    """How much of a wide image the logs get."""
+    has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)
+    share = 0.43 if has_long_entries else 0.4
+    if length > LONG_LOG and member_count <= 3:
+        return max(share, 1 - MIN_CLUSTER_WIDTH / width)
+    return share
+
+
+def _leaves_room_for_stores(length: int, texts: Sequence[str]) -> bool:
+    """A narrow image cannot grow, so it has stores only beside short logs of short entries."""
+    return length <= SHORT_LOG and all(width_in_cells(text) <= len("no-op") for text in texts)
+
+
+def _meters_area(panel: _Panel, log_count: int, *, is_narrow: bool) -> PixelBox:
+    """The part of the panel below the logs."""
+    top = panel.top if is_narrow else 0
+    if log_count:
+        top = panel.top + INDEX_HEIGHT + panel.row_height * log_count
+    middle = panel.left + panel.width / 2
+    return PixelBox(middle, (top + panel.bottom) / 2, panel.width, panel.bottom - top)
+
+
+def _narrow_areas(
+    width: float, member_count: int, frames: Sequence[Frame]
+) -> tuple[PixelBox, _Panel]:
     """Return the area of the cluster, and the panel below it."""
     cluster = PixelBox(width / 2, NARROW_CLUSTER_HEIGHT / 2, width, NARROW_CLUSTER_HEIGHT)
     row_height = 28.0
     top = cluster.height + 4
+    has_logs = any(frame.last_index for frame in frames)
     logs_height = row_height * member_count + INDEX_HEIGHT if has_logs else 0
-    bottom = top + logs_height + METER_HEIGHT
+    meter_count = min(MAX_NARROW_METERS, max(1, *(len(frame.meters) for frame in frames)))
+    bottom = top + logs_height + METER_HEIGHT + METER_PITCH * (meter_count - 1)
     return cluster, _Panel(left=6, top=top, width=width - 12, bottom=bottom, row_height=row_height)
 
 

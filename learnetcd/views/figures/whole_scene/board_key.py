@@ -1,4 +1,8 @@
-"""The key to the symbols on a board."""
+"""The key to the symbols on a board. Paper has no help to ask for, so a figure explains them all.
+
+What a color means depends on the kind of board, which its axis reveals: green is a committed entry
+in a log, but the current version in a store.
+"""
 
 from __future__ import annotations
 
@@ -16,12 +20,16 @@ from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
 from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
 from learnetcd.stepping.stage.pictures.request_path import ACK, RAFT, stage_id
 from learnetcd.stepping.stage.pictures.waits import QUEUE
+from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
+from learnetcd.views.figures.sequence.shapes import line, rectangle
 from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, FAULT, INK, WHITE
 from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup, element
-from learnetcd.views.figures.whole_scene.glosses import Gloss, entry_glosses
-from learnetcd.views.figures.whole_scene.shapes import line, rectangle
 
+Key = Iterator[tuple[str, Markup]]
+"""Some symbols, each after its meaning. A remark has an empty symbol."""
+
+SAMPLE = PixelBox(0, 0, 10, 7)
 VERSION_AXES = (REVISION_AXIS, RESOURCE_VERSION_AXIS)
 PART_GLOSSES = {
     stage_id(RAFT, "catch up"): Gloss.CATCH_UP,
@@ -47,51 +55,73 @@ def board_glosses(board: Board) -> Iterator[Gloss]:
             yield Gloss.RECORD_NUMBER
 
 
-def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
-    """The symbols on a board, each after its meaning."""
-    sample = PixelBox(0, 0, 10, 7)
-    is_log = board.axis == LOG_AXIS
-    if is_log:
-        yield "known to be committed", rectangle(sample, COMMITTED)
-        yield "not known yet, or not since a crash", rectangle(sample, ENTRY)
-        yield "hollow: not on disk, or the store in memory", rectangle(sample, WHITE, INK)
-        rows_with_entries = {tile.row for tile in board.tiles if tile.first == tile.last}
-        if rows_with_entries & {row.id for row in board.rows if row.card}:
-            yield "beside a member: its log", Markup()
+def board_key(board: Board) -> Key:
+    """The symbols on a board."""
+    yield from _colors(board)
+    if any(tile.style == "dashed" and tile.id != stage_id(tile.row, ACK) for tile in board.tiles):
+        yield "no longer stored", rectangle(SAMPLE, WHITE, DIM, stroke_dasharray="2 1.5")
+    yield from _cursors_and_dots(board)
+    yield from _rings(board)
+    if _has_empty_column(board):
+        yield "an empty column is a write to a key that is not drawn", Markup()
+
+
+def _colors(board: Board) -> Key:
+    if board.axis == LOG_AXIS:
+        yield from _log_colors(board)
     elif board.request:
-        yield "done", rectangle(sample, ENTRY)
-        if any((tile.tone, tile.style) == ("active", "outline") for tile in board.tiles):
-            yield "under way", rectangle(sample, WHITE, ENTRY)
-        if any(tile.tone == "good" for tile in board.tiles):
-            yield "done, and committed", rectangle(sample, COMMITTED)
-        yield "boxes with the same number happen in parallel", Markup()
-        yield "✓: a committed entry", Markup()
+        yield from _request_colors(board)
     elif board.axis == TIME_AXIS:
-        yield "the key's current value", rectangle(sample, WHITE, COMMITTED)
-        yield "a request under way", rectangle(sample, WHITE, ENTRY)
-        yield "a request, from sending to response", rectangle(sample, COMMITTED)
+        yield "the key's current value", rectangle(SAMPLE, WHITE, COMMITTED)
+        yield "a request under way", rectangle(SAMPLE, WHITE, ENTRY)
+        yield "a request, from sending to response", rectangle(SAMPLE, COMMITTED)
         if board.arrows:
             yield "an arrow leads from an old value to the read that returned it", Markup()
     elif board.axis in (*VERSION_AXES, RECORD_AXIS):
-        yield "current version", rectangle(sample, COMMITTED)
-        yield "earlier version", rectangle(sample, WHITE, COMMITTED)
+        yield "current version", rectangle(SAMPLE, COMMITTED)
+        yield "earlier version", rectangle(SAMPLE, WHITE, COMMITTED)
     elif any(row.id == QUEUE for row in board.rows):
         yield "what a client waits for, and how long so far", line((-5, 0), (5, 0), ENTRY, 1.5)
         yield "slow or blocked", line((-5, 0), (5, 0), FAULT, 1.5)
         yield "a response", line((-5, 0), (5, 0), COMMITTED, 1.5)
-        yield "a committed entry", rectangle(sample, COMMITTED)
-        yield "the store's keys", rectangle(sample, WHITE, COMMITTED)
+        yield "a committed entry", rectangle(SAMPLE, COMMITTED)
+        yield "the store's keys", rectangle(SAMPLE, WHITE, COMMITTED)
         yield "a part at which nothing waits is left out", Markup()
-    if any(tile.style == "dashed" and tile.id != stage_id(tile.row, ACK) for tile in board.tiles):
-        yield "no longer stored", rectangle(sample, WHITE, DIM, stroke_dasharray="2 1.5")
-    cursors = {one.row for one in board.lines if one.is_cursor}
-    for row in (row for row in board.rows if row.id in cursors):
-        meaning = "acknowledged" if is_log else "watched" if row.card else "applied"
-        cursor = line((-5, 0), (5, 0), INK, 2) + line((5, -3.5), (5, 3.5), INK, 2)
-        yield f"{meaning} up to here", Markup(cursor)
+
+
+def _log_colors(board: Board) -> Key:
+    yield "known to be committed", rectangle(SAMPLE, COMMITTED)
+    yield "not known yet, or not since a crash", rectangle(SAMPLE, ENTRY)
+    yield "hollow: not on disk, or the store in memory", rectangle(SAMPLE, WHITE, INK)
+    rows_with_entries = {tile.row for tile in board.tiles if tile.first == tile.last}
+    if rows_with_entries & {row.id for row in board.rows if row.card}:
+        yield "beside a member: its log", Markup()
+
+
+def _request_colors(board: Board) -> Key:
+    yield "done", rectangle(SAMPLE, ENTRY)
+    if any((tile.tone, tile.style) == ("active", "outline") for tile in board.tiles):
+        yield "under way", rectangle(SAMPLE, WHITE, ENTRY)
+    if any(tile.tone == "good" for tile in board.tiles):
+        yield "done, and committed", rectangle(SAMPLE, COMMITTED)
+    yield "boxes with the same number happen in parallel", Markup()
+    yield "✓: a committed entry", Markup()
+
+
+def _cursors_and_dots(board: Board) -> Key:
+    with_cursors = {cursor.row for cursor in board.lines if cursor.is_cursor}
+    symbol = Markup(line((-5, 0), (5, 0), INK, 2) + line((5, -3.5), (5, 3.5), INK, 2))
+    for row in (row for row in board.rows if row.id in with_cursors):
+        if board.axis == LOG_AXIS:
+            yield "acknowledged up to here", symbol
+        else:
+            yield "watched up to here" if row.card else "applied up to here", symbol
     for marker in (marker for marker in board.markers if marker.style == "dot"):
-        meaning = "an event arrives" if marker.row in cursors else "the request takes effect"
+        meaning = "an event arrives" if marker.row in with_cursors else "the request takes effect"
         yield meaning, element("circle", cx=2, r=3, fill=DIM)
+
+
+def _rings(board: Board) -> Key:
     for ring in (row.card.ring for row in board.rows if row.card and row.card.ring):
         if ring.measures == "time":
             yield "time left", element("circle", cx=2, r=3, fill="none", stroke=ENTRY)
@@ -101,7 +131,12 @@ def board_key(board: Board) -> Iterator[tuple[str, Markup]]:
             yield "a ring shows a share, such as that of the quota in use", Markup()
         elif ring.was is not None:
             yield "a tick on a ring: the time left just before it was reset", Markup()
-    if board.axis in VERSION_AXES and (used := {tile.first for tile in board.tiles}):
-        present = max(filter(board.is_present, range(len(board.columns))), default=0)
-        if not used.issuperset(range(min(used), present + 1)):
-            yield "an empty column is a write to a key that is not drawn", Markup()
+
+
+def _has_empty_column(board: Board) -> bool:
+    """Whether some revision up to the present one has no tile."""
+    used = {tile.first for tile in board.tiles}
+    if board.axis not in VERSION_AXES or not used:
+        return False
+    present = max(filter(board.is_present, range(len(board.columns))), default=0)
+    return not used.issuperset(range(min(used), present + 1))

@@ -16,25 +16,19 @@ from learnetcd.stepping.stage.pictures.logs import (
     incoming_label,
     noted_message,
 )
-from learnetcd.views.figures.stage.colors import (
-    COMMITTED,
-    DIM,
-    FAULT,
-    INK,
-    LEADER,
-    LIGHT,
-    ON_LEADER,
-    RULE,
-    WHITE,
-    WIRE,
+from learnetcd.views.figures.sequence.cells import (
+    CELL_HEIGHT,
+    KNOWN_COMMITTED,
+    ROW_HEIGHT,
+    SAMPLE,
+    draw_cell,
+    explain_commit_marks,
 )
-from learnetcd.views.figures.stage.stage_layout import PixelBox
-from learnetcd.views.figures.svg import Markup
-from learnetcd.views.figures.whole_scene.glosses import Gloss, entry_glosses
-from learnetcd.views.figures.whole_scene.lanes import Lanes
-from learnetcd.views.figures.whole_scene.mentions import Topic, mentions
-from learnetcd.views.figures.whole_scene.remarks import new_conditions
-from learnetcd.views.figures.whole_scene.shapes import (
+from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
+from learnetcd.views.figures.sequence.lanes import Lanes
+from learnetcd.views.figures.sequence.mentions import Topic, mentions
+from learnetcd.views.figures.sequence.remarks import new_conditions
+from learnetcd.views.figures.sequence.shapes import (
     LABEL_SIZE,
     SMALL_SIZE,
     rectangle,
@@ -43,20 +37,27 @@ from learnetcd.views.figures.whole_scene.shapes import (
     without_symbol,
     wrap,
 )
-from learnetcd.views.figures.whole_scene.sheet import CAPTION_LEFT, WIDTH, Sheet, Step
-from learnetcd.views.figures.whole_scene.thinning import sent_in
+from learnetcd.views.figures.sequence.sheet import CAPTION_LEFT, WIDTH, Sheet
+from learnetcd.views.figures.sequence.steps import Step, sent_in
+from learnetcd.views.figures.stage.colors import (
+    DIM,
+    FAULT,
+    INK,
+    LEADER,
+    LIGHT,
+    ON_LEADER,
+    RULE,
+    WHITE,
+)
+from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.svg import Markup
 
 MARGIN = 136
 CELLS_LEFT = MARGIN + 24
 CELLS_WIDTH = 165
-ROW_HEIGHT = 12.5
-CELL_HEIGHT = 10
 MAX_FINAL_ENTRIES = 4
 MAX_ENTRY_LENGTH = 14
-SAMPLE = PixelBox(0, 0, 10, 7)
 SPELLED_OUT = str.maketrans({"←": "receives", MATCH: "matchIndex", NEXT: "nextIndex"})
-KNOWN_COMMITTED = "the member knows that it is committed"
-ONCE_KNOWN = "the member knows, or knew until a crash, that it is committed"
 
 
 def log_panels(opening: Beat, steps: Sequence[Step]) -> Sheet:
@@ -148,15 +149,6 @@ def _fit_entry(sheet: Sheet, cell: LogCell, room: float) -> str:
     return words
 
 
-def draw_cell(box: PixelBox, fill: str, *, is_marked: bool) -> Markup:
-    """The box of an entry."""
-    return (
-        rectangle(box, fill, COMMITTED, stroke_width=1.5)
-        if is_marked
-        else rectangle(box, fill, WIRE)
-    )
-
-
 def _add_member(sheet: Sheet, row: LogRow, left: float, *, shows_next: bool) -> None:
     """Write a member's name before its log, and its status from `left` on."""
     name = PixelBox(CELLS_LEFT - 11, sheet.y + ROW_HEIGHT / 2, 16, CELL_HEIGHT)
@@ -182,9 +174,14 @@ def _note(row: LogRow, beat: Beat) -> str:
     message = noted_message(member, frame)
     if message is None or (frame.log_grid and frame.log_grid.is_table):
         return row.note.translate(SPELLED_OUT)
-    told = (one for one in frame.messages if one.held or f"message-{one.id}" in beat.subjects)
+    told = (
+        message
+        for message in frame.messages
+        if message.held or f"message-{message.id}" in beat.subjects
+    )
     if not any(
-        row.member in (one.sender, one.receiver) and not frame.is_blocked(one) for one in told
+        row.member in (message.sender, message.receiver) and not frame.is_blocked(message)
+        for message in told
     ):
         return ""
     if message.kind in REPLIES:
@@ -196,7 +193,7 @@ def _replies(beat: Beat) -> Iterator[str]:
     """The replies that decide a step, but leave no trace in a log."""
     for sent in sent_in(beat):
         sender, receiver = (
-            beat.after.name(one) if isinstance(one, int) else one for one in sent.link
+            beat.after.name(party) if isinstance(party, int) else party for party in sent.link
         )
         if sent.kind == "ballot":
             yield f"{sender} votes for {receiver}"
@@ -212,9 +209,9 @@ def _replies(beat: Beat) -> Iterator[str]:
 
 def _logs_without_no_ops(frame: Frame) -> list[dict[int, str]]:
     return [
-        {tile.index: tile.text for tile in one.log if not tile.is_no_op}
-        for one in frame.members
-        if one.last_index or (one.up and not one.membership)
+        {tile.index: tile.text for tile in member.log if not tile.is_no_op}
+        for member in frame.members
+        if member.last_index or (member.up and not member.membership)
     ]
 
 
@@ -246,10 +243,3 @@ def add_logs(sheet: Sheet, when: str, frame: Frame, lanes: Lanes) -> None:
                 sheet.shapes.append(text((box.x, box.y), words, size=SMALL_SIZE))
                 sheet.glosses.update(entry_glosses(tile.text))
         sheet.y += ROW_HEIGHT
-
-
-def explain_commit_marks(sheet: Sheet, frame: Frame) -> None:
-    """Add the marked box of an entry to the key."""
-    has_forgotten = any(member.marked_index > member.commit_index for member in frame.members)
-    meaning = ONCE_KNOWN if has_forgotten else KNOWN_COMMITTED
-    sheet.key[meaning] = draw_cell(SAMPLE, WHITE, is_marked=True)

@@ -9,14 +9,14 @@ from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.order import lane_order
 from learnetcd.stepping.stage.model import partitions_in
 from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.whole_scene.bands import MAX_ROWS, Band, build_bands, slanted_arrows
+from learnetcd.views.figures.sequence.diagram import Diagram
+from learnetcd.views.figures.sequence.lanes import Lanes, lane_shares
+from learnetcd.views.figures.sequence.sheet import MAX_HEIGHT, Sheet
+from learnetcd.views.figures.sequence.steps import Band, Step, changes_in
+from learnetcd.views.figures.sequence.wording import Wording
+from learnetcd.views.figures.whole_scene.bands import MAX_ROWS, build_bands, slanted_arrows
 from learnetcd.views.figures.whole_scene.board_panels import board_panels
-from learnetcd.views.figures.whole_scene.lanes import Lanes, lane_shares
 from learnetcd.views.figures.whole_scene.log_panels import add_logs, log_panels, logs_differ
-from learnetcd.views.figures.whole_scene.sequence import Diagram
-from learnetcd.views.figures.whole_scene.sheet import MAX_HEIGHT, Sheet, Step
-from learnetcd.views.figures.whole_scene.thinning import changes_in
-from learnetcd.views.figures.whole_scene.wording import Wording
 
 MAX_STEPS = 14
 """Of a longer scene, only the beginning is drawn."""
@@ -60,7 +60,9 @@ def is_about_messages(picture: str, beats: Sequence[Beat]) -> bool:
     """
     if picture != "history":
         return picture == "raft"
-    has_fault = any(one.kind in ("crashed", "paused", "no-response") for one in changes_in(*beats))
+    has_fault = any(
+        change.kind in ("crashed", "paused", "no-response") for change in changes_in(*beats)
+    )
     return has_fault or any(Backdrop.of(beat.after).cuts for beat in beats)
 
 

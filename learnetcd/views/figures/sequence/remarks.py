@@ -14,11 +14,11 @@ from learnetcd.stepping.stage.model.board import Board
 from learnetcd.stepping.stage.model.occurrences import Change, Transit
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
 from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
-from learnetcd.views.figures.whole_scene.glosses import Gloss
-from learnetcd.views.figures.whole_scene.mentions import Topic, mentions
-from learnetcd.views.figures.whole_scene.shapes import without_symbol
-from learnetcd.views.figures.whole_scene.sheet import Sheet
-from learnetcd.views.figures.whole_scene.thinning import changes_in
+from learnetcd.views.figures.sequence.glosses import Gloss
+from learnetcd.views.figures.sequence.mentions import Topic, mentions
+from learnetcd.views.figures.sequence.shapes import without_symbol
+from learnetcd.views.figures.sequence.sheet import Sheet
+from learnetcd.views.figures.sequence.steps import changes_in
 
 COUNTED = {"votes": "votes", "commit": "copies", "read": "replies"}
 
@@ -40,7 +40,7 @@ def _in_words(mark: str) -> str:
     return f"A safety rule is turned off{mark.where}. {effect}"
 
 
-def cluster_news(frame: Frame, previous: Frame | None) -> str:
+def cluster_changes(frame: Frame, previous: Frame | None) -> str:
     """The members' roles and the cut links, if they have changed or begin with a fault."""
     is_healthy = all(member.up for member in frame.members) and not Backdrop.of(frame).cuts
     is_known = _cluster(frame) == _cluster(previous) if previous else is_healthy

@@ -4,8 +4,8 @@
     figure   put  |- 3 more --|  crash  put  |- 3 more --|  get
 
 A request *repeats* an earlier one if it is of the same kind, goes to the same member and ends in
-the same way, with no *news* in between. An election that changes nothing can repeat, too. Whatever
-this module does not know to be routine is news, and news is never folded.
+the same way, with no *interruption* in between. An election that changes nothing can repeat, too.
+Whatever this module does not know to be routine is an interruption, and is never folded.
 """
 
 from __future__ import annotations
@@ -120,53 +120,66 @@ def is_dropped(item: Occurrence) -> bool:
 
 def find_folds(drafts: Sequence[Draft], exchanges: Sequence[Exchange]) -> Iterator[range]:
     """The positions of each series of drafts that has nothing but repeats."""
-    is_news = _find_news(drafts)
-    drawn = set(_first_of_their_kinds(drafts, is_news))
-    originals, repeats = _find_repeats(exchanges, is_news, drawn)
-    # What repeats in each draft.
-    anchors: list[set[str]] = [{one.id for one in timeouts_in(draft)} for draft in drafts]
-    for repeat in repeats:
-        anchors[repeat.first].add(repeat.request.id)
-        anchors[repeat.last].add(repeat.request.id)
+    interrupts = _find_interruptions(drafts)
+    drawn = set(_first_of_their_kinds(drafts, interrupts))
+    originals, repeats = _find_repeats(exchanges, interrupts, drawn)
+    repeated = _repeats_by_draft(drafts, repeats)
     for original in originals:
         drawn.update((original.first, original.last))
         if original.state not in ("waiting", "unknown"):
-            drawn.update(at for at in _serving(original, drafts) if not anchors[at])
-    skimmed = {position for position, draft in enumerate(drafts) if draft.kind == SKIMMED}
-    drawn -= skimmed
+            drawn.update(at for at in _serving(original, drafts) if not repeated[at])
+    drawn.difference_update(at for at, draft in enumerate(drafts) if draft.kind == SKIMMED)
     for is_drawn, group in groupby(range(len(drafts)), drawn.__contains__):
-        positions = list(group)
-        anchored = [at for at in positions if anchors[at] or at in skimmed]
-        repeated = {id_ for at in anchored for id_ in anchors[at]}
-        if not is_drawn and (len(repeated) >= MIN_REPEATS or skimmed.intersection(positions)):
-            first = anchored[0]
-            # Of the commits that lead to a series of responses, one is enough.
-            while (
-                first > positions[0]
-                and drafts[first - 2].kind == drafts[first - 1].kind == "commit"
-            ):
-                first -= 1
-            yield range(first, _end_of_aftermath(drafts, anchored[-1], positions[-1]) + 1)
+        if not is_drawn and (fold := _fold_within(list(group), drafts, repeated)):
+            yield fold
 
 
 def timeouts_in(draft: Draft) -> list[Change]:
     """The election timers that run out."""
-    return [one for one in draft.occurrences if isinstance(one, Change) and one.kind in TIMEOUTS]
-
-
-def _find_news(drafts: Sequence[Draft]) -> list[bool]:
-    """Whether each draft has news, or a part of the election that has led to some."""
-    items = [item for draft in drafts for item in draft.occurrences]
-    news = {item.id for item in items if _is_news(item)}
-    causes = with_causes(items, news)
-    news.update(item.id for item in items if item.id in causes and _is_voting(item))
     return [
-        draft.is_news or draft.kind == OMITTED or any(one.id in news for one in draft.occurrences)
+        item for item in draft.occurrences if isinstance(item, Change) and item.kind in TIMEOUTS
+    ]
+
+
+def _repeats_by_draft(drafts: Sequence[Draft], repeats: Sequence[Exchange]) -> list[set[str]]:
+    """For each draft, the IDs of the timeouts and repeated requests that begin or end in it."""
+    repeated = [{timeout.id for timeout in timeouts_in(draft)} for draft in drafts]
+    for repeat in repeats:
+        repeated[repeat.first].add(repeat.request.id)
+        repeated[repeat.last].add(repeat.request.id)
+    return repeated
+
+
+def _fold_within(
+    positions: Sequence[int], drafts: Sequence[Draft], repeated: Sequence[set[str]]
+) -> range | None:
+    """The part of some consecutive drafts that a summary replaces, if they have enough repeats."""
+    skimmed = [at for at in positions if drafts[at].kind == SKIMMED]
+    repeating = [at for at in positions if repeated[at]]
+    if not skimmed and len({id_ for at in repeating for id_ in repeated[at]}) < MIN_REPEATS:
+        return None
+    first = min(skimmed + repeating)
+    # Of the commits that lead to a series of responses, one is enough.
+    while first > positions[0] and drafts[first - 2].kind == drafts[first - 1].kind == "commit":
+        first -= 1
+    return range(first, _end_of_aftermath(drafts, max(skimmed + repeating), positions[-1]) + 1)
+
+
+def _find_interruptions(drafts: Sequence[Draft]) -> list[bool]:
+    """Whether each draft has an interruption, or a part of the election that has led to one."""
+    items = [item for draft in drafts for item in draft.occurrences]
+    interruptions = {item.id for item in items if _interrupts_repetition(item)}
+    causes = with_causes(items, interruptions)
+    interruptions.update(item.id for item in items if item.id in causes and _is_voting(item))
+    return [
+        draft.is_always_drawn
+        or draft.kind == OMITTED
+        or any(item.id in interruptions for item in draft.occurrences)
         for draft in drafts
     ]
 
 
-def _is_news(item: Occurrence) -> bool:
+def _interrupts_repetition(item: Occurrence) -> bool:
     match item:
         case Change():
             return item.kind not in (*ROUTINE, *VOTING)
@@ -180,8 +193,8 @@ def _is_voting(item: Occurrence) -> bool:
     return not isinstance(item, NetworkChange) and item.kind in VOTING
 
 
-def _first_of_their_kinds(drafts: Sequence[Draft], is_news: Sequence[bool]) -> Iterator[int]:
-    """The positions of the news, and of whatever happens for the first time since."""
+def _first_of_their_kinds(drafts: Sequence[Draft], interrupts: Sequence[bool]) -> Iterator[int]:
+    """The positions of the interruptions, and of whatever happens for the first time since."""
     seen: set[Hashable] = set()
     sent_at_ms: dict[str, int] = {}
     last_index = 0
@@ -201,34 +214,40 @@ def _first_of_their_kinds(drafts: Sequence[Draft], is_news: Sequence[bool]) -> I
                     sent_at_ms[item.id] = item.at_ms
                 case Transit() if not item.is_routine:
                     is_late = item.at_ms - sent_at_ms.get(item.id, item.at_ms) >= LONG_FLIGHT_MS
-                    if is_late or is_dropped(item) or is_notification(item) or item.kind in VOTING:
+                    if is_late or _stands_out(item):
                         kinds.add((item.kind, item.link, item.phase))
-        if is_news[position]:
+        if interrupts[position]:
             seen.clear()
             last_old_index = last_index
-        if is_news[position] or kinds - seen:
+        if interrupts[position] or kinds - seen:
             yield position
         seen |= kinds
 
 
+def _stands_out(message: Transit) -> bool:
+    return is_dropped(message) or is_notification(message) or message.kind in VOTING
+
+
 def _find_repeats(
-    exchanges: Sequence[Exchange], is_news: Sequence[bool], drawn: set[int]
+    exchanges: Sequence[Exchange], interrupts: Sequence[bool], drawn: set[int]
 ) -> tuple[list[Exchange], list[Exchange]]:
     """Divide the requests into originals and repeats."""
-    news_so_far = list(accumulate(is_news))
-    drawn_so_far = list(accumulate(position in drawn for position in range(len(is_news))))
+    stretch = list(accumulate(interrupts))  # equal for drafts with no interruption between them
+    drawn_so_far = list(accumulate(position in drawn for position in range(len(interrupts))))
     seen: set[Hashable] = set()
     originals = []
     repeats = []
-    for one in exchanges:
-        patterns: set[Hashable] = {(one.pattern, news_so_far[one.first], news_so_far[one.last])}
+    for exchange in exchanges:
+        patterns: set[Hashable] = {
+            (exchange.pattern, stretch[exchange.first], stretch[exchange.last])
+        }
         # Something is drawn while it waits. If that has cut no other request in two, it is new.
-        if drawn_so_far[one.first] != drawn_so_far[one.last]:
-            patterns.add((one.pattern, drawn_so_far[one.last]))
+        if drawn_so_far[exchange.first] != drawn_so_far[exchange.last]:
+            patterns.add((exchange.pattern, drawn_so_far[exchange.last]))
         if patterns <= seen:
-            repeats.append(one)
+            repeats.append(exchange)
         else:
-            originals.append(one)
+            originals.append(exchange)
         seen |= patterns
     return originals, repeats
 
@@ -256,7 +275,7 @@ def _end_of_aftermath(drafts: Sequence[Draft], position: int, limit: int) -> int
         return position
     until_ms = drafts[position].occurrences[-1].at_ms + LONG_FLIGHT_MS
     while position < limit and all(
-        one.at_ms < until_ms for one in drafts[position + 1].occurrences
+        item.at_ms < until_ms for item in drafts[position + 1].occurrences
     ):
         position += 1
     return position

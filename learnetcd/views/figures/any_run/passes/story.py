@@ -1,8 +1,12 @@
-"""Folding: which occurrences tell the story of a run.
+"""The story: which occurrences of a run are drawn.
 
-The *news* is what clients see, faults, elections, rejections, and all that happens to a request's
-entry. It is drawn with its causes, and nothing else is. So a no-op appears only if it decides a
-vote or the fate of an earlier term's write, or if something else depends on it.
+The *essentials* are what clients see, faults, elections, rejections, and all that happens to a
+request's entry. They are drawn with their causes, and nothing else is. So a no-op appears only if
+it decides a vote or the fate of an earlier term's write, or if something else depends on it.
+
+    essential   S1 commits x=1
+    causes      S1 saves x=1;  x=1, S1 to S2;  S2 saves x=1;  ack, S2 to S1
+    left out    the heartbeats, and S3's ack, which came too late to count
 """
 
 from __future__ import annotations
@@ -17,14 +21,14 @@ from learnetcd.stepping.stage.model.occurrences import (
     Party,
     Transit,
 )
-from learnetcd.views.figures.any_run.editing import has_request
-from learnetcd.views.figures.any_run.repetition import is_dropped
-from learnetcd.views.figures.whole_scene.sheet import Step
-from learnetcd.views.figures.whole_scene.thinning import AFTERMATH, changes_in, sent_in
+from learnetcd.views.figures.any_run.passes.joining import has_request
+from learnetcd.views.figures.any_run.passes.repetition import is_dropped
+from learnetcd.views.figures.sequence.steps import AFTERMATH, Step, changes_in, sent_in
 
 CAMPAIGNS = ("timed-out", "forced", "pre-campaigned")
 ROUTINE = (*AFTERMATH, "queued", "dequeued")
 """These kinds of change link a cause to its effect, but get no note."""
+ESSENTIAL_MESSAGES = ("request", "response", "vote-request", "crossed-ballot")
 UNPROMPTED = ("entry", "heartbeat", "snapshot")
 """A leader sends these anyway. Their causes would lead back through all of its earlier messages."""
 
@@ -34,27 +38,26 @@ PROMPT_FSYNC_MS = 100
 def story_of(steps: Sequence[Step]) -> set[str]:
     """The IDs of the occurrences to draw."""
     items = [item for step in steps for item in step.beat.occurrences]
-    news = {id_ for step in steps for id_ in _news_in(step)}
-    news.update(_first_losses(items), _awaited_acknowledgments(items), _decisive_no_ops(items))
-    news.update(_uncommitted_no_ops(items), _reasons_for_rejections(items), _repairs(items))
-    story = _with_causes(items, news, up_to=UNPROMPTED)
+    essentials = {id_ for step in steps for rule in STEP_RULES for id_ in rule(step)}
+    essentials.update(id_ for rule in RUN_RULES for id_ in rule(items))
+    story = _with_causes(items, essentials, up_to=UNPROMPTED)
     # An acknowledgment may also answer a heartbeat, which adds nothing to the fsync before it.
-    direct = _with_causes(items, news, up_to=(*UNPROMPTED, "ack"))
+    direct = _with_causes(items, essentials, up_to=(*UNPROMPTED, "ack"))
     heartbeats = {
         item.id for item in items if isinstance(item, Transit) and item.kind == "heartbeat"
     }
     story.difference_update(heartbeats - direct, _implied_changes(items))
     no_ops = set(_uncounted_no_ops([item for item in items if item.id in story]))
-    return (story - (no_ops - news)).union(_origins(items, story))
+    return (story - (no_ops - essentials)).union(_origins(items, story))
 
 
 def _origins(items: Sequence[Occurrence], story: Collection[str]) -> Iterator[str]:
     """A leader's own copy of each no-op that it is seen to send."""
     messages = (item for item in items if isinstance(item, Transit) and item.id in story)
     sent = {
-        (one.sender, one.content.indexes[-1])
-        for one in messages
-        if one.kind == "entry" and one.content.indexes and not has_request(one)
+        (message.sender, message.content.indexes[-1])
+        for message in messages
+        if message.kind == "entry" and message.content.indexes and not has_request(message)
     }
     for item in items:
         if (
@@ -66,29 +69,43 @@ def _origins(items: Sequence[Occurrence], story: Collection[str]) -> Iterator[st
             yield item.id
 
 
-def _news_in(step: Step) -> Iterator[str]:
+def _visible_events(step: Step) -> Iterator[str]:
+    return (item.id for item in step.beat.occurrences if _is_essential(item))
+
+
+def _withheld_commits(step: Step) -> Iterator[str]:
+    """The lost messages that would have reported a commit to a member at which a client waits."""
     waiting = {client.member for client in step.beat.before.clients if client.state == "waiting"}
-    for item in step.beat.occurrences:
-        if _is_news(item) or _withholds_commit(item, waiting):
-            yield item.id
-    yield from _read_attempts(step)
-    # A lost election has no effect that brings in its votes. A spare pre-vote would look like one.
-    has_pre_vote = any(
-        one.kind in ("pre-campaigned", "campaigned") for one in changes_in(step.beat)
-    )
-    if step.beat.kind == "timeout" and not has_pre_vote:
+    for lost in _losses(step):
+        if lost.content.purpose == "commit" and lost.receiver in waiting:
+            yield lost.id
+
+
+def _spare_votes(step: Step) -> Iterator[str]:
+    """A lost election has no effect that brings in its votes. A pre-vote would look like one."""
+    kinds = {change.kind for change in changes_in(step.beat)}
+    if step.beat.kind == "timeout" and kinds.isdisjoint(("pre-campaigned", "campaigned")):
         yield from (sent.id for sent in sent_in(step.beat) if sent.kind == "ballot")
-    if step.beat.kind == "lost":  # its caption names them
-        yield from (item.id for item in step.beat.occurrences if _is_lost_news(item))
+
+
+def _captioned_messages(step: Step) -> Iterator[str]:
+    if step.beat.kind == "lost":
+        heartbeats = ("heartbeat", "heartbeat-reply")
+        yield from (lost.id for lost in _losses(step) if lost.kind not in heartbeats)
     if step.is_written:
         yield from (subject.removeprefix("message-") for subject in step.beat.subjects)
+
+
+def _losses(step: Step) -> list[Transit]:
+    transits = (item for item in step.beat.occurrences if isinstance(item, Transit))
+    return [transit for transit in transits if transit.phase == "lost"]
 
 
 def _read_attempts(step: Step) -> Iterator[str]:
     """A follower's question for a read, and a leader's check that is lost: once for each link."""
     attempts: dict[Hashable, str] = {}
     transits = [item for item in step.beat.occurrences if isinstance(item, Transit)]
-    lost = {item.id for item in transits if item.phase == "lost"}
+    lost = {transit.id for transit in _losses(step)}
     for item in transits:
         is_question = (item.kind, item.content.purpose, item.phase) == ("other", "", "arrived")
         is_check = item.content.purpose == "read-check" and not item.is_routine
@@ -97,7 +114,7 @@ def _read_attempts(step: Step) -> Iterator[str]:
     yield from attempts.values()
 
 
-def _is_news(item: Occurrence) -> bool:
+def _is_essential(item: Occurrence) -> bool:
     match item:
         case NetworkChange():
             return True
@@ -109,25 +126,7 @@ def _is_news(item: Occurrence) -> bool:
             return True
         case Transit():
             is_forwarded = item.content.purpose in ("forward", "read-index")
-            return is_forwarded or item.kind in (
-                "request",
-                "response",
-                "vote-request",
-                "crossed-ballot",
-            )
-
-
-def _is_lost_news(item: Occurrence) -> bool:
-    if not isinstance(item, Transit) or item.phase != "lost":
-        return False
-    return item.kind not in ("heartbeat", "heartbeat-reply")
-
-
-def _withholds_commit(item: Occurrence, waiting: Collection[Party]) -> bool:
-    """Whether a member at which a client waits misses the news of a commit."""
-    if not isinstance(item, Transit) or item.phase != "lost":
-        return False
-    return item.content.purpose == "commit" and item.receiver in waiting
+            return is_forwarded or item.kind in ESSENTIAL_MESSAGES
 
 
 def _first_losses(items: Sequence[Occurrence]) -> Iterator[str]:
@@ -212,10 +211,12 @@ def _reasons_for_rejections(items: Sequence[Occurrence]) -> Iterator[str]:
             case Change(kind="elected" | "started"):
                 seen.clear()
             case Change(kind="has-newer-log"):
-                own = next((one for one in reversed(saves) if one.party == item.party), None)
+                own = next((save for save in reversed(saves) if save.party == item.party), None)
                 if own:
                     entry = (own.indexes[-1], own.object)
-                    yield from (one.id for one in saves if (one.indexes[-1], one.object) == entry)
+                    yield from (
+                        save.id for save in saves if (save.indexes[-1], save.object) == entry
+                    )
             case Transit(kind="reject", phase="arrived" | "lost"):
                 if (rejection := (item.link, item.phase, item.content)) not in seen:
                     seen.add(rejection)
@@ -237,10 +238,22 @@ def _repairs(items: Sequence[Occurrence]) -> Iterator[str]:
                 yield item.id
 
 
+STEP_RULES = (_visible_events, _withheld_commits, _read_attempts, _spare_votes, _captioned_messages)
+RUN_RULES = (
+    _first_losses,
+    _awaited_acknowledgments,
+    _decisive_no_ops,
+    _uncommitted_no_ops,
+    _reasons_for_rejections,
+    _repairs,
+)
+"""Each rule yields the IDs of some essentials, given one step or the occurrences of all."""
+
+
 def _with_causes(
-    items: Sequence[Occurrence], news: Collection[str], up_to: Collection[str]
+    items: Sequence[Occurrence], essentials: Collection[str], up_to: Collection[str]
 ) -> set[str]:
-    """Follow the causes of the news, but not beyond some kinds of message."""
+    """Follow the causes of the essentials, but not beyond some kinds of message."""
 
     def link(item: Occurrence) -> Occurrence:
         is_end = isinstance(item, Transit) and item.kind in up_to
@@ -248,7 +261,7 @@ def _with_causes(
         is_end |= isinstance(item, Change) and item.kind == "took-snapshot"
         return item._replace(causes=()) if is_end and item.causes else item
 
-    return with_causes(list(map(link, items)), news)
+    return with_causes(list(map(link, items)), essentials)
 
 
 def _implied_changes(items: Sequence[Occurrence]) -> Iterator[str]:

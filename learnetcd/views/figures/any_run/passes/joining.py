@@ -1,4 +1,4 @@
-"""Editing: what an author does for a scene, done for any run.
+"""Joining: which beats keep their captions. In a scene, its author decides that.
 
     beats    timeout  vote  elected  request  append  stored  commit  response  heartbeat  crash
     steps    TIMEOUT | vote  ELECTED | REQUEST | append  stored  COMMIT  response  heartbeat | CRASH
@@ -21,10 +21,9 @@ from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES, MIN_WAIT_MS
 from learnetcd.stepping.stage.frames.clients import OK
 from learnetcd.stepping.stage.model.occurrences import Change, Occurrence, Transit
 from learnetcd.stepping.stage.model.sentence import ElapsedTime, Sentence, without_suggestion
-from learnetcd.views.figures.any_run.repetition import is_dropped
-from learnetcd.views.figures.whole_scene.remarks import new_conditions
-from learnetcd.views.figures.whole_scene.sheet import Step
-from learnetcd.views.figures.whole_scene.thinning import changes_in, sent_in
+from learnetcd.views.figures.any_run.passes.repetition import is_dropped
+from learnetcd.views.figures.sequence.remarks import new_conditions
+from learnetcd.views.figures.sequence.steps import Step, changes_in, sent_in
 
 CAUSES = {"timeout", "request", "crash", "restart", "partition", "heal", "drop", "action"}
 """Kinds of beat."""
@@ -67,7 +66,7 @@ class _Group:
         return self.headline._replace(beat=beat)
 
 
-def edit(steps: Sequence[Step]) -> list[Step]:
+def join_beats(steps: Sequence[Step]) -> list[Step]:
     """Join steps of one beat each into fewer ones."""
     steps = list(_without_old_commits(steps))
     groups: list[_Group] = []
@@ -107,12 +106,12 @@ def is_housekeeping(label: str) -> bool:
 
 
 def _without_old_commits(steps: Sequence[Step]) -> Iterator[Step]:
-    """A new leader commits some entries again, which is no news."""
+    """A new leader commits some entries again, which the figure need not show twice."""
     members = steps[0].beat.before.members
     committed_at_start = max((member.commit_index for member in members), default=0)
     known: set[tuple[int, str]] = set()
 
-    def news_in(item: Occurrence) -> Occurrence:
+    def newly_committed(item: Occurrence) -> Occurrence:
         if not (isinstance(item, Change) and item.kind == "committed" and item.entries):
             return item
         entries = list(zip(item.indexes, item.entries, strict=False))
@@ -123,7 +122,7 @@ def _without_old_commits(steps: Sequence[Step]) -> Iterator[Step]:
 
     for step in steps:
         if any(change.kind == "committed" for change in changes_in(step.beat)):
-            occurrences = tuple(map(news_in, step.beat.occurrences))
+            occurrences = tuple(map(newly_committed, step.beat.occurrences))
             yield step._replace(beat=replace(step.beat, occurrences=occurrences))
         else:
             yield step
@@ -133,7 +132,7 @@ def _caption_of(step: Step) -> str:
     """A restart's own caption counts entries, whose numbers include the hidden no-ops."""
     match changes_in(step.beat):
         case [Change(kind="started", party=int(member)), *_] if step.beat.kind == "restart":
-            (own,) = (one for one in step.beat.after.members if one.id == member)
+            own = next(other for other in step.beat.after.members if other.id == member)
             if own.last_index and not _stands_alone(step):
                 saved = "snapshot and log" if own.snapshot_index else "log"
                 return f"{own.name} restarts with its saved {saved}."
@@ -174,7 +173,7 @@ def _confirms_commit(beat: Beat, groups: Sequence[_Group]) -> bool:
     if not follows_commit or beat.kind != "response" or beat.topic == "read":
         return False
     # The tiny edition responds with an HTTP status.
-    puts = (one for one in beat.after.clients if Label(one.request).verb == "put")
+    puts = (client for client in beat.after.clients if Label(client.request).verb == "put")
     written = {f"response-{client.id}" for client in puts if client.state == "ok"}
     responses = (sent for sent in sent_in(beat) if sent.kind == "response")
     return all(sent.content.result is OK or sent.id in written for sent in responses)
@@ -191,8 +190,8 @@ def _has_outcome(beat: Beat, groups: Sequence[_Group]) -> bool:
     match beat.kind:
         case "mismatch" | "snapshot-sent":  # further attempts need no caption
             headlines = (group.headline.beat for group in reversed(groups))
-            recent = takewhile(lambda one: not _is_cause(one), headlines)
-            return all((one.kind, one.focus) != (beat.kind, beat.focus) for one in recent)
+            recent = takewhile(lambda headline: not _is_cause(headline), headlines)
+            return all((other.kind, other.focus) != (beat.kind, beat.focus) for other in recent)
         case "lost" if any(map(is_dropped, beat.occurrences)):
             return latest is None or latest.kind != "lost"
         case "expire":  # only this caption names the keys, but the followers' would repeat it

@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.model.occurrences import Party
+from learnetcd.views.figures.sequence.shapes import SMALL_SIZE, rectangle, text, width_of
+from learnetcd.views.figures.sequence.sheet import Sheet
+from learnetcd.views.figures.sequence.steps import Band, parties
 from learnetcd.views.figures.stage.colors import DIM, WHITE
 from learnetcd.views.figures.stage.stage_layout import PixelBox
-from learnetcd.views.figures.whole_scene.bands import Band, parties
-from learnetcd.views.figures.whole_scene.shapes import SMALL_SIZE, rectangle, text, width_of
-from learnetcd.views.figures.whole_scene.sheet import Sheet
 
 CLIENT_SHARE = 0.6
 MIN_WIDTH_FOR_TERM = 56
@@ -32,7 +32,9 @@ class Lanes:
     def __init__(self, sheet: Sheet, shares: Mapping[Party, float], end: Frame) -> None:
         self._sheet = sheet
         self.members = [party for party in shares if isinstance(party, int)]
-        self.names = {one: one if isinstance(one, str) else end.name(one) for one in shares}
+        self.names = {
+            party: party if isinstance(party, str) else end.name(party) for party in shares
+        }
         self.width = (sheet.width - sheet.margin) / sum(shares.values())
         """That of a member's lane."""
         self.x: dict[Party, float] = {}
@@ -49,7 +51,7 @@ class Lanes:
 
     def x_of_name(self, name: str) -> float:
         """The position of the lane with a name, or else the middle."""
-        return next((self.x[one] for one in self.x if self.names[one] == name), self.middle)
+        return next((self.x[party] for party in self.x if self.names[party] == name), self.middle)
 
     def add_names(self) -> None:
         """Write a row of names."""

@@ -10,10 +10,10 @@ from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
 from learnetcd.stepping.stage.model.message_labels import Gist
 from learnetcd.stepping.stage.model.occurrences import Change
-from learnetcd.views.figures.whole_scene.glosses import Gloss, entry_glosses
-from learnetcd.views.figures.whole_scene.remarks import author_labels
-from learnetcd.views.figures.whole_scene.shapes import without_symbol
-from learnetcd.views.figures.whole_scene.thinning import changes_in
+from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
+from learnetcd.views.figures.sequence.remarks import author_labels
+from learnetcd.views.figures.sequence.shapes import without_symbol
+from learnetcd.views.figures.sequence.steps import changes_in
 
 MAX_LABEL_LENGTH = 32
 UNNAMED = "client"
@@ -151,7 +151,11 @@ def _is_confirmed_by_peers(read: Change) -> bool:
 
 
 def _has_run_before(start: Note, beat: Beat) -> bool:
-    down = (one for one in beat.before.members if not (one.up or one.is_new or one.membership))
+    down = (
+        member
+        for member in beat.before.members
+        if not (member.up or member.is_new or member.membership)
+    )
     return any(member.id == start.party and member.term for member in down)
 
 

@@ -10,12 +10,8 @@ from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Divider, Mark, Note
 from learnetcd.stepping.stage.model.occurrences import Party
-from learnetcd.views.figures.stage.board_layout import between
-from learnetcd.views.figures.stage.colors import DIM, FAULT, INK, VOTE
-from learnetcd.views.figures.stage.stage_layout import PixelBox
-from learnetcd.views.figures.svg import Point
-from learnetcd.views.figures.whole_scene import remarks
-from learnetcd.views.figures.whole_scene.arrows import (
+from learnetcd.views.figures.sequence import remarks
+from learnetcd.views.figures.sequence.arrows import (
     INKS,
     Stroke,
     arrow_key,
@@ -23,20 +19,21 @@ from learnetcd.views.figures.whole_scene.arrows import (
     draw_arrows,
     routed,
 )
-from learnetcd.views.figures.whole_scene.bands import (
-    Band,
-    parties,
-)
-from learnetcd.views.figures.whole_scene.boxes import ROW_HEIGHT, Look, add_box, look_of
-from learnetcd.views.figures.whole_scene.lanes import Lanes
-from learnetcd.views.figures.whole_scene.lifelines import Lifelines
-from learnetcd.views.figures.whole_scene.shapes import (
+from learnetcd.views.figures.sequence.boxes import ROW_HEIGHT, Look, add_box, look_of
+from learnetcd.views.figures.sequence.lanes import Lanes
+from learnetcd.views.figures.sequence.lifelines import Lifelines
+from learnetcd.views.figures.sequence.shapes import (
     rectangle,
     width_of,
     without_symbol,
 )
-from learnetcd.views.figures.whole_scene.sheet import Sheet, Step
-from learnetcd.views.figures.whole_scene.wording import Wording, network_words
+from learnetcd.views.figures.sequence.sheet import Sheet
+from learnetcd.views.figures.sequence.steps import Band, Step, parties
+from learnetcd.views.figures.sequence.wording import Wording, network_words
+from learnetcd.views.figures.stage.board_layout import between
+from learnetcd.views.figures.stage.colors import DIM, FAULT, INK, VOTE
+from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.svg import Point
 
 FAN_SPREAD = 5.5
 ARRIVAL_GAP = 2.4
@@ -210,7 +207,7 @@ class Diagram:
         """Write the tallies that fall short, if they matter, and the author's new labels."""
         beat = band.step.beat
         known = {
-            (self.lanes.names[one.party], self._wording.of_note(one, beat)) for one in band.notes
+            (self.lanes.names[note.party], self._wording.of_note(note, beat)) for note in band.notes
         }
         known.update(remarks.author_labels(previous))
         labels = [*remarks.open_tallies(beat.after)] if band.shows_tallies else []
@@ -246,7 +243,7 @@ class Diagram:
         headroom = 4 if all(arrow.id in self._left_at for arrow in arrows) else 9.5
         top = self.sheet.y + headroom
         for _, fan in groupby(sorted(arrows, key=side), side):
-            for rank, arrow in enumerate(sorted(fan, key=lambda one: abs(reach(one)))):
+            for rank, arrow in enumerate(sorted(fan, key=lambda arrow: abs(reach(arrow)))):
                 y = top + rank * FAN_SPREAD
                 start = (self.lanes.x[arrow.sender], self._left_at.get(arrow.id, top))
                 self._add_arrow(arrow, start, self._end_of(arrow, start, y, row.backdrop))

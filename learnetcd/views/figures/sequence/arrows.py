@@ -10,11 +10,11 @@ from typing import NamedTuple, TypeVar
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow
 from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
 from learnetcd.views.figures.geometry import interpolate
+from learnetcd.views.figures.sequence.shapes import cross, line, rectangle, text, width_of
+from learnetcd.views.figures.sequence.sheet import Sheet
 from learnetcd.views.figures.stage.colors import ENTRY, INK, VOTE
 from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup, Point, element, points_text
-from learnetcd.views.figures.whole_scene.shapes import cross, line, rectangle, text, width_of
-from learnetcd.views.figures.whole_scene.sheet import Sheet
 
 Option = TypeVar("Option")
 
@@ -72,8 +72,10 @@ def describe_fate(arrow: Arrow) -> str:
 def draw_arrows(strokes: Sequence[Stroke], sheet: Sheet) -> list[Markup]:
     """Draw all messages. Those of a broadcast share the label of the uppermost on each side."""
     lowest_first = sorted(strokes, key=lambda stroke: -abs(stroke.slope))
-    labeled = {(one.points[0], one.direction, one.label): one for one in lowest_first}
-    slanted = [point for one in strokes if one.slope for point in _samples(one.points)]
+    labeled = {
+        (stroke.points[0], stroke.direction, stroke.label): stroke for stroke in lowest_first
+    }
+    slanted = [point for stroke in strokes if stroke.slope for point in _samples(stroke.points)]
     labels = [_label(stroke, slanted, sheet) for stroke in labeled.values()]
     return [*(mask for mask, _ in labels), *map(_draw, strokes), *(words for _, words in labels)]
 

@@ -10,10 +10,10 @@ from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.model import Note
 from learnetcd.stepping.stage.diagram.order import walls
 from learnetcd.stepping.stage.model.occurrences import Party
+from learnetcd.views.figures.sequence.shapes import line, rectangle
 from learnetcd.views.figures.stage.board_layout import between
 from learnetcd.views.figures.stage.colors import DIM, FAULT, INK, LEADER, OUTLINES, VOTE, WHITE
 from learnetcd.views.figures.svg import Markup
-from learnetcd.views.figures.whole_scene.shapes import line, rectangle
 
 PLAIN = "follower or client"
 DOWN = "not running"

@@ -4,19 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from typing import NamedTuple
 
-from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.model.palette import PALETTE, recede
 from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.stage.board_layout import between
-from learnetcd.views.figures.stage.colors import DIM, ENTRY, INK, RULE, WHITE, dark_theme
-from learnetcd.views.figures.stage.stage_layout import PixelBox
-from learnetcd.views.figures.stage.stage_sprites import SANS
-from learnetcd.views.figures.stage.stage_still import placed
-from learnetcd.views.figures.svg import Markup, element
-from learnetcd.views.figures.whole_scene.glosses import Gloss
-from learnetcd.views.figures.whole_scene.shapes import (
+from learnetcd.views.figures.sequence.glosses import Gloss
+from learnetcd.views.figures.sequence.shapes import (
     LABEL_SIZE,
     SMALL_SIZE,
     line,
@@ -25,6 +17,13 @@ from learnetcd.views.figures.whole_scene.shapes import (
     width_of,
     wrap,
 )
+from learnetcd.views.figures.sequence.steps import Step
+from learnetcd.views.figures.stage.board_layout import between
+from learnetcd.views.figures.stage.colors import DIM, ENTRY, INK, RULE, WHITE, dark_theme
+from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.stage.stage_sprites import SANS
+from learnetcd.views.figures.stage.stage_still import placed
+from learnetcd.views.figures.svg import Markup, element
 
 WIDTH = 425
 MAX_HEIGHT = 660
@@ -37,35 +36,6 @@ LEADING = 10.2
 PADDING = 3
 BULLET = element("circle", cx=-4, r=1, fill=DIM)
 TINT = recede(PALETTE["entry"], 0.08)
-
-
-class Fold(NamedTuple):
-    """Beats that get a few lines in place of their rows."""
-
-    summary: tuple[str, ...]
-    last_step: int
-    ends_at_ms: int
-
-
-class Step(NamedTuple):
-    """A beat of a scene. Its opening has the number 0."""
-
-    number: int
-    beat: Beat
-    is_decisive: bool = False
-    is_written: bool = True
-    """Whether an author has chosen it."""
-    is_current: bool = False
-    """Whether a player is showing it."""
-    fold: Fold | None = None
-    """The beats with which it begins, if they are folded."""
-
-    @property
-    def caption(self) -> str:
-        """The words in the margin. Only an author's backticks are markup."""
-        if not self.number:
-            return "At the start"
-        return self.beat.caption.replace("`", "") if self.is_written else self.beat.caption
 
 
 class Sheet:

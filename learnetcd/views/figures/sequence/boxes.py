@@ -5,6 +5,8 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from learnetcd.stepping.stage.diagram.model import Note
+from learnetcd.views.figures.sequence.shapes import disk, rectangle, text, width_of
+from learnetcd.views.figures.sequence.sheet import Sheet
 from learnetcd.views.figures.stage.colors import (
     COMMITTED,
     ENTRY,
@@ -16,8 +18,6 @@ from learnetcd.views.figures.stage.colors import (
     WHITE,
 )
 from learnetcd.views.figures.stage.stage_layout import PixelBox
-from learnetcd.views.figures.whole_scene.shapes import disk, rectangle, text, width_of
-from learnetcd.views.figures.whole_scene.sheet import Sheet
 
 ROW_HEIGHT = 12.5
 BOX_HEIGHT = 10.4

@@ -1,0 +1,106 @@
+"""Departures: the arrows that begin where their messages were sent, above their own rows.
+
+    level      S1        S2          slanted    S1        S2
+               │  crashes│                      ●╲ crashes│
+               ●────────▶│                      │  ╲─────▶│
+
+A row shows a message's arrival, and most arrows are level. One slants only if a level arrow would
+tell a wrong story, such as that S1 sent it after S2 had crashed. Each method of `_Traffic` that
+`is_late` calls is one such case.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from operator import attrgetter
+
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.causes import ENDS
+from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS, reasons_for_delay
+from learnetcd.stepping.stage.diagram.model import Arrow
+from learnetcd.stepping.stage.model.occurrences import Transit
+from learnetcd.views.figures.any_run.passes.rows import present_frame
+from learnetcd.views.figures.sequence.steps import Band, occurrences_of, sent_in
+
+PROMPT_FLIGHT_MS = 25
+"""A link is faster than this, unless the user has slowed it."""
+SIMULTANEOUS_MS = 10
+"""What happens within this time of a slow message's departure or arrival seems part of it."""
+
+
+def late_messages(bands: Sequence[Band]) -> list[Transit]:
+    """The departures that a level arrow would misplace, given all that is drawn."""
+    traffic = _Traffic(bands)
+    # A level arrow would cross the slanted ones of its own broadcast.
+    broadcast = attrgetter("sender", "step", "kind")
+    late = {broadcast(sent) for sent in traffic.departures if traffic.is_late(sent)}
+    return [sent for sent in traffic.departures if broadcast(sent) in late]
+
+
+class _Traffic:
+    """The messages and notes that are drawn."""
+
+    def __init__(self, bands: Sequence[Band]) -> None:
+        beats = [band.step.beat for band in bands]
+        arrows = (mark for band in bands for mark in band.marks if isinstance(mark, Arrow))
+        drawn = {arrow.id for arrow in arrows if arrow.repeats == 1}
+        items = occurrences_of(*beats)
+        visible = [item for item in items if item.id in drawn or not isinstance(item, Transit)]
+        self.departures = [sent for sent in sent_in(*beats) if sent.id in drawn]
+        self._ends = {
+            item.id: item for item in visible if isinstance(item, Transit) and item.phase in ENDS
+        }
+        self._delayed = reasons_for_delay(visible, Backdrop.of(beats[0].before))
+        """The IDs of the messages that the terminal's diagram marks as late."""
+        self._notes = [note for band in bands for note in band.notes]
+        with_rows = {note.id for note in self._notes}.union(self._ends)
+        self._row_times_ms = [item.at_ms for item in visible if item.id in with_rows]
+        self._now_ms = present_frame([band.step for band in bands]).now_ms
+
+    def is_late(self, sent: Transit) -> bool:
+        """Whether a message's arrow must begin above its row."""
+        end = self._ends.get(sent.id)
+        if end is None:
+            return sent.id in self._delayed or self._now_ms - sent.at_ms >= LONG_FLIGHT_MS
+        is_slow = end.at_ms - sent.at_ms >= PROMPT_FLIGHT_MS
+        if not is_slow and (sent.kind, end.phase) == ("heartbeat", "arrived"):
+            # One that left a moment before a heal would seem to pass through the partition.
+            return sent.id in self._delayed and self._has_sender_changed(sent, end)
+        if sent.id in self._delayed:
+            return True
+        if is_slow:
+            return self._spans_a_row(sent, end) or self._is_overtaken(sent, end)
+        # However prompt a snapshot is, its departure has a caption of its own.
+        if sent.kind == "snapshot":
+            return self._is_overtaken(sent, end)
+        return self._precedes_a_request(sent, end) or self._crosses_a_message(sent, end)
+
+    def _has_sender_changed(self, sent: Transit, end: Transit) -> bool:
+        notes = (note for note in self._notes if sent.step < note.step < end.step)
+        return any(note.party == sent.sender for note in notes)
+
+    def _spans_a_row(self, sent: Transit, end: Transit) -> bool:
+        during_ms = range(sent.at_ms + SIMULTANEOUS_MS, end.at_ms - SIMULTANEOUS_MS + 1)
+        return any(at_ms in during_ms for at_ms in self._row_times_ms)
+
+    def _is_overtaken(self, sent: Transit, end: Transit) -> bool:
+        ends = (self._ends[other.id] for other in self._sent_meanwhile(sent, end))
+        return any(sent.step < other.step < end.step for other in ends)
+
+    def _precedes_a_request(self, sent: Transit, end: Transit) -> bool:
+        """An unprompted message, such as "take over", explains why the next request waits."""
+        if sent.kind != "other" or sent.causes:
+            return False
+        return any(isinstance(other.sender, str) for other in self._sent_meanwhile(sent, end))
+
+    def _crosses_a_message(self, sent: Transit, end: Transit) -> bool:
+        """Below the message that it has crossed, it would look like the reply."""
+        if sent.kind != "other" or not sent.causes:
+            return False
+        opposite = (sent.receiver, sent.sender)
+        crossed = (other for other in self._ends.values() if other.link == opposite)
+        return any(sent.step < other.step < end.step for other in crossed)
+
+    def _sent_meanwhile(self, sent: Transit, end: Transit) -> list[Transit]:
+        later = (other for other in self.departures if sent.step < other.step < end.step)
+        return [other for other in later if other.id in self._ends]

@@ -1,0 +1,112 @@
+"""Rows: turns the story of each step into the rows beside its caption.
+
+The rows are those of the terminal's diagram, each with one mark. A step keeps those of its story,
+and the heartbeats whose loss explains a timeout. The step that a player is showing keeps all.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from operator import attrgetter
+
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Mark, Note
+from learnetcd.stepping.stage.diagram.rows import BeatSection, rows_by_beat
+from learnetcd.stepping.stage.model import Frame
+from learnetcd.stepping.stage.model.occurrences import Occurrence, Party, Transit
+from learnetcd.views.figures.any_run.passes.joining import has_request
+from learnetcd.views.figures.any_run.passes.story import CAMPAIGNS
+from learnetcd.views.figures.sequence.mentions import Topic, mentions
+from learnetcd.views.figures.sequence.steps import (
+    Band,
+    Fold,
+    Step,
+    sent_in,
+)
+
+
+def select_rows(
+    steps: Sequence[Step], story: Collection[str], everyone: Frame, order: Sequence[int]
+) -> list[Band]:
+    """Give each step the rows of the story. `everyone` has each member that ever takes part."""
+    sections = [_section(step, story, everyone) for step in steps]
+    pairs = zip(steps, sections, strict=True)
+    current = next((section for step, section in pairs if step.is_current), None)
+    present = present_frame(steps)
+    wanted = {*story, *_traveling_writes(steps, present)}
+    all_rows = rows_by_beat(sections, order, present, current)
+    return [
+        Band(step, _select(rows, step, wanted)) for step, rows in zip(steps, all_rows, strict=True)
+    ]
+
+
+def present_frame(steps: Sequence[Step]) -> Frame:
+    """The moment that a figure shows: its end, or the step at which its player is."""
+    return next((step for step in steps if step.is_current), steps[-1]).beat.after
+
+
+def _traveling_writes(steps: Sequence[Step], present: Frame) -> set[str]:
+    """A write that is still traveling would otherwise seem not to have been sent."""
+    traveling = {message.id for message in present.messages if message.kind in ("entry", "reject")}
+    departures = sent_in(*(step.beat for step in steps))
+    return {sent.id for sent in departures if sent.id in traveling and has_request(sent)}
+
+
+def _section(step: Step, story: Collection[str], everyone: Frame) -> BeatSection:
+    def singled_out(item: Occurrence) -> Occurrence:
+        """The rows count routine messages together, where those of the story would vanish."""
+        if isinstance(item, Transit) and item.is_routine and item.id in story:
+            return item._replace(is_routine=False, repeats=1)
+        return item
+
+    before = step.beat.before
+    occurrences = tuple(map(singled_out, step.beat.occurrences))
+    return BeatSection(
+        Backdrop.of(before).including(everyone), before.now_ms, occurrences, frozenset()
+    )
+
+
+def _select(rows: Sequence[DiagramRow], step: Step, story: Collection[str]) -> list[DiagramRow]:
+    marked = [row for row in rows if row.marks]
+    if step.fold:
+        marked = _without_folded(marked, step.fold)
+    if step.is_current or (step.is_written and _is_about_routine(step)):
+        return marked
+    missed = _missed_heartbeats([row.marks[0] for row in marked], step.beat.before)
+    selected = [row for row in marked if row.marks[0].id in story or row.marks[0].id in missed]
+    return marked if step.is_written and not selected else selected
+
+
+def _is_about_routine(step: Step) -> bool:
+    return mentions(Topic.NO_OP, step.beat) or mentions(Topic.REJECTION, step.beat)
+
+
+def _missed_heartbeats(marks: Sequence[Mark], before: Frame) -> set[str]:
+    """For each follower that times out, the longest series of heartbeats that it has missed."""
+    followers = {member.id for member in before.members if member.role == "follower"}
+    longest: dict[tuple[Party, Party], Arrow] = {}
+    missed: set[str] = set()
+    for mark in marks:
+        match mark:
+            case Arrow(kind="heartbeat", ending="lost") if mark.repeats > 1:
+                link = (mark.sender, mark.receiver)
+                longest[link] = max(longest.get(link, mark), mark, key=attrgetter("repeats"))
+            case Note(party=int(member)) if mark.kind in CAMPAIGNS and member in followers:
+                followers.remove(member)
+                missed.update(arrow.id for arrow in longest.values() if arrow.receiver == member)
+    return missed
+
+
+def _without_folded(rows: Sequence[DiagramRow], fold: Fold) -> list[DiagramRow]:
+    """Of folded beats, only each member's last snapshot remains, which may yet be sent."""
+    snapshots = {}
+    later = []
+    for row in rows:
+        match row.marks[0]:
+            case mark if mark.step > fold.last_step:
+                later.append(row)
+            case Note(kind="took-snapshot", party=member):
+                snapshots[member] = row
+            case Arrow() as arrow if arrow.ending in UNDER_WAY:
+                later.append(row)
+    return [*snapshots.values(), *later]
