@@ -7,10 +7,11 @@ The copy is thrown away, so no run changes.
 
 Modules, in reading order: `counterparts` (which function does a step's work), `real_step` (what the
 full edition did), `excerpt` (the lines to show), `raft_copy` (translates and compares Raft's
-state), `raft` and `store` (their steps), `member` and `wal` (the steps that need trio).
+state), `outbox` (which messages have really left), `raft` and `store` (their steps), `member` and
+`wal` (the steps that need trio).
 """
 
-from learnetcd.stepping.repeat.counterparts import repeat
+from learnetcd.stepping.repeat.counterparts import raft_method, repeat
 from learnetcd.stepping.repeat.real_step import CannotRepeatError
 
-__all__ = ["CannotRepeatError", "repeat"]
+__all__ = ["CannotRepeatError", "raft_method", "repeat"]

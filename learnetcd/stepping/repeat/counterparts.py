@@ -9,7 +9,13 @@ from learnetcd.etcd.tracing import clients, storage
 from learnetcd.stepping.code_view.view import TracedStep
 from learnetcd.stepping.repeat import raft, store
 from learnetcd.stepping.repeat.excerpt import Excerpts
-from learnetcd.stepping.repeat.real_step import READ_INDEX, CannotRepeatError, RealStep, lacks
+from learnetcd.stepping.repeat.real_step import (
+    CHECK_QUORUM,
+    READS_BY_LOG,
+    CannotRepeatError,
+    RealStep,
+    lacks,
+)
 from learnetcd.stepping.simulator.timeline import Timeline
 
 HAS_TRIO = sys.platform != "emscripten"
@@ -60,10 +66,10 @@ COUNTERPARTS = {
 RECOVERY_BOXES = {"load": "apply_committed", "read": "recover"}
 """The full edition does the work of both in one function."""
 
+READS = ("reads", "clients:serve_linearizable_reads", "clients:handle_read_index")
+"""The full edition's modules and functions for ReadIndex."""
+
 FEATURES = {
-    "reads": READ_INDEX,
-    "clients:serve_linearizable_reads": READ_INDEX,
-    "clients:handle_read_index": READ_INDEX,
     "membership": "membership changes",
     "transfer": "leadership transfer",
     "expiry": "TTLs",
@@ -73,9 +79,9 @@ FEATURES = {
     "clients:watch": "watch streams",
     "mvcc:Mvcc.compact": "old revisions",
     "mvcc:Mvcc.revoke": "leases",
-    "progress": "flow control",
-    "election:check_quorum": "CheckQuorum",
-    "raft:Raft.step": "CheckQuorum",
+    "progress": "limit on unanswered messages",
+    "election:check_quorum": CHECK_QUORUM,
+    "raft:Raft.step": CHECK_QUORUM,
 }
 """What the tiny edition lacks, by the full edition's module or function."""
 
@@ -90,22 +96,37 @@ RULES = {
 """The rules that each function has built in. It would lie about a run in which one is off."""
 
 
-def repeat(timeline: Timeline, traced: TracedStep) -> Excerpts:
-    """Return the tiny edition's call for a step, followed by any that explain it."""
-    real = RealStep.replay(timeline, traced)
+def repeat(timeline: Timeline, traced: TracedStep, shown_step: int = 0) -> Excerpts:
+    """Return the tiny edition's call for a step, followed by any that explain it.
+
+    Its notes are true at `shown_step`, if the picture has gone on to that.
+    """
+    real = RealStep.replay(timeline, traced, shown_step)
     function = _counterpart(real, traced.symbol)
     config = real.after.config
     if config.parts.names:
         raise CannotRepeatError("does not run your code here")
     for rule in RULES.get(function, ()):
         if getattr(config.rules, rule).clauses != getattr(DEFAULT_RULES, rule).clauses:
-            raise CannotRepeatError("cannot switch this rule off")
+            raise CannotRepeatError("always follows the rule that is off here")
     try:
         return _repeat(real, function)
     except CannotRepeatError:
         raise
     except Exception as error:  # readers are invited to edit the tiny edition
         raise CannotRepeatError(f"fails here with {type(error).__name__}") from error
+
+
+def raft_method(traced: TracedStep) -> str:
+    """The method of the tiny Raft that does a step's work, even if it cannot repeat it; or ""."""
+    function = COUNTERPARTS.get(_place(traced.symbol))
+    return f"Raft.{function}" if function in raft.EXCERPTS else ""
+
+
+def _place(symbol: str) -> str:
+    """A symbol without its package."""
+    path, _, name = symbol.partition(":")
+    return f"{path.rpartition('.')[2]}:{name}"
 
 
 def _counterpart(real: RealStep, symbol: str) -> str:
@@ -117,11 +138,12 @@ def _counterpart(real: RealStep, symbol: str) -> str:
         store.request_of(real.event.request)  # or else it says what the tiny edition lacks
         if store.applied_requests(real):  # one caption covers both applying and responding
             return "execute" if HAS_TRIO else "apply"
-    path, _, name = symbol.partition(":")
-    module = path.rpartition(".")[2]
-    place = f"{module}:{name}"
+    place = _place(symbol)
+    module, _, _ = place.partition(":")
+    if place in READS or module in READS:
+        raise CannotRepeatError(READS_BY_LOG)
     if place not in COUNTERPARTS:
-        raise lacks(FEATURES.get(place) or FEATURES.get(module, "such step"))
+        raise lacks(FEATURES.get(place) or FEATURES.get(module, ""))
     if COUNTERPARTS[place] == "apply" and not store.applied_requests(real):
         return "apply_committed"  # a no-op never reaches the store
     return COUNTERPARTS[place]
@@ -133,7 +155,7 @@ def _repeat(real: RealStep, function: str) -> Excerpts:
     if function == "apply":
         return (store.repeat(real),)
     if not HAS_TRIO:
-        raise CannotRepeatError("needs trio here, which a browser lacks")
+        raise CannotRepeatError("needs trio for this step, which a browser cannot run")
     from learnetcd.stepping.repeat import member, wal  # lazy: they import trio
 
     return (member.STEPS | wal.STEPS)[function](real)

@@ -29,7 +29,7 @@ from learnetcd.tiny.store import EtcdError, Request, Store
 
 Result = TypeVar("Result")
 
-HOLDS = "holds a request only without a leader"
+HOLDS = "proposes a request at once"
 FILES = (tiny.__file__, server.__file__)
 
 
@@ -154,20 +154,19 @@ def _handle_key(real: RealStep) -> Excerpts:
             return (show(response),)
         read = Note("event = member.store.get(", f"{real.name}'s own store has {contents}")
         return (show(choice, read, until=read.start if real.box else ""),)
-    submit = "event = await member.submit("
+    submit = Note("event = await member.submit(", "waits here for the result")
     if not isinstance(real.event, clients.RequestAnswered):
-        return show(Note(submit, "waits here for the result")), _waiting(real, handling)
+        return show(submit), _waiting(real, handling)
     if not handling.has_succeeded:
-        return (show(Note(submit, "raises the store's error, which becomes the response")),)
-    return (show(Note(submit, "the wait is over", is_decisive=False), response),)
+        return (show(submit._replace(value="raises the store's error, which is the response")),)
+    return (show(submit._replace(value="the wait is over", is_decisive=False), response),)
 
 
 def _waiting(real: RealStep, handling: Handling) -> CodeView:
-    steps = {
-        "await self.stepped.wait(": "waits for a leader",
-        "await self.inbox.send(": "hands the request to Raft",
-    }
-    notes = (Note(start, value, is_decisive=False) for start, value in steps.items())
+    notes = [
+        Note("await self.stepped.wait(", "waits for a leader", is_decisive=False),
+        Note("await self.inbox.send(", "hands the request to Raft", is_decisive=False),
+    ]
     return excerpt(handling.calls["submit"], real.name, *notes, only_noted=True)
 
 
@@ -180,14 +179,15 @@ def _submit(real: RealStep) -> Excerpts:
         if real.event.request_id in real.before.held and real.before.raft.leader:
             raise CannotRepeatError(HOLDS)
         if real.event.waited_ms != 1000 * seconds:
-            raise CannotRepeatError("has another request timeout")
+            raise CannotRepeatError(f"lets every request wait for {seconds} seconds")
         notes = [
             Note("await self.stepped.wait(", f"no leader for {seconds} seconds"),
             Note("result = await", f"no result came in {seconds} seconds"),
             Note("raise EtcdError(", ""),
         ]
     elif real.after.raft.leader:
-        raise CannotRepeatError(HOLDS)
+        reasons = [event.reason for event in real.all(clients.ProposalHeld)]
+        raise CannotRepeatError(f"{HOLDS}, while etcd waits if {reasons[0]}" if reasons else HOLDS)
     else:
         notes = [
             Note("while not self.raft.leader", "", [(True, f"{real.name} knows of no leader")]),
@@ -217,7 +217,7 @@ def _whole_store(real: RealStep) -> Store:
     v2 = store.copy_of(real.after, None, is_v3=False)
     v3 = store.copy_of(real.after, None, is_v3=True)
     if v2.nodes and v3.nodes:
-        raise lacks("second store")
+        raise CannotRepeatError("has one store, while etcd has one for each API")
     return v2 if v2.nodes else v3
 
 
@@ -256,13 +256,11 @@ def _load_snapshot(real: RealStep) -> Excerpts:
     reason = f"its snapshot covers the entries up to {index}" if index else "it loads no snapshot"
     if has_database:
         reason = f"a snapshot stands in for etcd's database: both end at entry {index}"
-    notes = (
-        Note("if self.applied_index <", reasons=[(index > 0, reason)]),
-        Note("self.store.restore(", store.describe_keys(member.store)),
-    )
+    check = Note("if self.applied_index <", reasons=[(index > 0, reason)])
+    restore = Note("self.store.restore(", store.describe_keys(member.store))
     cause = f"{real.name} has just started" if has_started else ""
-    until = 'self.trace(self, "applies", snapshot)' if index else "if self.applied_index <"
-    return (excerpt(calls[0], real.name, *notes, arguments=cause, until=until),)
+    last = Note('self.trace(self, "applies", snapshot)') if index else check
+    return (excerpt(calls[0], real.name, check, restore, arguments=cause, until=last.start),)
 
 
 def _take_snapshot(real: RealStep) -> Excerpts:

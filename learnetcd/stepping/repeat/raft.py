@@ -17,20 +17,20 @@ from learnetcd.etcd.raft.replication import (
 from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT
 from learnetcd.etcd.tracing import elections, replication
 from learnetcd.stepping.code_view import Call, CodeView, record
-from learnetcd.stepping.repeat import raft_copy
-from learnetcd.stepping.repeat.excerpt import Note, Reasons, excerpt, listed
+from learnetcd.stepping.repeat import outbox, raft_copy
+from learnetcd.stepping.repeat.excerpt import Note, Reasons, excerpt, listed, not_run
 from learnetcd.stepping.repeat.raft_copy import name_of
 from learnetcd.stepping.repeat.real_step import (
-    READ_INDEX,
+    READS_BY_LOG,
     CannotRepeatError,
     RealStep,
-    differs,
     lacks,
 )
 from learnetcd.tiny import raft as tiny
 from learnetcd.util.text import join_with_and
 
-SKIPS_NO_TERMS = "does not skip whole terms"
+SKIPS_NO_TERMS = "looks for the matching entry one by one, while etcd skips whole terms"
+OTHER_ENTRIES = "sends its entries in other batches"
 
 
 @dataclass(frozen=True)
@@ -52,7 +52,6 @@ class TinyStep:
         function: str,
         *notes: Note,
         arguments: str = "",
-        until: str = "",
         only_noted: bool = False,
     ) -> CodeView:
         """The excerpt of a method's last call."""
@@ -63,7 +62,6 @@ class TinyStep:
                     self.real.name,
                     *notes,
                     arguments=arguments,
-                    until=until,
                     only_noted=only_noted,
                 )
         raise lacks()
@@ -71,7 +69,7 @@ class TinyStep:
     @property
     def new_entries(self) -> list[tiny.Entry]:
         """The entries that the step has saved."""
-        return [each for each in self.raft.unsaved if isinstance(each, tiny.Entry)]
+        return [saved for saved in self.raft.unsaved if isinstance(saved, tiny.Entry)]
 
 
 def repeat(real: RealStep, function: str) -> CodeView:
@@ -102,7 +100,7 @@ def repeat(real: RealStep, function: str) -> CodeView:
             raft.outbox.clear()
             raft.send_append(name_of(real.event.member))
     if function == "propose" and not raft.peers:
-        # Alone, it commits in the method's last line. The excerpt stops before that.
+        # Alone, it commits in the method's last line, which the excerpt marks as not run.
         raft.commit_index = real.before.raft.log.commit_index
     raft_copy.compare(real, raft)
     sender, body = (message.sender, message.body) if message else ("", None)
@@ -117,13 +115,18 @@ def _lacks_no_op(real: RealStep) -> bool:
 
 
 def _start_election(step: TinyStep) -> CodeView:
+    real = step.real
     raft = step.raft
-    return step.show(
-        "start_election",
+    asks = f"asks {join_with_and(raft.peers)}"
+    requests = outbox.describe_sending(real, messages.RequestVote, asks, "each request")
+    notes = [
         Note("self.save(", f"enters term {raft.term}, and votes for itself"),
-        Note("self.send(", f"asks {join_with_and(raft.peers)}"),
-        arguments=step.real.all(elections.ElectionStarted)[0].reason,
-    )
+        Note("self.send(", requests),
+    ]
+    if outbox.awaits_own_vote(real):
+        notes.append(not_run("self.count_vote(", "not yet: its own vote waits for the disk"))
+    reason = real.all(elections.ElectionStarted)[0].reason
+    return step.show("start_election", *notes, arguments=reason)
 
 
 def _handle_vote_request(step: TinyStep) -> CodeView:
@@ -132,8 +135,11 @@ def _handle_vote_request(step: TinyStep) -> CodeView:
     granted = event.verdict.allowed
     (can_vote, about_vote), (up_to_date, about_log) = event.verdict.reasons()
     if can_vote != (step.raft.voted_for in ("", step.sender)):
-        raise CannotRepeatError("would have another reason")
-    reply = f"yes, to {step.sender}, once it is on disk" if granted else f"no, to {step.sender}"
+        raise CannotRepeatError("gives another reason for this vote")
+    answer = "yes" if granted else "no"
+    reply = outbox.describe_sending(
+        step.real, messages.RequestVoteReply, f"{answer}, to {step.sender}", f"its {answer}"
+    )
     return step.show(
         "handle_vote_request",
         Note("can_vote =", "", [(can_vote, about_vote)], can_vote == granted),
@@ -150,31 +156,29 @@ def _count_vote(step: TinyStep) -> CodeView:
         reason = f"{raft.name} is no longer a candidate"
         if raft.role == "candidate":
             reason = f"{step.sender} has denied its vote"
-        return _ignored(step, "case RequestVoteReply(", reason)
+        return _ignored(step, Note("case RequestVoteReply(", reasons=[(False, reason)]))
     has_won = raft.role == "leader"
     tally = f"{raft.quorum} of {len(raft.peers) + 1} votes are a majority"
     if not has_won:
         tally = f"it needs {raft.quorum} of {len(raft.peers) + 1} votes"
-    no_op = listed(step.new_entries[:1])
-    until = ""
+    votes = f"votes from {join_with_and(sorted(raft.votes))}"
+    if raft.name not in raft.votes and outbox.awaits_own_vote(step.real):
+        votes += "; its own vote waits for the disk"
+    no_op = Note("self.propose(", listed(step.new_entries[:1]), is_decisive=False)
     if _lacks_no_op(step.real):
-        no_op = "this scene leaves the no-op out"
-        until = "self.match_index ="
+        no_op = not_run("self.propose(", "this scene leaves the no-op out")
     return step.show(
         "count_vote",
-        Note(
-            "self.votes.add(", f"votes from {join_with_and(sorted(raft.votes))}", is_decisive=False
-        ),
+        Note("self.votes.add(", votes, is_decisive=False),
         Note("if len(self.votes)", reasons=[(has_won, tally)]),
         Note("self.role,", ""),
-        Note("self.propose(", no_op, is_decisive=False),
+        no_op,
         arguments=f"voter = {step.sender or raft.name!r}",
-        until=until,
     )
 
 
-def _ignored(step: TinyStep, case: str, reason: str) -> CodeView:
-    note = Note(case, "no match, so nothing changes", [(False, reason)])
+def _ignored(step: TinyStep, case: Note) -> CodeView:
+    note = case._replace(value="no match, so nothing changes")
     return step.show("step", note, arguments=f"from {step.sender}: {step.body}")
 
 
@@ -184,7 +188,10 @@ def _step(step: TinyStep) -> CodeView:
         raise lacks()
     arguments = f"from {step.sender}, in term {real.message.term}"
     if real.has(elections.OldTermIgnored):
-        outcome = f"replies with term {step.raft.term}" if step.raft.outbox else "sends nothing"
+        outcome = "sends nothing"
+        if step.raft.outbox:
+            reply = f"replies with term {step.raft.term}"
+            outcome = outbox.describe_sending(real, messages.Message, reply, "its reply")
         return step.show(
             "step",
             Note("if message.term <", reasons=[(True, "the message is from an earlier term")]),
@@ -219,7 +226,7 @@ def _follow(step: TinyStep) -> CodeView:
 
 def _tick(step: TinyStep) -> CodeView:
     if not step.has_called("tick"):
-        raise lacks(READ_INDEX)  # which sends heartbeats between two ticks
+        raise CannotRepeatError(READS_BY_LOG)  # which sends heartbeats between two ticks
     peers = join_with_and(step.raft.peers) or "nobody"
     return step.show("tick", Note("self.broadcast_append(", f"a heartbeat to {peers}"))
 
@@ -237,31 +244,26 @@ def _propose(step: TinyStep) -> CodeView:
     commands = raft_copy.proposals(real) or [""]
     if len(commands) > 1:
         raise CannotRepeatError("proposes one request at a time")
-    is_sent = _shows_broadcast(step)
-    is_brief = raft.role == "leader" and not is_sent
     appended = f"appends {listed(step.new_entries[-1:])}"
-    notes = [
+    commit = Note("self.advance_commit(", "nothing to commit yet", is_decisive=False)
+    if not raft.peers:
+        commit = not_run("self.advance_commit(", "not yet: etcd commits it after the fsync")
+    return step.show(
+        "propose",
         Note("if self.role", f"{raft.name} is a {raft.role}", is_decisive=False),
         Note("self.save(", f"{appended}, and queues it for the WAL" if real.box else appended),
+        # In Inside, the box that is lit is the one that appends.
+        outbox.broadcast_note(real, raft.peers, "it", is_decisive=not real.box),
+        commit,
         Note("self.send(", f"to {raft.leader}"),
-    ]
-    if is_sent:
-        notes.append(Note("self.broadcast_append(", f"to {join_with_and(raft.peers)}"))
-        notes.append(Note("self.advance_commit(", "nothing to commit yet", is_decisive=False))
-    return step.show("propose", *notes, arguments=f"command = {commands[0]!r}", only_noted=is_brief)
-
-
-def _shows_broadcast(step: TinyStep) -> bool:
-    """In Inside, later boxes do the sending. And flow control may hold a message back."""
-    appends = (each for each in step.real.sent if isinstance(each, messages.AppendEntries))
-    receivers = {name_of(each.receiver) for each in appends}
-    return bool(receivers) and receivers == set(step.raft.peers) and not step.real.box
+        arguments=f"command = {commands[0]!r}",
+    )
 
 
 def _send_append(step: TinyStep) -> CodeView:
     event = step.real.event
     if not isinstance(event, replication.AppendSent | replication.SnapshotSent):
-        raise lacks("flow control")
+        raise lacks()
     peer = name_of(event.member)
     match event, step.raft.outbox[0].body:
         case replication.SnapshotSent(index=index), tiny.InstallSnapshot(snapshot):
@@ -272,14 +274,14 @@ def _send_append(step: TinyStep) -> CodeView:
                 "send_append",
                 Note("if index <", reasons=[(True, reason)]),
                 Note("self.send(peer, InstallSnapshot(", f"the snapshot up to entry {index}"),
+                not_run("self.send(peer, AppendEntries(", "etcd sends its heartbeats separately"),
                 arguments=f"peer = {peer!r}",
-                until="self.send(peer, InstallSnapshot(",  # the picture has no heartbeat with it
             )
         case replication.AppendSent() as sent, tiny.AppendEntries(index, _, entries) as body:
             if (index, index + len(entries)) == (sent.previous_index, sent.last):
                 note = Note("self.send(", _describe_append(body))
                 return step.show("send_append", note, arguments=f"peer = {peer!r}")
-    raise CannotRepeatError("would send other entries")
+    raise CannotRepeatError(OTHER_ENTRIES)
 
 
 def _handle_append_reply(step: TinyStep) -> CodeView:
@@ -288,25 +290,16 @@ def _handle_append_reply(step: TinyStep) -> CodeView:
     if not isinstance(step.body, tiny.AppendEntriesReply):
         return _advance_commit(step)  # the full edition's leader acknowledges its own fsync
     if not step.has_called("handle_append_reply"):
-        return _ignored(step, "case AppendEntriesReply(", f"{real.name} is not the leader")
-    arguments = f"from {peer}: {step.body}"
+        reason = f"{real.name} is not the leader"
+        return _ignored(step, Note("case AppendEntriesReply(", reasons=[(False, reason)]))
     if step.body.success:
-        if isinstance(real.message, messages.HeartbeatReply):
-            if real.has(replication.AppendSent) or real.has(replication.SnapshotSent):
-                raise CannotRepeatError("retries with its next heartbeat instead")
-            arguments = f"from {peer}: the reply to a heartbeat"
-        has_moved = real.has(replication.MatchAdvanced)
-        index = step.raft.match_index[peer]
-        value = f"{peer}'s match index is {'now' if has_moved else 'still'} {index}"
-        return step.show(
-            "handle_append_reply", Note("self.match_index[peer] =", value), arguments=arguments
-        )
-    retries = [each.body for each in step.raft.outbox if isinstance(each.body, tiny.AppendEntries)]
-    moved = [each.next_index for each in real.all(replication.NextIndexMovedBack)]
+        return _handle_success(step)
+    retries = [sent for sent in step.raft.outbox if isinstance(sent.body, tiny.AppendEntries)]
+    moved = [event.next_index for event in real.all(replication.NextIndexMovedBack)]
     if moved != [step.raft.next_index[peer] for _ in retries]:
         if real.before.config.skip_terms:
             raise CannotRepeatError(SKIPS_NO_TERMS)
-        raise differs("next index")
+        raise CannotRepeatError("picks another entry from which to try again")
     return step.show(
         "handle_append_reply",
         Note("if next_index <", is_decisive=not moved),
@@ -316,11 +309,34 @@ def _handle_append_reply(step: TinyStep) -> CodeView:
     )
 
 
+def _handle_success(step: TinyStep) -> CodeView:
+    real = step.real
+    peer = step.sender
+    sent = outbox.appends_to(real, peer)
+    arguments = f"from {peer}: {step.body}"
+    if isinstance(real.message, messages.HeartbeatReply):
+        if sent:
+            raise CannotRepeatError("resends entries with each heartbeat, and not after its reply")
+        arguments = f"from {peer}: the reply to a heartbeat"
+    has_moved = real.has(replication.MatchAdvanced)
+    match_index = f"{peer}'s match index is {'now' if has_moved else 'still'}"
+    notes = [Note("self.match_index[peer] =", f"{match_index} {step.raft.match_index[peer]}")]
+    has_sent = any(message.receiver == peer for message in step.raft.outbox)
+    if has_sent and not sent:
+        notes.append(not_run("self.send_append(", f"not yet: {outbox.describe_holding([peer])}"))
+    elif sent and not has_sent:
+        if any(getattr(message, "entries", True) for message in sent):
+            raise CannotRepeatError(OTHER_ENTRIES)
+        remark = f"here, etcd also sends {peer} the commit index"
+        notes.append(Note("self.advance_commit(", remark, is_decisive=False))
+    return step.show("handle_append_reply", *notes, arguments=arguments)
+
+
 def _advance_commit(step: TinyStep) -> CodeView:
     real = step.real
     raft = step.raft
     if match_indexes(real.after.raft)[real.after.id] != raft.log.last.index:
-        raise CannotRepeatError("syncs the leader's copy before it sends any")
+        raise CannotRepeatError(raft_copy.OWN_FSYNC.format(real.name))
     stored = {raft.name: raft.log.last.index, **raft.match_index}
     holders = sorted(stored, key=lambda name: -stored[name])
     on_majority = stored[holders[raft.quorum - 1]]
@@ -334,7 +350,6 @@ def _advance_commit(step: TinyStep) -> CodeView:
         reasons = [(is_stored, f"entry {index}: {copies}")]
         if is_stored:
             reasons.append(about_term)
-    stops_early = raft.commit_index > committed and not _shows_broadcast(step)
     indexes = ", ".join(f"{name}: {stored[name]}" for name in holders)
     return step.show(
         "advance_commit",
@@ -346,7 +361,7 @@ def _advance_commit(step: TinyStep) -> CodeView:
         Note(
             "self.commit_index =", f"commits {replication.describe_entries(committed + 1, index)}"
         ),
-        until="self.commit_index =" if stops_early else "",
+        outbox.broadcast_note(real, raft.peers, "the commit index", is_decisive=False),
     )
 
 
@@ -358,18 +373,18 @@ def _handle_append(step: TinyStep) -> CodeView:
     if not isinstance(step.body, tiny.AppendEntries):
         return _handle_snapshot(step)  # which can also advance the commit index
     if isinstance(real.event, replication.CommitLearned):
-        return _learn_commit(step)
+        return _learn_commit(step, step.body)
     arguments = f"from {step.sender}: {_describe_append(step.body)}"
     if real.has(replication.AppendNotNeeded):
         reason = f"it has already committed entry {step.raft.commit_index}"
         return step.show(
             "handle_append",
             Note("if index <", reasons=[(True, reason)]),
-            Note("self.send(", f"acknowledges entry {step.raft.commit_index}"),
+            Note("self.send(", outbox.describe_ack(real, step.raft.commit_index)),
             arguments=arguments,
         )
     saved = step.new_entries
-    overlap = [(True, each.verdict.because()) for each in real.all(replication.EntriesRemoved)]
+    overlap = [(True, event.verdict.because()) for event in real.all(replication.EntriesRemoved)]
     if not saved:
         overlap = [(False, "it already has these entries")]
     stored = listed(saved)
@@ -380,28 +395,39 @@ def _handle_append(step: TinyStep) -> CodeView:
     has_conflict = is_rejected and step.body.previous_index <= step.raft.log.last.index
     if has_conflict and real.before.config.skip_terms:  # the reply's hint is then the whole point
         raise CannotRepeatError(SKIPS_NO_TERMS)
-    ack = f"acknowledges entry {step.body.previous_index + len(step.body.entries)}"
+    reply = messages.AppendEntriesReply
+    rejection = outbox.describe_sending(real, reply, "rejects the request", "the rejection")
     return step.show(
         "handle_append",
         Note("elif self.log.term_at(", str(is_rejected), _consistency_reasons(real), is_rejected),
-        Note("self.send(self.leader, AppendEntriesReply(False", "rejects the request"),
+        Note("self.send(self.leader, AppendEntriesReply(False", rejection),
         Note("if self.log.term_at(", str(bool(saved)), overlap, bool(overlap)),
         Note("self.save(", stored),
         Note(
             "self.send(self.leader, AppendEntriesReply(True",
-            f"{ack}, once it is on disk" if saved else ack,
+            outbox.describe_ack(real, step.body.previous_index + len(step.body.entries)),
             is_decisive=not real.has(replication.EntriesRemoved),
         ),
         arguments=arguments,
     )
 
 
-def _learn_commit(step: TinyStep) -> CodeView:
+def _learn_commit(step: TinyStep, request: tiny.AppendEntries) -> CodeView:
+    real = step.real
     new = step.raft.commit_index
-    value = f"rises from {step.real.before.raft.log.commit_index} to {new}"
+    value = f"rises from {real.before.raft.log.commit_index} to {new}"
     reason = f"{step.sender} has committed entry {new}, and {step.raft.name} has it"
-    note = Note("self.commit_index =", value, [(True, reason)])
-    return step.show("handle_append", note, arguments=f"from {step.sender}", only_noted=True)
+    reply = outbox.describe_ack(real, request.previous_index + len(request.entries))
+    if isinstance(real.message, messages.Heartbeat):
+        reply = "replies to the heartbeat"
+    return step.show(
+        "handle_append",
+        Note("self.save(", listed(step.new_entries), is_decisive=False),
+        Note("self.commit_index =", value, [(True, reason)]),
+        Note("self.send(", reply, is_decisive=False),
+        arguments=f"from {step.sender}",
+        only_noted=True,
+    )
 
 
 def _consistency_reasons(real: RealStep) -> Reasons:
@@ -435,14 +461,17 @@ def _handle_snapshot(step: TinyStep) -> CodeView:
         Note("if self.log.term_at(", "", [(is_needed, reason)]),
         Note("self.compact(", "the snapshot replaces its log"),
         Note("self.commit_index =", is_decisive=False),
+        Note(
+            "self.send(", outbox.describe_ack(step.real, step.raft.commit_index), is_decisive=False
+        ),
         arguments=f"from {step.sender}: the snapshot up to entry {index}",
     )
 
 
 def _compact(step: TinyStep) -> CodeView:
     value = f"discards the entries up to {step.raft.log.snapshot.index}"
-    # etcd does not rewrite its WAL, which the next line prepares.
-    return step.show("compact", Note("self.load(", value), until="self.load(")
+    saved = "saves the snapshot; etcd keeps it in a file beside the WAL"
+    return step.show("compact", Note("self.load(", value), Note("self.unsaved =", saved))
 
 
 def _restart(step: TinyStep) -> CodeView:

@@ -17,7 +17,8 @@ from learnetcd.etcd.raft.roles import Candidate, Leader
 from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.repeat.real_step import (
-    READ_INDEX,
+    CHECK_QUORUM,
+    READS_BY_LOG,
     CannotRepeatError,
     RealStep,
     differs,
@@ -28,7 +29,8 @@ from learnetcd.tiny import raft as tiny
 OMITTED = "…"
 """It stands for data that Raft never looks into."""
 
-KEEPS_NONE = "keeps no entries that a snapshot covers"
+KEEPS_NONE = "discards all entries that a snapshot covers, while etcd keeps some"
+OWN_FSYNC = "waits for its own fsync before it sends anything, while {}'s is still running"
 
 LABELED_ENTRIES = 16
 """Decoding a command takes time, and values rarely show more than the end of a log."""
@@ -63,7 +65,7 @@ def copy_of(real: Raft) -> tiny.Raft:
     raft.election_timeout = real.election_timeout
     match real.role:
         case Candidate(pre_vote=True):
-            raise lacks("PreVote")
+            raise lacks("pre-votes")
         case Candidate(votes=votes):
             raft.role = "candidate"
             raft.votes = {name_of(voter) for voter, granted in votes.items() if granted}
@@ -110,8 +112,8 @@ def message_of(real: RealStep, raft: tiny.Raft) -> tiny.Message | None:
 
 def feed_local_inputs(real: RealStep, raft: tiny.Raft) -> None:
     """Give a tiny Raft what the real one has got from its clock and its disk."""
-    for each in real.inputs:
-        match each:
+    for item in real.inputs:
+        match item:
             case inputs.CampaignAsked():
                 raft.start_election()
             case inputs.TimerFired():
@@ -131,9 +133,9 @@ def proposals(real: RealStep) -> list[str]:
     """The commands that the member has appended, forwarded or dropped."""
     appended = real.all(replication.LeaderAppended)
     if real.has(elections.BecameLeader):  # a tiny leader proposes its own no-op
-        appended = [each for each in appended if not each.empty]
+        appended = [event for event in appended if not event.empty]
     log = real.after.raft.log
-    entries = [entry for each in appended for entry in log.entries(each.first, each.last)]
+    entries = [entry for event in appended for entry in log.entries(event.first, event.last)]
     for message in real.sent:
         if isinstance(message, messages.ForwardProposal):
             entries += [Entry(0, 0, payload) for payload in message.payloads]
@@ -161,20 +163,20 @@ def _body_of(message: messages.Message, raft: tiny.Raft, real: RealStep) -> tiny
         case messages.InstallSnapshot(snapshot=snapshot):
             return tiny.InstallSnapshot(tiny.Snapshot(snapshot.index, snapshot.term, OMITTED))
         # A tiny heartbeat is an empty AppendEntries, after an entry that both are known to have.
-        case messages.Heartbeat() if not message.read_round or _has_other_news(real):
+        case messages.Heartbeat() if not message.read_round or _has_other_topic(real):
             index = max(message.commit_index, raft.commit_index)
             return tiny.AppendEntries(index, raft.log.term_at(index), [], message.commit_index)
-        case messages.HeartbeatReply() if not message.read_round or _has_other_news(real):
+        case messages.HeartbeatReply() if not message.read_round or _has_other_topic(real):
             return tiny.AppendEntriesReply(True, raft.match_index.get(name_of(message.sender), 0))
         case messages.RequestPreVote() | messages.RequestPreVoteReply():
-            raise lacks("PreVote")
+            raise lacks("pre-votes")
         case messages.TimeoutNow() | messages.ForwardTransfer():
             raise lacks("leadership transfer")
         case _:
-            raise lacks(READ_INDEX)
+            raise CannotRepeatError(READS_BY_LOG)
 
 
-def _has_other_news(real: RealStep) -> bool:
+def _has_other_topic(real: RealStep) -> bool:
     """Whether the caption of a heartbeat that confirms a read is about something else."""
     return real.event is not None and not isinstance(real.event, replication.HeartbeatHeard)
 
@@ -185,20 +187,30 @@ def _has_other_news(real: RealStep) -> bool:
 def compare(real: RealStep, raft: tiny.Raft) -> None:
     """Raise an error unless the tiny Raft has ended in the real one's state, with its reply."""
     if real.has(elections.ElectionLost):
-        raise CannotRepeatError("does not count denied votes")
+        raise CannotRepeatError("lets a rejected candidate wait, while etcd gives up at once")
     if real.has(elections.QuorumChecked) and real.has(elections.LeaderSteppedDown):
-        raise lacks("CheckQuorum")
+        raise lacks(CHECK_QUORUM)
     log = real.after.raft.log
     if real.has(storage.SnapshotSaved) and log.first_index <= log.snapshot.index:
         raise CannotRepeatError(KEEPS_NONE)
     expected = _state(copy_of(real.after.raft))
     for what, value in _state(raft).items():
         if value != expected[what]:
-            raise differs(what)
+            raise _explain_difference(real, what)
     kinds = tiny.RequestVoteReply | tiny.AppendEntriesReply
     replies = [message.body for message in raft.outbox if isinstance(message.body, kinds)]
     if not all(_is_same_reply(event, replies) for event in real.events):
         raise CannotRepeatError("would reply differently")
+
+
+def _explain_difference(real: RealStep, what: str) -> CannotRepeatError:
+    if real.has(storage.MemberStarted) and what == "commit index":
+        return CannotRepeatError("forgets its commit index in a crash, while etcd saves it")
+    raft = real.after.raft
+    is_counting = isinstance(raft.role, Candidate | Leader) and what in ("role", "commit index")
+    if is_counting and raft.batches:
+        return CannotRepeatError(OWN_FSYNC.format(real.name))
+    return differs(what)
 
 
 def _state(raft: tiny.Raft) -> dict[str, object]:
@@ -208,12 +220,12 @@ def _state(raft: tiny.Raft) -> dict[str, object]:
         "vote": raft.voted_for,
         "leader": raft.leader,
         "snapshot": (raft.log.snapshot.index, raft.log.snapshot.term),
-        "log": [(each.index, each.term) for each in raft.log.entries],
+        "log": [(entry.index, entry.term) for entry in raft.log.entries],
         "commit index": raft.commit_index,
     }
     if raft.role == "leader":
         return state | {"match index": raft.match_index}
-    return state | {"timer": raft.election_elapsed}
+    return state | {"election timer": raft.election_elapsed}
 
 
 def _is_same_reply(

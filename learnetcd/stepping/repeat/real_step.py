@@ -16,21 +16,22 @@ from learnetcd.stepping.simulator.world import World
 
 Event = TypeVar("Event", bound=TraceEvent)
 
-READ_INDEX = "shortcut for reads (ReadIndex)"
+READS_BY_LOG = "puts a linearizable read in its log, while etcd asks the leader instead"
+CHECK_QUORUM = "check that a leader still reaches a majority"
 
 
 class CannotRepeatError(Exception):
     """The tiny edition cannot stand in for a step. The text follows "the tiny edition"."""
 
 
-def lacks(feature: str = "such step") -> CannotRepeatError:
+def lacks(feature: str = "") -> CannotRepeatError:
     """The error for something that only the full edition has."""
-    return CannotRepeatError(f"has no {feature}")
+    return CannotRepeatError(f"has no {feature}" if feature else "leaves this step out")
 
 
 def differs(what: str) -> CannotRepeatError:
     """The error for a step that the editions end differently."""
-    return CannotRepeatError(f"would end with another {what}")
+    return CannotRepeatError(f"manages its {what} in a simpler way")
 
 
 @dataclass(frozen=True)
@@ -49,9 +50,11 @@ class RealStep:
     box: str
     world_before: World
     world: World
+    shown: World
+    """The world in the picture, which may be some steps later."""
 
     @staticmethod
-    def replay(timeline: Timeline, traced: TracedStep) -> RealStep:
+    def replay(timeline: Timeline, traced: TracedStep, shown_step: int) -> RealStep:
         """Replay a step on a copy of the world, without tracing its lines."""
         member = traced.member
         inputs: list[Input] = []
@@ -65,14 +68,14 @@ class RealStep:
         def on_input(_world: World, receiver: int, item: Input, effects: list[Effect]) -> None:
             if receiver == member:
                 inputs.append(item)
-                sent.extend(each.message for each in effects if isinstance(each, SendMessage))
+                sent.extend(effect.message for effect in effects if isinstance(effect, SendMessage))
 
         earlier = timeline.world_at(traced.step - 1)
         world = earlier.fork(tracer=on_event)
         world.observer = on_input
         world.decide(timeline.decision(traced.step))
         if not world.alive(member):
-            raise CannotRepeatError("would not stop here")
+            raise CannotRepeatError("would keep running here")
         was_running = member in earlier.member_ids and earlier.alive(member)
         return RealStep(
             name=member_name(member),
@@ -85,13 +88,28 @@ class RealStep:
             box=traced.box,
             world_before=earlier,
             world=world,
+            shown=timeline.world_at(shown_step) if shown_step > traced.step else world,
         )
 
     @property
     def message(self) -> Message | None:
         """The message that the member has received, if any."""
-        received = (each.message for each in self.inputs if isinstance(each, MessageReceived))
+        received = (item.message for item in self.inputs if isinstance(item, MessageReceived))
         return next(received, None)
+
+    @property
+    def promised(self) -> list[Message]:
+        """The messages of this step that may leave only after an fsync."""
+        earlier = _promises(self.before)
+        later = _promises(self.after)
+        # A reply can equal one that is already waiting, so count them.
+        return [message for message in later if later.count(message) > earlier.count(message)]
+
+    @property
+    def waiting(self) -> list[Message]:
+        """The member's messages that wait for its disk in the picture."""
+        member = self.after.id
+        return _promises(self.shown.member(member)) if self.shown.alive(member) else []
 
     def has(self, kind: type[TraceEvent]) -> bool:
         """Whether the member has emitted such an event."""
@@ -100,3 +118,8 @@ class RealStep:
     def all(self, kind: type[Event]) -> list[Event]:
         """The member's events of one kind."""
         return [event for event in self.events if isinstance(event, kind)]
+
+
+def _promises(member: Member) -> list[Message]:
+    raft = member.raft
+    return [*(message for batch in raft.batches for message in batch.promises), *raft.promises]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from contextlib import suppress
+from dataclasses import replace
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.member import Member
@@ -17,7 +18,7 @@ from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRe
 from learnetcd.stepping.code_view import CodeView, record
 from learnetcd.stepping.repeat.excerpt import MAX_LISTED, Note, excerpt
 from learnetcd.stepping.repeat.real_step import (
-    READ_INDEX,
+    READS_BY_LOG,
     CannotRepeatError,
     RealStep,
     differs,
@@ -41,7 +42,7 @@ MAX_TEXT_LENGTH = 32
 def applied_requests(real: RealStep) -> list[storage.EntryApplied]:
     """The entries that a step has applied, except for no-ops."""
     if isinstance(real.event, storage.EntryApplied) and real.event.is_skipped:
-        raise lacks("consistent index")
+        raise lacks("database, which already has this entry")
     events = real.all(storage.EntryApplied)
     return [event for event in events if event.command is not None and not event.is_skipped]
 
@@ -49,7 +50,7 @@ def applied_requests(real: RealStep) -> list[storage.EntryApplied]:
 def repeat(real: RealStep) -> CodeView:
     """Show how the store executes the caption's request."""
     store, event = store_before_request(real)
-    request = request_of(event.command)
+    request = _request_for(store, event)
     failure = ""
     with record([tiny.__file__], request.method.lower()) as calls:
         try:
@@ -60,12 +61,17 @@ def repeat(real: RealStep) -> CodeView:
     if call.raised_at:
         line = call.source.lines[getattr(call.raised_at, "lineno", 0) - 1]
         return excerpt(call, real.name, Note(line.strip(), failure), arguments=describe(request))
-    counter = "revision" if isinstance(event.command, V3Request) else "index"
+    is_v3 = isinstance(event.command, V3Request)
+    counter = "revision" if is_v3 else "index"
     contents = describe_key(store, request.key)
+    update = (
+        f"a put keeps the key's create revision, {_created_index(store, request)}" if is_v3 else ""
+    )
     return excerpt(
         call,
         real.name,
         Note("key, index =", f"the store's next {counter}: {store.index}", is_decisive=False),
+        Note('action, created_index = "update"', update, is_decisive=False),
         Note("self.nodes[key] =", f"the store now has {contents}, at {counter} {store.index}"),
         Note("del self.nodes", f"at {counter} {store.index}"),
         Note('return Event("get"', contents),
@@ -78,23 +84,36 @@ def store_before_request(real: RealStep) -> tuple[tiny.Store, storage.EntryAppli
     events = applied_requests(real)
     if real.has(storage.DeadlineSet):
         raise lacks("TTLs")
-    requests = [request_of(event.command) for event in events]
-    keys = {request.key for request in requests}
+    keys = {request_of(event.command).key for event in events}
     is_v3 = isinstance(events[-1].command, V3Request)
     store = copy_of(real.before, keys, is_v3=is_v3)
     chosen = next((event for event in events if _is_reported(real, event)), events[-1])
     before = tiny.Store()
-    for event, request in zip(events, requests, strict=True):
+    for event in events:
         if event is chosen:
             before.restore(store.snapshot())
         result = None
         with suppress(tiny.EtcdError):
-            result = store.apply(request)
+            result = store.apply(_request_for(store, event))
         if (result is None) != isinstance(event.result, Exception):
             raise CannotRepeatError("would respond differently")
     if _contents(store) != _contents(copy_of(real.after, keys, is_v3=is_v3)):
         raise differs("store")
     return before, chosen
+
+
+def _request_for(store: tiny.Store, event: storage.EntryApplied) -> tiny.Request:
+    """A plain put creates a key anew in v2, as in the tiny store, but updates it in v3."""
+    request = request_of(event.command)
+    is_v3_put = isinstance(event.command, V3Request) and request.method == "PUT"
+    if is_v3_put and request.key in store.nodes:
+        return replace(request, previous_exists=True)
+    return request
+
+
+def _created_index(store: tiny.Store, request: tiny.Request) -> int:
+    node = store.nodes.get(request.key)
+    return node.created_index if node else 0
 
 
 def _is_reported(real: RealStep, event: storage.EntryApplied) -> bool:
@@ -104,8 +123,7 @@ def _is_reported(real: RealStep, event: storage.EntryApplied) -> bool:
 
 
 def _contents(store: tiny.Store) -> object:
-    nodes = store.nodes.values()
-    return store.index, {node.key: (node.value, node.modified_index) for node in nodes}
+    return store.index, store.nodes
 
 
 def copy_of(member: Member, keys: Collection[str] | None, *, is_v3: bool) -> tiny.Store:
@@ -116,10 +134,10 @@ def copy_of(member: Member, keys: Collection[str] | None, *, is_v3: bool) -> tin
         ranges = [RangeRequest(key=b"\0", range_end=b"\0")]
         if keys is not None:
             ranges = [RangeRequest(key=text_to_bytes(key)) for key in keys if key]
-        for each in (pair for one in ranges for pair in member.v3.store.range(one).kvs):
-            key = bytes_to_text(each.key)
-            value = bytes_to_text(each.value)
-            store.nodes[key] = tiny.Node(key, value, each.create_revision, each.mod_revision)
+        for pair in (pair for request in ranges for pair in member.v3.store.range(request).kvs):
+            key = bytes_to_text(pair.key)
+            value = bytes_to_text(pair.value)
+            store.nodes[key] = tiny.Node(key, value, pair.create_revision, pair.mod_revision)
         return store
     store.index = member.store.etcd_index
     for node in member.store.nodes():
@@ -137,7 +155,7 @@ def request_of(request: object) -> tiny.Request:
         case V3Request(message=DeleteRangeRequest(key=key, range_end=b"")):
             return tiny.Request("DELETE", bytes_to_text(key))
         case V3Request(message=RangeRequest(serializable=False)) | KeyRequest(read=ReadKind.INDEX):
-            raise lacks(READ_INDEX)
+            raise CannotRepeatError(READS_BY_LOG)
         case V3Request(message=RangeRequest() as get) if _is_plain_get(get):
             return tiny.Request("GET", bytes_to_text(get.key))
         case V3Request(message=PutRequest(ignore_value=False)):
@@ -152,7 +170,7 @@ def request_of(request: object) -> tiny.Request:
             conditions = request.prev_exist, request.prev_value or None, request.prev_index or None
             return tiny.Request(request.method.name, request.path, request.value, *conditions)
         case _:
-            raise lacks("such request")
+            raise CannotRepeatError("serves only simple puts, gets and deletes")
 
 
 def _is_plain_get(request: RangeRequest) -> bool:

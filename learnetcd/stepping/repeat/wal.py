@@ -12,6 +12,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from learnetcd.etcd.raft.messages import AppendEntriesReply, Message
+from learnetcd.etcd.raft.ready import Save
 from learnetcd.etcd.tracing import storage
 from learnetcd.stepping.code_view import Call, record
 from learnetcd.stepping.repeat import raft_copy
@@ -51,22 +52,34 @@ def _write_and_sync(real: RealStep) -> Excerpts:
         raise lacks("faulty disks")
     is_synced = not isinstance(real.event, storage.LogWritten)
     pending, other = (real.before, real.after) if is_synced else (real.after, real.before)
-    batches = [each for each in pending.unsaved if each not in other.unsaved and each.must_sync]
+    batches = [batch for batch in pending.unsaved if batch not in other.unsaved and batch.must_sync]
     if not batches:
-        raise CannotRepeatError("does not save its commit index")
-    if any(each.snapshot for each in batches):
-        raise lacks("snapshot files")
-    records: list[Record] = [raft_copy.entry_of(one) for each in batches for one in each.entries]
+        raise CannotRepeatError("never saves its commit index, while etcd does")
+    if any(batch.snapshot for batch in batches):
+        raise CannotRepeatError("keeps a snapshot in its WAL, while etcd has a file for it")
+    records: list[Record] = [
+        raft_copy.entry_of(entry) for batch in batches for entry in batch.entries
+    ]
     if not records:
-        states = [each.hard_state for each in batches if each.hard_state]
+        states = [batch.hard_state for batch in batches if batch.hard_state]
         records = [HardState(state.term, raft_copy.name_of(state.vote)) for state in states]
     save, write = _traced_save(tuple(records))
-    state = f"done: it is on {real.name}'s disk" if is_synced else "this has not returned yet"
+    state = f"done: it is on {real.name}'s disk"
+    if not is_synced and _is_still_syncing(real, batches):
+        state = "this has not returned yet"
     if is_synced and any(map(_is_ack, real.sent)):
         state = f"done, so {real.name} can send its ack"
     notes = Note("file.write(", listed(records)), Note("os.fsync(", state)
     thread = Note("await trio.to_thread", "runs write_and_sync, above", is_decisive=False)
     return excerpt(write, real.name, *notes), excerpt(save, real.name, thread)
+
+
+def _is_still_syncing(real: RealStep, batches: list[Save]) -> bool:
+    """Whether the picture is from before the end of the fsync. After a crash, that never comes."""
+    member = real.after.id
+    if not real.shown.alive(member):
+        return True
+    return any(batch in real.shown.member(member).unsaved for batch in batches)
 
 
 def _is_ack(message: Message) -> bool:

@@ -168,9 +168,11 @@ class Page:
     note: str = ""
     """A remark below the heading, which does not scroll either."""
     method: str = ""
-    """If the tiny edition has repeated the step: the method shown, which a chapter may fold."""
+    """If the tiny edition has repeated the step: the method shown."""
     full: Page | None = None
     """In that case, the full edition's code, to which a view can switch."""
+    counterpart: str = ""
+    """The tiny method that does the work shown, in either edition. A chapter may fold the page."""
 
     def add(self, item: Block | TableRow) -> None:
         """Append a block. A row continues the table at the end of the page, or starts one."""

@@ -148,10 +148,15 @@ def check_picture(view, beat):
 
 
 def check_broadcast(view, beat):
-    if any(line.ran and "self.broadcast_append(" in line.text for line in view.lines):
-        messages = (each for each in beat.occurrences if isinstance(each, Transit))
-        sent = [each for each in messages if f"S{each.sender}" == view.member]
-        assert len({each.receiver for each in sent}) >= len(beat.after.members) - 1, beat.caption
+    """The receivers that the line names are those in the picture."""
+    for line in view.lines:
+        if "self.broadcast_append(" in line.text and line.value.startswith("sends"):
+            messages = (each for each in beat.occurrences if isinstance(each, Transit))
+            receivers = {
+                f"S{each.receiver}" for each in messages if f"S{each.sender}" == view.member
+            }
+            named, _, _ = line.value.partition(";")
+            assert set(re.findall(r"S\d", named)) <= receivers, beat.caption
 
 
 @pytest.mark.parametrize("seed", range(3))
