@@ -131,7 +131,9 @@ class Arrival:
                 template = "{message} arrives, and {who} appends {entry}."
                 return self._say(template, routine.UNDER_LOAD, entry=self._entry(index))
         if not index:
-            return self._say("{message} brings nothing new, and {who} replies.", routine.REPEATED)
+            replies = "replies" if self._step.sent else "replies after its fsync"
+            template = "{message} brings nothing new, and {who} {replies}."
+            return self._say(template, routine.REPEATED, replies=replies)
         template = "{message} brings nothing new: {who} already has {entry}, and says so."
         is_commit_notice = not append.entries and append.commit_index >= index
         if is_commit_notice and not self._step.has(replication.CommitLearned):

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.etcd.raft.messages import AppendEntries
+from learnetcd.etcd.raft.messages import AppendEntries, AppendEntriesReply
 from learnetcd.etcd.tracing import member_name, replication
 from learnetcd.stepping.labels.entries import entry_label, is_no_op
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
 from learnetcd.stepping.stage.model.sentence import Noun
+from learnetcd.stepping.stage.reasons import disks
 from learnetcd.stepping.stage.reasons.replication import LOG_MATCHING
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
@@ -24,27 +26,40 @@ def missing_index(event: replication.AppendRefused) -> int:
 
 
 def rejection_caption(event: replication.AppendRefused, who: CaptionSubject, span: Span) -> Caption:
-    """Some followers reject AppendEntries."""
+    """Some followers reject AppendEntries, or will after their fsyncs."""
     follower = member_name(world_queries.member_of(span.causes[0].decision))
     reason = LOG_MATCHING.given(f"{follower} finds that {event.verdict.because()}.")
     index = missing_index(event)
+    entry = _name_missing_entry(event, index, span) if index else ""
+    if slow := [member for member in who.members if _has_unsent_rejection(span.after, member)]:
+        template = "{who} {who:lack} the previous entry, {entry}."
+        if not index:
+            template = "At {who}, the previous entry does not match."
+        template += " {slow:'s} rejection waits for its disk."
+        reason = reason.given(disks.describe_slow_disks(span.after, slow))
+        return say(template, reason, who=who, entry=entry, slow=CaptionSubject(slow[0]))
+    template = "{who} {who:reject} AppendEntries: {they} {who:lack} the previous entry, {entry}."
     if not index:
         template = "{who} {who:reject} AppendEntries: the previous entry does not match."
-        return say(template, reason, who=who)
-    position = f"at index {index}"
-    entry: Noun | str = position
-    log = GroundTruth(span.after).logs.get(event.leader)
-    if (
-        log
-        and span.after.alive(event.leader)
-        and log.matches(index, event.verdict.facts.previous_term)
-    ):
-        entry = entries_noun(span.after, [event.leader], index, index)
-        # A new leader's AppendEntries carries a no-op too, so "the no-op" could be either.
-        if index < log.first_index or is_no_op(entry_label(log.entry(index))):
-            entry = replace(entry, text=position)
-    template = "{who} {who:reject} AppendEntries: {they} {who:lack} the previous entry, {entry}."
     return say(template, reason, who=who, they="they" if who.is_plural else "it", entry=entry)
+
+
+def _has_unsent_rejection(world: World, member: int) -> bool:
+    replies = disks.unsent(world, member, AppendEntriesReply)
+    return any(isinstance(reply, AppendEntriesReply) and reply.rejected for reply in replies)
+
+
+def _name_missing_entry(event: replication.AppendRefused, index: int, span: Span) -> Noun | str:
+    position = f"at index {index}"
+    log = GroundTruth(span.after).logs.get(event.leader)
+    term = event.verdict.facts.previous_term
+    if not (log and span.after.alive(event.leader) and log.matches(index, term)):
+        return position
+    entry = entries_noun(span.after, [event.leader], index, index)
+    # A new leader's AppendEntries carries a no-op too, so "the no-op" could be either.
+    if index < log.first_index or is_no_op(entry_label(log.entry(index))):
+        return replace(entry, text=position)
+    return entry
 
 
 def retry_caption(event: replication.NextIndexMovedBack, span: Span) -> Caption:

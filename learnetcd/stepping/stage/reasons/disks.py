@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from learnetcd.etcd.raft.messages import Message
 from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.etcd.tracing.replication import describe_entries
@@ -178,6 +179,15 @@ def repaired(world: World, member: int) -> Reason:
     if world.alive(member):
         return reason
     return reason.given(f"{name} is down until it is restarted.")
+
+
+def unsent(world: World, member: int, kind: type[Message]) -> list[Message]:
+    """The messages of a kind that a member may send to its peers only after an fsync."""
+    batches = world.member(member).raft.batches if world.alive(member) else []
+    waiting = (message for batch in batches for message in batch.promises)
+    return [
+        message for message in waiting if isinstance(message, kind) and message.receiver != member
+    ]
 
 
 def describe_slow_disks(world: World, members: Iterable[int]) -> str:

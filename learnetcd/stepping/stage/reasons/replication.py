@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.etcd.raft.replication import collect_commit_facts
+from learnetcd.etcd.raft.replication import collect_commit_facts, match_indexes, quorum_index
 from learnetcd.etcd.raft.verdicts.facts import CommitFacts
 from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.stepping.session.ground_truth import GroundTruth
@@ -36,6 +36,13 @@ TOO_FEW_COPIES = Reason(
     "An entry is committed only when the leader knows that a majority of the voters has it on "
     "disk.",
     "Raft §5.3; Thesis §3.8",
+)
+OWN_COPY = Reason(
+    "own-copy",
+    "The leader sends an entry while its own disk is still writing it. Like any other, its own "
+    "copy counts only after the fsync.",
+    "Thesis §10.2.1",
+    states=("sync-before-counting",),
 )
 COMMIT = Reason(
     "commit",
@@ -132,6 +139,17 @@ def uncommitted(world: World, leader: int, index: int) -> Reason:
     reachable = world_queries.reachable_voters(world, leader)
     awaited = [voter for voter in reachable if voter not in facts.copies]
     return TOO_FEW_COPIES.given(describe_count(facts), describe_slow_disks(world, awaited))
+
+
+def needs_only_own_copy(world: World, leader: int, index: int) -> bool:
+    """Whether a leader will commit an entry as soon as its own fsync returns."""
+    if world_queries.role_name(world, leader) != "leader":
+        return False
+    raft = world.member(leader).raft
+    stored = match_indexes(raft)
+    if stored.get(leader, index) >= index or raft.log.term_at(index) != raft.term:
+        return False
+    return quorum_index(raft, stored | {leader: index}) >= index
 
 
 def unsound_commit(world: World, facts: CommitFacts) -> Reason | None:
