@@ -10,6 +10,9 @@ class Moment:
         self.events = []
         self.earlier_events = []
         self.decision = None
+        self.sent = []
+        """The messages that have left a member in this step."""
+        self.earlier_sent = []
         self.liars = set()
         """The members whose disks have ever been told to lie."""
         self.world = world.fork(tracer=lambda member, event: self.events.append((member, event)))
@@ -19,6 +22,9 @@ class Moment:
         self.events = []
         self.decision = decision
         self.world.decide(decision)
+        self.earlier_sent += self.sent
+        step = self.world.step
+        self.sent = [packet.message for packet in self.world.packets() if packet.sent_in == step]
         if self.has("FailDisk", fault="lying"):
             self.liars.add(decision.member)
 
@@ -29,6 +35,15 @@ class Moment:
     def had(self, name, at=None, **fields):
         """Like `has`, for the whole replay so far."""
         return _contains([*self.events, *self.earlier_events], name, at, fields)
+
+    def sends(self, name, **fields):
+        """Whether a message of the class with this name has left in this step."""
+        return _contains([(None, message) for message in self.sent], name, None, fields)
+
+    def waiting(self, member):
+        """The messages that a member may send only after an fsync."""
+        raft = self.raft(member)
+        return [message for batch in raft.batches for message in batch.promises] if raft else []
 
     def requests(self):
         """The requests that were sent or answered in this step."""
@@ -83,6 +98,13 @@ class Moment:
         harmless |= {"save-index", "index-with-data"}
         faults = map(self.disk_fault, self.world.member_ids)
         return self.rules_off() <= harmless and "lying" not in faults
+
+
+def moment_at(timeline, step):
+    """One step on its own, without earlier events."""
+    moment = Moment(timeline.world_at(step - 1))
+    moment.advance(timeline.decision(step))
+    return moment
 
 
 def are_in_contact(world, member, other):

@@ -18,6 +18,7 @@ PLACEHOLDERS = {
 }
 
 PREMISES = []
+RECENT_MESSAGES = 20
 
 
 def premise(words):
@@ -256,6 +257,112 @@ def promises_wait(now):
 @premise("checks that a majority still follows")
 def reads_are_confirmed(now):
     return "read-quorum" not in now.rules_off()
+
+
+# -- messages that wait for a disk ----------------------------------------------------------------
+
+
+def _has_sent(now, sender, name, **fields):
+    return any(
+        type(message).__name__ == name
+        and message.sender == sender
+        and all(getattr(message, field) == value for field, value in fields.items())
+        for message in (*now.sent, *now.earlier_sent[-RECENT_MESSAGES:])
+    )
+
+
+@premise("<members> rejects? AppendEntries")
+def have_sent_rejections(now, members):
+    return all(_has_sent(now, member, "AppendEntriesReply", rejected=True) for member in members)
+
+
+@premise("<members> rejects? <member>[:,]")
+def have_sent_denials(now, voters, candidate):
+    names = "RequestVoteReply", "RequestPreVoteReply"
+    return all(
+        any(_has_sent(now, voter, name, receiver=candidate, granted=False) for name in names)
+        for voter in voters
+    )
+
+
+@premise("<member> (?:times out|is forced)[^.]* requests votes for term <number>")
+def has_sent_vote_requests(now, candidate, term):
+    is_alone = len(now.world.member_ids) == 1
+    return is_alone or _has_sent(now, candidate, "RequestVote", term=term)
+
+
+@premise("<members> (?:saves?|fsyncs?) [^.]* and acknowledges? (?:it|them)")
+def have_sent_acknowledgments(now, members):
+    return all(_has_sent(now, member, "AppendEntriesReply", rejected=False) for member in members)
+
+
+@premise("<member>'s rejection waits for its disk")
+@premise("<member> will reject [^.]* after an fsync")
+@premise("<member> starts term [^.]* vote requests must wait for an fsync")
+@premise("<member> has a majority, but cannot lead until its own vote")
+@premise("<member>(?: receives an acknowledgment)?, but its own [^.]* waits for its disk")
+def has_unsaved_promise(now, member):
+    return now.waiting(member)
+
+
+@premise("<member>, which holds it while its disk is busy")
+def has_busy_disk(now, member):
+    return now.has("ProposalHeld", member, reason="its disk is busy")
+
+
+@premise("<member> acknowledges [^.]* again, so <member> commits")
+def has_acknowledged_twice(now, follower, leader):
+    commit_index = now.raft(leader).log.commit_index if now.raft(leader) else 0
+    replies = [sent for sent in now.earlier_sent if type(sent).__name__ == "AppendEntriesReply"]
+    own = [reply for reply in replies if reply.sender == follower and not reply.rejected]
+    has_repeated = sum(reply.index >= commit_index for reply in own) > 1
+    return now.has("EntryCommitted", leader) and has_repeated
+
+
+@premise("reach(?:es)? <member>, but a majority takes <number>")
+def lacks_votes(now, candidate, needed):
+    votes = getattr(now.raft(candidate).role, "votes", {}) if now.raft(candidate) else {}
+    voters = {candidate, *(voter for voter, is_granted in votes.items() if is_granted)}
+    return now.has("VoteCounted", candidate) and len(voters) < needed
+
+
+@premise("<member> receives an acknowledgment, but cannot commit [^:.]* yet\\.")
+def lacks_copies(now, leader):
+    """If its own fsync is all that is missing, the caption must say so."""
+    raft = now.raft(leader)
+    if not now.has("MatchAdvanced", leader) or raft not in now.leaders():
+        return False
+    (index, *_) = [event.match_index for _, event in now.events if hasattr(event, "match_index")]
+    voters = raft.configuration.voters
+    progress = raft.role.progress
+    holders = [voter for voter in voters if voter == leader or progress[voter].match_index >= index]
+    return 2 * len(holders) <= len(voters) or raft.log.term_at(index) != raft.term
+
+
+@premise("the leader awaits acknowledgments")
+def awaits_acknowledgments(now):
+    return any(
+        progress.match_index < leader.log.last_index
+        for leader in now.leaders()
+        for member, progress in leader.role.progress.items()
+        if member != leader.id
+    )
+
+
+@premise("After the split vote")
+def follows_split_vote(now):
+    """Votes that are only late, on a slow link or a slow disk, are not a split."""
+    started = [event for _, event in now.events if type(event).__name__ == "ElectionStarted"]
+    term = started[0].term - 1 if started else 0
+    elections = [
+        (member, event) for member, event in now.earlier_events if hasattr(event, "needed")
+    ]
+    rivals = {
+        member
+        for member, event in elections
+        if type(event).__name__ == "ElectionStarted" and event.term == term
+    }
+    return len(rivals) > 1
 
 
 # -- membership -----------------------------------------------------------------------------------

@@ -52,6 +52,13 @@ def check_reasons(history, beats, expect=assert_claim):
         expect(f"premise {claim.test.__name__}", is_true, beat.last, beat.caption, beat.why)
 
 
+def check_premises(timeline, beat, expect):
+    """Check only the statements in one beat's words, which may be those of a lit box."""
+    premises = find_premises(f"{beat.caption}\n{beat.why}") if beat.first <= beat.last else ()
+    for claim, is_true in _judge(timeline, [Claim(beat, *premise) for premise in premises]):
+        expect(f"premise {claim.test.__name__}", is_true, beat.caption, beat.why)
+
+
 def unexplained_captions(history, beats):
     """The written captions without a reason. Give each a `#` note, or `why:` in a lecture."""
     written = {(one.last, one.text) for one in history.storyboard.captions}

@@ -72,6 +72,7 @@ CONCERNS = [
     # The log
     Concern("decides the order", "appends|saves it|in its log"),
     Concern("only after syncing", "acknowledge", "EntriesAccepted"),
+    Concern("its own copy counts only after", "its own copy", "MatchAdvanced"),
     Concern("An entry in memory", "receive", "EntriesAccepted"),
     Concern("committed only when", "cannot commit|no majority yet|awaits ack|no leader has"),
     Concern(

@@ -4,6 +4,7 @@
 
 Every seventh run stays within plain Raft. Each seed also gives a run that is stepped with `.`, `→`
 and `←`, whose diagram is compared with the public hooks, and one that is rewound and stepped again.
+A fourth checks Inside and Code, with slow disks, slow links, and Tab at random moments.
 A run with a false claim is saved for the TUI.
 """
 
@@ -14,13 +15,18 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.views.pages import Subject
 from tests.stepping.stage.claims.audit import Audit, FalseClaimError
+from tests.stepping.stage.claims.code import check_code, code_page
 from tests.stepping.stage.claims.diagram import DiagramCheck, Witness
 from tests.stepping.stage.claims.explorer import Explorer
+from tests.stepping.stage.claims.inside import check_inside
 from tests.stepping.stage.claims.reader import Reader
-from tests.stepping.stage.claims.reasons import check_reasons
+from tests.stepping.stage.claims.reasons import check_premises, check_reasons
+from tests.stepping.stage.claims.record import Record
 from tests.stepping.stage.claims.stepper import Stepper
 from tests.stepping.stage.claims.story import check_causes, check_story
+from tests.stepping.stage.claims.visitor import Visitor
 
 NEWS = {
     "BecameLeader": "becomes the leader|wins",
@@ -91,6 +97,41 @@ def audit_rewound(seed, folder):
         return audit_replay(reader.stage, max_presses=100)
 
 
+def audit_visit(seed, folder):
+    """The same for Inside, Code and the captions' causes, after each key of a visitor."""
+    visitor = Visitor(seed)
+    timeline = visitor.session.history.timeline
+    audit = Audit(visitor.stage)
+    witness = Witness(timeline)
+    shown = None
+    with saving_a_failure(visitor, seed, folder):
+        for _ in visitor.play():
+            subject = Subject.of(visitor.controller)
+            beat = subject.beat
+            followed = witness.decisions
+            witness.catch_up()
+            if witness.decisions[: len(followed)] != followed:  # the visitor has gone back
+                audit.record = Record(timeline.setup)
+            audit.record.follow(timeline, beat.last)
+            previous, shown = shown, (beat.last, beat.caption, code_page(subject))
+            if visitor.key == "tab":
+                audit.expect("Tab keeps the moment", shown == previous, previous[:2], shown[:2])
+            check_inside(beat, audit.record, audit.expect)
+            if shown != previous:
+                check_code(subject, shown[-1], audit.expect)
+                check_words(visitor, beat, witness, audit.expect)
+    return audit.counts
+
+
+def check_words(visitor, beat, witness, expect):
+    history = visitor.session.history
+    if beat.board or visitor.controller.boxes.lit or visitor.key == "tab":
+        check_premises(history.timeline, beat, expect)  # a box has reasons of its own
+    else:
+        check_reasons(history, [beat], expect)
+        check_story(beat, witness, expect)
+
+
 def check_single_step(stage, beat, witness, expect):
     happened = [one for step in range(beat.first, beat.last + 1) for one in witness.by_step[step]]
     names = {event.name for event in happened}
@@ -134,6 +175,7 @@ def main(runs, first_seed):
             counts += audit_run(seed, Path("build/claims"), reader_for(seed))
             counts += audit_stepping(seed, Path("build/claims"))
             counts += audit_rewound(seed, Path("build/claims"))
+            counts += audit_visit(seed, Path("build/claims"))
         except FalseClaimError as error:
             failures += 1
             print(*error.__notes__, *error.args, sep="; ", flush=True)
