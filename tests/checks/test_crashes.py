@@ -71,11 +71,10 @@ def marker_before_the_file():
         self.wal.append_marker(SnapshotName(snapshot.term, snapshot.index))
         self.wal.sync()
         with self.wal.fail_permanently():
-            self.backend.save(snapshot)
             content = storage.mapping.to_snapshot(snapshot)
             snapshots.write(self._files, self.directory, content)
 
-    return patch.object(storage.Storage, "save_snapshot", save)
+    return patch.object(storage.Storage, "_write_snapshot", save)
 
 
 def wal_released_before_the_commit_index_is_saved():
@@ -122,7 +121,7 @@ BROKEN = {
     "wal-folder-not-synced": (1, without_folder_sync("/wal")),
     "snap-folder-not-synced": (1, without_folder_sync("/snap")),
     "member-folder-not-synced": (1, without_folder_sync("/member")),
-    "db-never-written": (1, patch.object(Backend, "save", lambda self, picture: None)),
+    "db-never-written": (2, patch.object(Backend, "save", lambda self, picture: None)),
     "v3-changes-without-their-index": (1, index_saved_with_offset(0)),
     "v3-index-ahead-of-its-changes": (1, index_saved_with_offset(3)),
     "old-file-trimmed-first": (1, old_file_trimmed_first()),

@@ -178,8 +178,7 @@ def _restart_and_verify(workload: Workload, surviving: MemoryFiles) -> int:
     """Open, verify and append an entry. Return the number of calls that opening took."""
     before = len(surviving.calls)
     surviving.before_call = lambda call: None  # recovery must not call back into the workload
-    path = Directory(ROOT).db
-    db = surviving.read(path) if surviving.exists(path) else b""
+    as_crashed = surviving.after_power_cut(_keep_everything)
     opened, stored = _open_after_crash(workload, surviving)
     calls = len(surviving.calls) - before
     if not workload.model.allows(stored):
@@ -189,13 +188,20 @@ def _restart_and_verify(workload: Workload, surviving: MemoryFiles) -> int:
             "acknowledged"
         )
     _verify_v3_store(workload, stored)
-    db_index = backend.consistent_index_of(db)
-    if stored.snapshot.index and (db_index is None or db_index < stored.snapshot.index):
+    db_index = _database_index(as_crashed, stored.snapshot.index)
+    if db_index < stored.snapshot.index:
         raise DataLossError(
             f"etcd expects `db` to be at index {stored.snapshot.index}, not {db_index}"
         )
     _verify_next_write(workload, surviving, opened, stored)
     return calls
+
+
+def _database_index(files: MemoryFiles, snapshot_index: int) -> int:
+    """The consistent index of the database that etcd would use with this snapshot."""
+    directory = Directory(ROOT)
+    paths = filter(files.exists, (directory.db, directory.received_db(snapshot_index)))
+    return max((backend.consistent_index_of(files.read(path)) or 0 for path in paths), default=0)
 
 
 def _verify_next_write(

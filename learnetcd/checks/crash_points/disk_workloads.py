@@ -143,7 +143,7 @@ class Workload:
         """Take a snapshot of the member's own store at an applied index."""
         if self._snapshot_index < self._commit_index:
             index = self.rng.between(self._snapshot_index + 1, self._commit_index)
-            self._save_snapshot(index, self._terms[index])
+            self._save_snapshot(index, self._terms[index], own=True)
 
     def receive_snapshot(self) -> None:
         """A snapshot from the leader replaces the log."""
@@ -153,7 +153,7 @@ class Workload:
         # The leader's log diverges at that point, and this member never sees those entries.
         for entry_index in range(self._commit_index + 1, index + 1):
             self.entries[entry_index] = self._random_entry(entry_index)
-        self._save_snapshot(index, self._term)
+        self._save_snapshot(index, self._term, own=False)
         self._terms = {index: self._term}
         self._commit_index = index
         if self.rng.one_in(2):  # others sync and purge before its hard state is written
@@ -229,10 +229,11 @@ class Workload:
         index = min(self._commit_index, self._durable_index)
         self.storage.save_v3(Snapshot(index, self._term, MEMBERS, v3=self.v3_store_at(index)))
 
-    def _save_snapshot(self, index: int, term: int) -> None:
+    def _save_snapshot(self, index: int, term: int, *, own: bool) -> None:
         assert self.storage is not None, "a member saves when it is open"
         snapshot = Snapshot(index, term, MEMBERS, store_at(index, term), self.v3_store_at(index))
-        self.storage.save_snapshot(snapshot)
+        save = self.storage.save_snapshot if own else self.storage.install_snapshot
+        save(snapshot)
         self.model.save(snapshot)
         self._snapshot_index = index
 

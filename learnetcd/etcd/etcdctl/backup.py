@@ -40,15 +40,16 @@ from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.failures import BAD_USAGE, CommandEnded
 from learnetcd.etcd.etcdctl.files.staging import staged
 from learnetcd.etcd.member.command import is_v2
-from learnetcd.etcd.member.standalone import commit_sole_voter_entries
+from learnetcd.etcd.member.standalone import commit_known_entries
 from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.raft.entry import Entry, StoredState
 from learnetcd.etcd.storage import v3_recovery
+from learnetcd.etcd.storage.backend import DatabaseCopy
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.errors import V3DataLostError
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.real_files import ReadOnlyFiles, RealFiles
-from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover
+from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover, require_finished
 from learnetcd.etcd.storage.storage import create
 from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
 
@@ -94,7 +95,7 @@ def read_when_committed(files: Files, source: Directory, *, with_v3: bool) -> Re
 
     def read_disk() -> RecoveredState:
         recovered = recover(files, source, with_v3=with_v3)
-        stored = commit_sole_voter_entries(recovered.stored, recovered.metadata.node_id)
+        stored = commit_known_entries(recovered.stored, recovered.metadata.node_id)
         return replace(recovered, stored=stored)
 
     recovered = read_disk()
@@ -113,6 +114,7 @@ def read_when_committed(files: Files, source: Directory, *, with_v3: bool) -> Re
 
 def require_empty_target(files: Files, target: Directory) -> None:
     """Reject a target directory that already contains data."""
+    require_finished(files, target)
     if files.exists(target.snap) and (names := files.names(target.snap)):
         quoted_names = " ".join(map(json.dumps, sorted(names)))
         raise UserError(
@@ -143,10 +145,11 @@ def write(files: Files, target: Directory, stored: StoredState, database: bytes)
         storage.write(renumber(kept, stored.snapshot.index + 1), state)
         storage.sync()
         if database:  # bring it up to date, because the new log has no v3 requests
-            v3 = storage.backend.hold_received_database(state.commit_index, database).fork()
+            copy = DatabaseCopy.load(database)
+            v3 = copy.store.fork()
             v3_recovery.apply(v3, committed)
             v3.consistent_index = state.commit_index
-            storage.save_v3(replace(stored.snapshot, index=state.commit_index, v3=v3))
+            storage.backend.replace(copy, replace(stored.snapshot, index=state.commit_index, v3=v3))
     finally:
         storage.close()
 

@@ -15,7 +15,8 @@ with an empty directory. `restore` needs only one step:
 For a three-member cluster, run it once per member with the same backup, token and member list, but
 a different --name. All members then start from the same snapshot and elect a leader as usual.
 
-Entries after the backup's commit index are not restored.
+The source may also be a member's own directory, whose database lags behind its log. Entries that
+are not known to be committed are not restored.
 
 Source: etcd 3.4 etcdserver/raft.go, restartAsStandaloneNode, for the four steps; clientv3/snapshot
 for the form of the single step, which etcd has only for its v3 store.
@@ -36,10 +37,11 @@ from learnetcd.etcd.etcdctl.files.staging import staged
 from learnetcd.etcd.member import cluster, identity
 from learnetcd.etcd.member.cluster import ClusterMember
 from learnetcd.etcd.member.namespace import CLIENTS
-from learnetcd.etcd.member.standalone import commit_sole_voter_entries, replay_log
+from learnetcd.etcd.member.standalone import commit_known_entries, replay_log
 from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
 from learnetcd.etcd.raft.entry import HardState, Snapshot, StoredState
 from learnetcd.etcd.storage import v3_recovery
+from learnetcd.etcd.storage.backend import DatabaseCopy
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.real_files import ReadOnlyFiles, RealFiles
@@ -67,10 +69,7 @@ def restore(call: Call) -> None:
     if local_member is None:
         raise UserError(f"--initial-cluster has no member {name!r}: choose another --name.")
     files = ReadOnlyFiles()
-    recovered = recover(files, Directory(source))
-    # The source may be a member's data directory rather than a backup.
-    stored = commit_sole_voter_entries(recovered.stored, recovered.metadata.node_id)
-    database = v3_recovery.copy(files, Directory(source), recovered.v3)
+    stored, database = read(files, Directory(source))
     if not is_new(files, Directory(target)):
         raise UserError(f"{target} already contains a member's data; choose another --data-dir.")
     with staged(Directory(target)) as draft:
@@ -92,6 +91,13 @@ def _print_start_command(
     print(f"    --initial-cluster {shell_command(','.join(map(format_member, members)))}")
 
 
+def read(files: Files, source: Directory) -> tuple[StoredState, bytes]:
+    """Read the log and the database of a backup, or of a member's own directory."""
+    recovered = recover(files, source)
+    stored = commit_known_entries(recovered.stored, recovered.metadata.node_id)
+    return stored, v3_recovery.copy(files, source, recovered.v3)
+
+
 def write(
     files: Files,
     target: Directory,
@@ -109,8 +115,10 @@ def write(
     metadata = Metadata(local_member.id, identity.cluster_id(ids))
     storage = create(files, target.root, metadata, wal_dir=target.wal_dir)
     try:
-        if database:
-            v3 = storage.backend.hold_received_database(last, database).fork()
+        copy = DatabaseCopy.load(database) if database else None
+        if copy is not None:
+            v3 = copy.store.fork()
+            v3_recovery.apply(v3, (entry for entry in stored.entries if entry.index <= last))
             v3.consistent_index = last  # the database may come from a longer log
             stored = replace(stored, snapshot=replace(stored.snapshot, v3=v3))
         now_ms = time.time_ns() // 1_000_000
@@ -118,7 +126,9 @@ def write(
         store = replayed.store
         replace_members(store, members)
         v3_store = replayed.v3.fork_for_snapshot(last)
-        storage.save_snapshot(Snapshot(last, term, Configuration(ids), store, v3_store))
+        snapshot = Snapshot(last, term, Configuration(ids), store, v3_store)
+        storage.backend.replace(copy, snapshot)
+        storage.save_snapshot(snapshot)
         storage.write([], HardState(term, commit_index=last))
         storage.sync()
     finally:

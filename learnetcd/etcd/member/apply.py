@@ -60,6 +60,10 @@ def apply_through(
     end = min(through + 1, queue.end)
     if end <= queue.start:
         return  # a snapshot has superseded them
+    if member.config.atomic_install and member.raft.log.pending_snapshot is not None:
+        # So has this one, which arrived during an fsync. The core already has its configuration,
+        # and an old membership change would be applied on top of that.
+        return
     for entry in queue.slice(queue.start, end):
         apply_entry(member, entry, effects, prepared)
     leases.start_clock_if_leader(member, entry)  # the last entry has the highest term

@@ -12,12 +12,11 @@ cluster keys, deadlines, recent events and statistics. It also contains the v3 s
 keeps in its database. It does not contain watchers.
 
 **Installing the leader's snapshot.** A follower that is too far behind receives the leader's
-snapshot instead of log entries. This happens in three stages, and a crash can occur between any
-two:
+snapshot instead of log entries. In memory, this has three stages (`etcd.storage.installation` has
+the writes to the disk, and what a crash leaves of them):
 
-    received     the core has discarded its log, but the store and the disk are unchanged,
-                 so a crash returns to the previous state
-    durable      the snapshot is on disk and survives a crash. The store is replaced in the
+    received     the core has discarded its log, but the store is unchanged
+    durable      the snapshot has taken effect on disk. The store is replaced in the
                  same step in which the core learns this
     confirmed    only now is the snapshot acknowledged to the leader, and later entries applied
 

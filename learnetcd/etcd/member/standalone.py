@@ -47,7 +47,7 @@ from learnetcd.etcd.raft.configuration import (
     Configuration,
     apply_config_change,
 )
-from learnetcd.etcd.raft.entry import Entry, StoredState
+from learnetcd.etcd.raft.entry import NO_MEMBER, Entry, StoredState
 from learnetcd.etcd.store_v3.mvcc import Mvcc
 
 
@@ -65,6 +65,18 @@ def force_new_cluster(
     )
     hard_state = replace(stored.hard_state, commit_index=commit_index + len(added))
     return StoredState(stored.snapshot, hard_state, committed + added)
+
+
+def commit_known_entries(stored: StoredState, member_id: int) -> StoredState:
+    """Raise a stored commit index, which is synced late, as far as the rest of the data proves."""
+    state = stored.hard_state
+    v3 = stored.snapshot.v3
+    if stored.entries and isinstance(v3, Mvcc):  # only committed entries reach the database
+        applied_index = min(v3.consistent_index, stored.entries[-1].index)
+        state = replace(state, commit_index=max(state.commit_index, applied_index))
+    if stored.entries and stored.entries[-1].term > state.term:  # a torn write lost their term
+        state = replace(state, term=stored.entries[-1].term, vote=NO_MEMBER)
+    return commit_sole_voter_entries(replace(stored, hard_state=state), member_id)
 
 
 def commit_sole_voter_entries(stored: StoredState, member_id: int) -> StoredState:

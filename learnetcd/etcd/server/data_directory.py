@@ -25,7 +25,7 @@ from learnetcd.etcd.server.bootstrap.preflight import Cluster
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.files import Files
-from learnetcd.etcd.storage.recovery import is_new
+from learnetcd.etcd.storage.recovery import has_heard_from_leader, is_new
 from learnetcd.etcd.storage.storage import Storage, create, open_storage
 from learnetcd.etcd.storage.versions import NEWEST, find_release, release_name
 from learnetcd.etcd.store_v3.mvcc import Mvcc
@@ -97,7 +97,8 @@ def open_data(files: Files, settings: Settings) -> MemberData:
         server_log.warn(repair)
     if settings.force_new_cluster:
         return MemberData(storage, remove_other_members(storage, stored, settings))
-    if is_backup(stored):
+    # A member that joins a restored cluster also names no members, until it has caught up.
+    if lacks_members(stored) and not has_heard_from_leader(files, storage.directory):
         storage.close()
         raise UserError(
             f"{settings.data_dir} lists no members, so it is a backup. Restore it with `learnetcd "
@@ -144,16 +145,17 @@ def remove_other_members(storage: Storage, stored: StoredState, settings: Settin
     """Append log entries that remove all other members."""
     member_id = storage.metadata.node_id
     urls = settings.initial_advertise_peer_urls
-    stored = standalone.commit_sole_voter_entries(stored, member_id)
+    stored = standalone.commit_known_entries(stored, member_id)
     alone = standalone.force_new_cluster(commit_through_v3_index(stored), member_id, urls)
     committed = max(stored.hard_state.commit_index, stored.snapshot.index)
-    storage.write([entry for entry in alone.entries if entry.index > committed], alone.hard_state)
-    storage.sync()
+    # No leader wrote these entries, so a plain start must never find only some of them.
+    added = [entry for entry in alone.entries if entry.index > committed]
+    storage.write_atomically(added, alone.hard_state)
     server_log.warn("forced a new single-member cluster", member_id=f"{member_id:x}")
     return alone
 
 
-def is_backup(stored: StoredState) -> bool:
+def lacks_members(stored: StoredState) -> bool:
     """Whether entries are committed but no members are named: `etcdctl backup` leaves them out."""
     if stored.hard_state.commit_index == 0 or stored.snapshot.configuration.voters:
         return False

@@ -64,7 +64,8 @@ class V3Database:
         store = self._driver.member.v3.store
         # A compaction alone is committed only at its end: each commit would rewrite the same pages.
         has_compaction_ended = self._saved_mid_compaction and not store.keys.is_compacting
-        return has_compaction_ended or store.consistent_index > self._storage.backend.index
+        is_ahead = store.consistent_index > self._storage.backend.index
+        return has_compaction_ended or is_ahead or self._storage.can_finish_installation
 
     def take_snapshot(self) -> Snapshot:
         """Take a snapshot of both stores."""
@@ -82,13 +83,13 @@ class V3Database:
             self._saved_mid_compaction = self._driver.member.v3.store.keys.is_compacting
             await self._write(partial(self._storage.save_v3, self.take_snapshot()))
 
-    async def save_snapshot(self, snapshot: Snapshot) -> None:
-        """Save a snapshot, and the database with it."""
+    async def save_snapshot(self, snapshot: Snapshot, *, own: bool) -> None:
+        """Save the member's own snapshot or the leader's, and the database with it."""
         async with self._lock:
             if isinstance(snapshot.v3, Mvcc) and snapshot.v3.keys.is_compacting:
                 self._saved_mid_compaction = True
-            save = partial(self._storage.save_snapshot, snapshot)
-            await self._write(save, self._driver.meters.snapshot_save)
+            save = self._storage.save_snapshot if own else self._storage.install_snapshot
+            await self._write(partial(save, snapshot), self._driver.meters.snapshot_save)
 
     async def defragment(self) -> OSError | None:
         """Rewrite the database file to reclaim space. Return the error if no copy could be made."""

@@ -211,7 +211,7 @@ class MemberDriver:
                 assert_never(effect)
 
     async def _save_snapshot(self, effect: SaveSnapshot) -> None:
-        await self.database.save_snapshot(effect.snapshot)
+        await self.database.save_snapshot(effect.snapshot, own=effect.own)
         if effect.own:  # unlike one from the leader, it has no write after it that causes a sync
             self._group_commit.request_snapshot_sync(effect.snapshot.index)
         self._effects.finish_snapshot()

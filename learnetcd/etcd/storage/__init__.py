@@ -23,6 +23,6 @@ The format is that of etcd 3.4, so etcd can open our directories and we can open
 
 Modules, in reading order: `errors`, `files`, `directory`; `record`, `window`, `scan`, `tail`
 (reading the log); `mapping`, `replay`, `snapshots`, `bolt` (the database), `backend` (the v3 store
-in that database), `versions`, `v3_recovery`, `recovery` (rebuilding the state); `wal`, `purge`,
-`storage` (writing); `memory_files`, `real_files`.
+in that database), `versions`, `v3_recovery`, `markers`, `recovery` (rebuilding the state); `wal`,
+`purge`, `installation`, `storage` (writing); `memory_files`, `real_files`.
 """

@@ -11,7 +11,8 @@ The lag loses no data, because a restarted member applies the entries after `con
 index is committed atomically with the changes, so no entry is ever applied twice.
 
 **The database never lags behind a snapshot.** A snapshot replaces the log up to its index, and that
-part of the log is then deleted. `db` is therefore committed before the snapshot is written.
+part of the log is then deleted. `db` is therefore committed before the snapshot is written. A
+snapshot from the leader brings its own database (see `installation`).
 
 The file has ten buckets:
 
@@ -141,27 +142,38 @@ def has_database_file(files: Files, directory: Directory) -> bool:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class _ReceivedDatabase:
-    """The database that came with the leader's snapshot at `index`, and the store it contains."""
+class DatabaseCopy:
+    """The bytes of another member's database, and the store that they contain."""
 
-    index: int
     data: bytes
     store: Mvcc
 
+    @staticmethod
+    def load(data: bytes) -> DatabaseCopy:
+        """Read the store. Raises `CorruptDataError` if there is none."""
+        store = read(MemoryDatabase(data, "the database received with a snapshot"))
+        if store is None:
+            raise CorruptDataError("a snapshot", None, "it has no database")
+        return DatabaseCopy(data, store)
+
+    def belongs_to(self, snapshot: Snapshot) -> bool:
+        """Whether the snapshot came with this database. An equal index would not prove that."""
+        return self.store.is_new if snapshot.v3 is None else self.store is snapshot.v3
+
 
 class Backend:
-    """The `db` file, which stays locked while this object is open."""
+    """A database file, which stays locked while this object is open."""
 
-    def __init__(self, files: Files, directory: Directory, saved: Mvcc | None = None) -> None:
-        """Open the file, creating it if necessary. `saved` is the store already read from it."""
-        self._database = Database(files, directory.db)
+    def __init__(
+        self, files: Files, directory: Directory, saved: Mvcc | None = None, path: str = ""
+    ) -> None:
+        """Open or create `db`, or the file at `path`. `saved` is the store already read from it."""
+        self._database = Database(files, path or directory.db)
         self._saved = saved or buckets.empty_database()
         """The v3 store as currently saved in the file."""
         self._copies = self._read_cluster_records()
         self._compaction_writes = self._read_unfinished_compaction() if saved else []
         """Writes that are due because the file was saved in the middle of a compaction."""
-        self._received: _ReceivedDatabase | None = None
-        """A database that will replace ours when its snapshot is saved."""
 
     def _read_cluster_records(self) -> Copies:
         with self._database.read() as tx:
@@ -195,11 +207,26 @@ class Backend:
 
     def save(self, snapshot: Snapshot) -> None:
         """Commit all changes up to the index of `snapshot`, and return once they are durable."""
-        store = snapshot.v3 if isinstance(snapshot.v3, Mvcc) else empty_store_at(snapshot.index)
-        if self._received is not None and self._received.index == snapshot.index:
-            self._install(self._received)
-        elif self.size and store.consistent_index < self.index:
-            return  # the file is already more recent
+        store = _store_of(snapshot)
+        if not self.size or store.consistent_index >= self.index:  # or the file is more recent
+            self._commit(store, snapshot)
+
+    def replace(self, copy: DatabaseCopy | None, snapshot: Snapshot) -> None:
+        """Replace the contents with the stores of `snapshot`, which were built from `copy`.
+
+        A crash can leave just the copy, so use this only on a file that nothing refers to yet.
+        """
+        self._database.replace([copy.data] if copy else [])
+        self._saved = copy.store if copy else buckets.empty_database()
+        self._copies = self._read_cluster_records()
+        self._compaction_writes = self._read_unfinished_compaction() if copy else []
+        store = _store_of(snapshot)
+        if store.consistent_index < snapshot.index:  # etcd does not count v2 entries at once
+            store = store.fork()
+            store.consistent_index = snapshot.index
+        self._commit(store, snapshot)
+
+    def _commit(self, store: Mvcc, snapshot: Snapshot) -> None:
         changes: list[Change] = [
             *self._compaction_writes,
             *buckets.changes(store, since=self._saved),
@@ -213,16 +240,9 @@ class Backend:
         self._copies = copies
         self._compaction_writes = []
 
-        if self._received is not None and self._received.index < snapshot.index:
-            self._received = None  # superseded
-
-    def _install(self, received: _ReceivedDatabase) -> None:
-        """Replace the file with the leader's database."""
-        self._saved = received.store
-        self._received = None
-        self._database.replace([received.data])
-        self._copies = self._read_cluster_records()
-        self._compaction_writes = self._read_unfinished_compaction()
+    def rename(self, path: str) -> None:
+        """Move the file over another one in its directory, atomically and durably."""
+        self._database.rename(path)
 
     def covers_index(self, index: int) -> bool:
         """Whether etcd can use this database to start from a snapshot at `index`."""
@@ -237,14 +257,6 @@ class Backend:
             store.consistent_index = index
             self._database.commit(buckets.changes(store, since=self._saved), BUCKETS)
             self._saved = store
-
-    def hold_received_database(self, index: int, data: bytes) -> Mvcc:
-        """Hold the database received with the snapshot at `index` until the snapshot is saved."""
-        store = read(MemoryDatabase(data, "the database received with a snapshot"))
-        if store is None:
-            raise CorruptDataError("a snapshot", None, "it has no database")
-        self._received = _ReceivedDatabase(index, data, store)
-        return store
 
     def read(self) -> ReadTransaction:
         """Open a point-in-time view of the whole file, for a follower or an operator."""
@@ -267,6 +279,10 @@ class Backend:
     def close(self) -> None:
         """Close the file and release the lock."""
         self._database.close()
+
+
+def _store_of(snapshot: Snapshot) -> Mvcc:
+    return snapshot.v3 if isinstance(snapshot.v3, Mvcc) else empty_store_at(snapshot.index)
 
 
 def empty_store_at(index: int) -> Mvcc:

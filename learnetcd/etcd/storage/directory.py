@@ -11,6 +11,7 @@
           0000000000000002-000000000000000b.snap                 -rw-r--r--  TERM-INDEX
           0000000000000002-000000000000000c.snap.broken          an unreadable snapshot
           db                                                     -rw-------  v3 keys (`backend`)
+          000000000000000d.snap.db                               the leader's db (`installation`)
           tmp.db                                                 the next db, in preparation
 
 Each number is written as 16 hexadecimal digits, so sorting by name puts the files in order. Files
@@ -70,6 +71,13 @@ class Directory:
         return posixpath.dirname(self.wal) or "."
 
     @property
+    def draft(self) -> Directory:
+        """Where a restore or a backup writes, before it renames the result into place."""
+        return Directory(
+            f"{self.root}/incomplete", f"{self.wal}.incomplete" if self.wal_dir else ""
+        )
+
+    @property
     def snap(self) -> str:
         """The directory of snapshot files."""
         return f"{self.member}/snap"
@@ -80,7 +88,7 @@ class Directory:
         return f"{self.snap}/db"
 
     def received_db(self, index: int) -> str:
-        """Where etcd keeps the database received with a leader's snapshot until it is applied."""
+        """Where the database of a leader's snapshot waits until it replaces `db`."""
         return f"{self.snap}/{index:016x}.snap.db"
 
 

@@ -257,14 +257,15 @@ class MemoryFiles:
         self._record_change(folder)
 
     def rename(self, old: str, new: str) -> None:
-        """Rename a file or directory within its parent directory."""
+        """Rename a file or directory. Each of the two parents needs its own sync."""
         self._lookup(old)  # raises if it is missing
         self.call(f"rename {old} {new}")
         folder, name = self._split_path(old)
         new_folder, new_name = self._split_path(new)
-        assert folder is new_folder, f"{new} is not in the same folder as {old}"
-        folder.current[new_name] = folder.current.pop(name)
+        new_folder.current[new_name] = folder.current.pop(name)
         self._record_change(folder)
+        if new_folder is not folder:
+            self._record_change(new_folder)
 
     def sync_folder(self, path: str) -> None:
         """Make a directory's entries durable."""

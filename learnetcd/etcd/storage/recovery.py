@@ -8,7 +8,7 @@
 
 In step 2, a marker above the commit index belongs to a snapshot received from the leader. The
 member crashed before writing the hard state that refers to that snapshot, so it has not
-acknowledged anything that depends on it.
+acknowledged anything that depends on it. Such a marker never becomes valid (see `markers`).
 
 Recovery is read-only, so it is safe to run on a directory that is corrupt or in use. `storage`
 performs the repairs that recovery finds to be safe.
@@ -25,8 +25,9 @@ Read next: `etcd.member.recovery`.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
+from itertools import takewhile
 from typing import TypeVar
 
 from learnetcd.etcd.raft.configuration import Configuration
@@ -37,6 +38,7 @@ from learnetcd.etcd.storage import directory as names
 from learnetcd.etcd.storage.directory import Directory, SegmentName, SnapshotName
 from learnetcd.etcd.storage.errors import CorruptDataError
 from learnetcd.etcd.storage.files import Files
+from learnetcd.etcd.storage.markers import PendingMarkers
 from learnetcd.etcd.storage.record import RecordType
 from learnetcd.etcd.storage.replay import InvalidHistoryError, Replay
 from learnetcd.etcd.storage.scan import SEGMENT_BYTES, LocatedRecord, Scan, scan
@@ -63,19 +65,36 @@ class RecoveredState:
     """The records that were read."""
     broken: tuple[SnapshotName, ...]
     """Newer snapshot files that are unreadable."""
+    abandoned: tuple[SnapshotName, ...]
+    """Snapshot files whose installation was interrupted."""
+    lacks_marker: bool
+    """Whether the log vouches for the snapshot, because no valid marker does."""
     first_segment: SegmentName
     """The oldest WAL segment that is still needed."""
     last_written: int
     """The index of the most recently written entry."""
 
 
+@fast_dataclass(frozen=True, slots=True)
+class _Markers:
+    """The snapshot markers in a WAL."""
+
+    valid: dict[int, SnapshotName]
+    """By their positions among the records."""
+    pending: list[SnapshotName]
+    invalid: set[SnapshotName]
+    """The snapshots whose markers are all pending or abandoned."""
+    commit_index: int
+
+
 def is_new(files: Files, directory: Directory) -> bool:
     """Whether no member has used the directory.
 
-    Raises `CorruptDataError` if a member's WAL is gone.
+    Raises `CorruptDataError` if a member's WAL is gone, or a restore has not finished.
     """
     if names.segments(files, directory):
         return False
+    require_finished(files, directory)
     # A user may have created an empty `--wal-dir`, but would not create `member/wal` by hand.
     if files.exists(directory.wal) and not directory.wal_dir:
         leftover = "an empty wal/"
@@ -95,6 +114,33 @@ def is_new(files: Files, directory: Directory) -> bool:
     )
 
 
+def has_heard_from_leader(files: Files, directory: Directory) -> bool:
+    """Whether a hard state precedes the WAL's first entry, as it does on a member that joined.
+
+    Such a member stores the leader's term before it asks for entries. A backup starts with entries.
+    """
+    kinds = [record.type for record in scan(files, directory).records]
+    return RecordType.STATE in takewhile(lambda kind: kind is not RecordType.ENTRY, kinds)
+
+
+def require_finished(files: Files, directory: Directory) -> None:
+    """Raise `CorruptDataError` if a restore or backup has not yet renamed its WAL into place."""
+    draft = directory.draft
+    if not files.exists(draft.root) or names.segments(files, directory):
+        return
+    leftovers = [draft.root]
+    if files.exists(directory.snap):  # it is renamed first
+        leftovers.append(directory.member)
+    if draft.wal_dir:
+        leftovers += filter(files.exists, (draft.wal, draft.temporary_wal))
+    raise CorruptDataError(
+        directory.root,
+        None,
+        "a restore or backup into this directory has not finished. If it is no longer running, "
+        f"move {' and '.join(leftovers)} away, and run it again",
+    )
+
+
 def recover(
     files: Files,
     directory: Directory,
@@ -102,38 +148,74 @@ def recover(
     rules: Rules = DEFAULT_RULES,
     *,
     with_v3: bool = True,
+    abandons: bool = True,
 ) -> RecoveredState:
-    """Read a data directory without modifying it.
+    """Read a data directory without modifying it. For `abandons`, see `PendingMarkers`.
 
     Raises `CorruptDataError` if it cannot be trusted.
     """
     wal_scan = scan(files, directory, segment_bytes, rules)
     if not wal_scan.segments:
+        require_finished(files, directory)
         raise CorruptDataError(directory.wal, None, "no WAL files found")
-    markers = _find_snapshot_markers(directory, wal_scan)
-    # A snapshot file without a marker may be left over from a save that a crash interrupted.
-    selected, broken = snapshots.newest(files, directory, markers)
+    markers = _read_markers(directory, wal_scan, abandons)
+    try:
+        # A snapshot file without a marker may be left over from a save that a crash interrupted.
+        recovered = _recover_log(files, directory, wal_scan, markers, markers.valid.values(), rules)
+    except CorruptDataError as error:
+        # etcd and learnetcd 0.15 adopt an abandoned snapshot, and then purge the log before it.
+        confirmed = _confirmed_by_log(files, directory, wal_scan, markers) if abandons else []
+        if not confirmed:
+            raise
+        try:
+            recovered = _recover_log(files, directory, wal_scan, markers, confirmed, rules)
+        except CorruptDataError:
+            raise error from None
+    if not with_v3:
+        return recovered
+    snapshot = recovered.stored.snapshot
+    v3 = v3_recovery.find(files, directory, snapshot, lambda: _entries(directory, wal_scan))
+    stored = replace(recovered.stored, snapshot=replace(snapshot, v3=v3.store))
+    return replace(recovered, stored=stored, v3=v3)
+
+
+def _recover_log(
+    files: Files,
+    directory: Directory,
+    wal_scan: Scan,
+    markers: _Markers,
+    candidates: Collection[SnapshotName],
+    rules: Rules,
+) -> RecoveredState:
+    """Load the newest readable snapshot among the candidates, and replay the WAL from there."""
+    selected, broken = snapshots.newest(files, directory, candidates)
     if selected is None:
         snapshot = Snapshot(0, 0, Configuration(()))
     else:
         snapshot = _decode_snapshot(directory, selected)
     first_segment = _first_segment(directory, wal_scan, snapshot.index)
-    replay = _replay_from(directory, wal_scan, first_segment, snapshot, rules)
+    replay = Replay(snapshot, rules)
+    for position, record in enumerate(wal_scan.records):
+        is_void = record.type is RecordType.SNAPSHOT and position not in markers.valid
+        if record.segment >= first_segment and not is_void:
+            _replay_record(directory, record, replay)
     try:
         stored = replay.stored_state()
     except InvalidHistoryError as error:
         path = f"{directory.wal}/{wal_scan.segments[-1]}"
         raise CorruptDataError(path, wal_scan.end, str(error)) from None
-    v3 = RecoveredV3(saved=None, store=None)
-    if with_v3:
-        v3 = v3_recovery.find(files, directory, snapshot, lambda: _entries(directory, wal_scan))
-    snapshot_with_v3 = replace(stored.snapshot, v3=v3.store)
+    name = SnapshotName(snapshot.term, snapshot.index)
+    # A pending snapshot whose entry is in the log is the member's own, and may yet become valid.
+    own = [pending for pending in markers.pending if replay.term_at(pending.index) == pending.term]
+    unused = markers.invalid - {name, *own, *broken}
     return RecoveredState(
-        stored=replace(stored, snapshot=snapshot_with_v3),
-        v3=v3,
+        stored=stored,
+        v3=RecoveredV3(saved=None, store=None),
         metadata=wal_scan.metadata,
         scan=wal_scan,
         broken=tuple(broken),
+        abandoned=tuple(file for file in names.snapshots(files, directory) if file in unused),
+        lacks_marker=selected is not None and name not in markers.valid.values(),
         first_segment=first_segment,
         last_written=replay.last_written,
     )
@@ -148,16 +230,49 @@ def _decode_snapshot(directory: Directory, selected: raftpb.Snapshot) -> Snapsho
         raise CorruptDataError(path, None, str(error)) from None
 
 
-def _find_snapshot_markers(directory: Directory, wal_scan: Scan) -> list[SnapshotName]:
-    """The snapshots that have a marker in the WAL, up to the commit index."""
-    states = [record for record in wal_scan.records if record.type is RecordType.STATE]
-    saved = [record for record in wal_scan.records if record.type is RecordType.SNAPSHOT]
-    commit_index = _decode_record(directory, states[-1], raftpb.HardState).commit if states else 0
-    markers = [_decode_record(directory, record, walpb.Snapshot) for record in saved]
+def _read_markers(directory: Directory, wal_scan: Scan, abandons: bool) -> _Markers:
+    """Find out which markers have taken effect."""
+    pending: PendingMarkers[int] = PendingMarkers(abandons=abandons)
+    found: dict[int, SnapshotName] = {}
+    valid: list[int] = []
+    state: LocatedRecord | None = None
+
+    def commit_index() -> int:
+        return 0 if state is None else _decode_record(directory, state, raftpb.HardState).commit
+
+    # Decoding is slow, so it is done only while a marker is pending.
+    for position, record in enumerate(wal_scan.records):
+        if record.type is RecordType.SNAPSHOT:
+            marker = _decode_record(directory, record, walpb.Snapshot)
+            found[position] = SnapshotName(marker.term, marker.index)
+            pending.read_marker(marker.index, position)
+        elif record.type is RecordType.STATE:
+            state = record
+        elif record.type is RecordType.ENTRY and pending:
+            pending.read_entry(_decode_record(directory, record, raftpb.Entry).index)
+        if pending:
+            valid += pending.take_valid(commit_index())
+    invalid = set(found.values()) - {found[position] for position in valid}
+    return _Markers(
+        valid={position: found[position] for position in valid},
+        pending=[found[position] for position in pending.all()],
+        invalid=invalid if abandons else set(),
+        commit_index=commit_index(),
+    )
+
+
+def _confirmed_by_log(
+    files: Files, directory: Directory, wal_scan: Scan, markers: _Markers
+) -> list[SnapshotName]:
+    """The snapshot files without a valid marker whose last entries are committed in the log."""
+    candidates = set(names.snapshots(files, directory)) - set(markers.valid.values())
+    if not candidates:
+        return []
+    terms = {entry.index: entry.term for entry in _entries(directory, wal_scan)}
     return [
-        SnapshotName(marker.term, marker.index)
-        for marker in markers
-        if marker.index <= commit_index
+        name
+        for name in candidates
+        if name.index <= markers.commit_index and terms.get(name.index) == name.term
     ]
 
 
@@ -182,21 +297,6 @@ def _entries(directory: Directory, wal_scan: Scan) -> Iterator[Entry]:
     for record in wal_scan.records:
         if record.type is RecordType.ENTRY:
             yield mapping.from_entry(_decode_record(directory, record, raftpb.Entry))
-
-
-def _replay_from(
-    directory: Directory,
-    wal_scan: Scan,
-    first_segment: SegmentName,
-    snapshot: Snapshot,
-    rules: Rules,
-) -> Replay:
-    """Replay `first_segment` and all later segments on top of a snapshot."""
-    replay = Replay(snapshot, rules)
-    for record in wal_scan.records:
-        if record.segment >= first_segment:
-            _replay_record(directory, record, replay)
-    return replay
 
 
 def _replay_record(directory: Directory, record: LocatedRecord, replay: Replay) -> None:

@@ -7,7 +7,8 @@ Use `create` if the directory `is_new`, and `open_storage` after a shutdown or a
 
     WriteWal(entries, hard_state)      storage.write(entries, hard_state)      buffers in memory
     SyncWal                            storage.sync()                          waits for the disk
-    SaveSnapshot(snapshot)             storage.save_snapshot(snapshot)         waits for the disk
+    SaveSnapshot(snapshot, own=True)   storage.save_snapshot(snapshot)         waits for the disk
+    SaveSnapshot(snapshot, own=False)  storage.install_snapshot(snapshot)      waits for the disk
     ten times a second                 storage.save_v3(snapshot)               waits for the disk
     every 30 seconds                   storage.purge(max_wals, max_snapshots)  waits for the disk
     at shutdown                        storage.sync(); storage.close()
@@ -17,13 +18,12 @@ before `sync` was called is durable. No other data is guaranteed to be, however 
 
 **Threads.** `sync`, `save_snapshot` and `purge` may each run in a separate thread while another
 thread calls `write`, but none of them may run concurrently with itself. For this purpose, `save_v3`
-counts as `save_snapshot`. A driver can therefore write from its event loop, and sync in a worker
-thread (`server.group_commit`).
+and `install_snapshot` count as `save_snapshot`. A driver can therefore write from its event loop,
+and sync in a worker thread (`server.group_commit`).
 
 A snapshot's state is a fork of the `Store`, taken on the event loop and never modified afterward,
-which the worker serializes. Before a member saves its own snapshot, it must have written a commit
-index that covers it. After a snapshot from the leader, the next `write` must wait until
-`save_snapshot` has returned, and must carry such a commit index.
+which the worker serializes. After a snapshot from the leader, the next `write` must wait until
+`install_snapshot` has returned, and must carry only a hard state whose commit index covers it.
 
 **Errors.** After an error, durability can no longer be guaranteed, so the failed call and all later
 calls raise `DiskFailedError`. The member must stop, and a restart reads what actually reached the
@@ -36,6 +36,7 @@ can explain:
 2. Read everything. If the data cannot be trusted, fail without changing it.
 3. If the tail is torn, copy the segment to `*.wal.broken` and zero it after the last valid record.
 4. Rename unreadable snapshot files to `*.broken`.
+5. Finish or undo an interrupted `installation` of the leader's snapshot.
 
 **A snapshot takes effect** once both its marker and a commit index that covers it are durable. Only
 then may the log before it be deleted (etcd #10219).
@@ -66,6 +67,7 @@ from learnetcd.etcd.storage.directory import (
 )
 from learnetcd.etcd.storage.errors import DiskFailedError
 from learnetcd.etcd.storage.files import File, Files
+from learnetcd.etcd.storage.installation import Databases, remove_abandoned
 from learnetcd.etcd.storage.purge import MAX_SNAPSHOTS, MAX_WALS, purge_segments, purge_snapshots
 from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover
 from learnetcd.etcd.storage.scan import SEGMENT_BYTES
@@ -85,7 +87,7 @@ class Storage:
         directory: Directory,
         metadata: etcdserverpb.Metadata,
         wal: Wal,
-        backend: Backend,
+        databases: Databases,
         repairs: tuple[str, ...] = (),
     ) -> None:
         """Use `create` or `open_storage`."""
@@ -95,35 +97,62 @@ class Storage:
         self.wal = wal
         self.repairs = repairs
         """Descriptions of the repairs made when opening, to be reported to the operator."""
-        self.backend = backend
-        """The v3 database. Write to it only through this class, which remembers a failure."""
+        self.databases = databases
         self._files = files
+
+    @property
+    def backend(self) -> Backend:
+        """The v3 database. Write to it only through this class, which remembers a failure."""
+        return self.databases.current
 
     def write(self, entries: Sequence[Entry], hard_state: HardState | None = None) -> None:
         """Append to the WAL. The data is not durable until the next `sync`."""
         state = None if hard_state is None else mapping.to_hard_state(hard_state)
         self.wal.append(list(map(mapping.to_entry, entries)), state)
 
+    def write_atomically(self, entries: Sequence[Entry], hard_state: HardState) -> None:
+        """Write and sync records of which a crash must keep all or none. This is slow."""
+        records = list(map(mapping.to_entry, entries))
+        self.wal.append_atomically(Window(None, records, mapping.to_hard_state(hard_state)))
+
     def sync(self) -> None:
         """Make everything written so far durable."""
         self.wal.sync()
 
     def save_snapshot(self, snapshot: Snapshot) -> None:
-        """Save a snapshot file. It takes effect at the next `sync`.
+        """Save the member's own snapshot. It takes effect at the next `sync`."""
+        self.save_v3(snapshot)  # first, because the database must never lag behind a snapshot
+        self._write_snapshot(snapshot)
 
-        The file is written before its marker, and recovery ignores a file that has no marker.
-        """
+    def install_snapshot(self, snapshot: Snapshot) -> None:
+        """Write the leader's snapshot, which the next hard state decides (see `installation`)."""
         with self.wal.fail_permanently():
-            self.backend.save(snapshot)  # first, because it must never lag behind a snapshot
+            self.databases.prepare(snapshot)
+        self._write_snapshot(snapshot)
+
+    def _write_snapshot(self, snapshot: Snapshot) -> None:
+        """Write the file before its marker. Recovery ignores a file that has no marker."""
+        with self.wal.fail_permanently():
             snapshots.write(self._files, self.directory, mapping.to_snapshot(snapshot))
         self.wal.append_marker(SnapshotName(snapshot.term, snapshot.index))
 
     # -- the v3 store -------------------------------------------------------------------------
 
+    @property
+    def can_finish_installation(self) -> bool:
+        """Whether the leader's snapshot has taken effect, but its database is not yet `db`."""
+        return self.databases.can_switch(self.wal.snapshot.index)
+
+    def finish_installation(self) -> None:
+        """Switch to the database of the leader's snapshot, if that has taken effect."""
+        with self.wal.fail_permanently():
+            self.databases.switch(self.wal.snapshot.index)
+
     def save_v3(self, snapshot: Snapshot) -> None:
         """Commit the v3 store in `snapshot` to the database, without writing a snapshot file."""
+        self.finish_installation()
         with self.wal.fail_permanently():
-            self.backend.save(snapshot)
+            self.databases.save(snapshot)
 
     def defragment(self) -> OSError | None:
         """Rewrite the database to reclaim free space. Return the error if no copy could be made."""
@@ -141,7 +170,7 @@ class Storage:
     def close(self) -> None:
         """Close the files and release their locks. Unsynced writes are lost."""
         self.wal.close()
-        self.backend.close()
+        self.databases.close()
 
 
 # --- a new member -------------------------------------------------------------------------------
@@ -176,7 +205,7 @@ def create(
         wal.begin(first)
         # Last, because a non-empty `db` implies that a WAL existed.
         backend.save(EMPTY_STATE.snapshot)
-    return Storage(files, directory, metadata, wal, backend)
+    return Storage(files, directory, metadata, wal, Databases(files, directory, backend))
 
 
 def _make_folder(files: Files, folder: str) -> None:
@@ -216,36 +245,42 @@ def open_storage(
     *,
     wal_dir: str = "",
     rules: Rules = DEFAULT_RULES,
+    abandons: bool = True,
 ) -> tuple[Storage, StoredState]:
-    """Open an existing data directory. Return the storage and the member's initial state."""
+    """Open an existing data directory. Return the storage and the member's initial state.
+
+    For `abandons`, see `PendingMarkers`.
+    """
     directory = Directory(root, wal_dir)
     with _close_on_failure(f"cannot open {root}") as opened:
         held = _lock_segments(files, directory, opened)
-        recovered = recover(files, directory, segment_bytes, rules)
+        recovered = recover(files, directory, segment_bytes, rules, abandons=abandons)
         files.make_folder(directory.snap, PRIVATE_FOLDER)  # may be missing from a backup
-        backend = Backend(files, directory, recovered.v3.saved)
-        opened.callback(backend.close)
+        databases = Databases(files, directory, Backend(files, directory, recovered.v3.saved))
+        opened.callback(databases.close)
         if recovered.scan.torn:
             _back_up_torn_segment(files, directory, recovered)
         wal = Wal(files, directory, recovered.metadata.encode(), segment_bytes)
-        wal.resume(recovered, held)
+        wal.resume(recovered, held)  # first, because it makes durable the records that we rely on
         snapshots.rename_broken(files, directory, list(recovered.broken))
-        _catch_up_database(files, backend, recovered)
+        _catch_up_database(databases, recovered)
+        if recovered.lacks_marker:
+            wal.append_marker(wal.snapshot)
+            wal.sync()
+        remove_abandoned(files, directory, recovered.abandoned)
     repairs = tuple(_describe_repairs(directory, recovered))
-    return Storage(files, directory, recovered.metadata, wal, backend, repairs), recovered.stored
+    return Storage(files, directory, recovered.metadata, wal, databases, repairs), recovered.stored
 
 
-def _catch_up_database(files: Files, backend: Backend, recovered: RecoveredState) -> None:
+def _catch_up_database(databases: Databases, recovered: RecoveredState) -> None:
     """Bring the database up to date with the snapshot, if it lags behind."""
     snapshot = recovered.stored.snapshot
-    received_path = recovered.v3.received_path
-    if received_path:
-        backend.hold_received_database(snapshot.index, files.read(received_path))
-    is_empty = backend.size == 0
-    if is_empty or backend.index < snapshot.index:
-        backend.save(snapshot)
-    if received_path:
-        files.remove(received_path)
+    if recovered.v3.is_received:
+        databases.open_prepared(snapshot.index, recovered.v3.store)
+        databases.switch(snapshot.index)
+    is_empty = databases.current.size == 0
+    if is_empty or databases.current.index < snapshot.index:
+        databases.save(snapshot)
 
 
 def _lock_segments(
@@ -273,6 +308,8 @@ def _describe_repairs(directory: Directory, recovered: RecoveredState) -> Iterat
         yield f"discarded data that a crash left after the last record of {path}"
     for name in recovered.broken:
         yield f"moved an unreadable snapshot to {directory.snap}/{name}.broken"
+    for name in recovered.abandoned:
+        yield f"deleted {directory.snap}/{name}, a snapshot whose installation was interrupted"
 
 
 def _back_up_torn_segment(files: Files, directory: Directory, recovered: RecoveredState) -> None:

@@ -5,7 +5,7 @@
     snapshot at 40, no db        likewise for entries 1 to 40; an etcd 2 cluster never had a db
 
 Because the database is always saved before the snapshot, the second case arises in only two ways.
-If etcd was killed while installing a snapshot from its leader, the new database is next to the old
+After a crash during the `installation` of a leader's snapshot, the new database is next to the old
 one under a different name. Alternatively, the directory may have been written by learnetcd 0.1 in a
 cluster with real etcd members. That version did not apply v3 requests, but it kept them in its log,
 often all of them. Its `db` held only an index, and any database that etcd had left there earlier
@@ -22,6 +22,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import TypeVar
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Command
@@ -49,8 +50,8 @@ class RecoveredV3:
     """The store as saved in `db`, or None if there is no such file."""
     store: Mvcc | None
     """The store that the member starts with, or None if v3 was never used."""
-    received_path: str = ""
-    """The path of the database that etcd received from its leader, if it is the one to use."""
+    is_received: bool = False
+    """Whether `store` is from the leader's database, which has yet to replace `db`."""
 
 
 def find(
@@ -58,12 +59,14 @@ def find(
 ) -> RecoveredV3:
     """Recover the store. `log` returns every entry that is still in the WAL."""
     saved = _read(files, directory.db)
+    if (saved.consistent_index if saved else 0) < snapshot.index:
+        with suppress(FileNotFoundError):
+            received = _read(files, directory.received_db(snapshot.index))
+            if received is not None and received.consistent_index >= snapshot.index:
+                return RecoveredV3(saved, received, is_received=True)
+        saved = _read(files, directory.db)  # a running member may just have renamed that file
     store = saved or _read(files, f"{directory.db}.etcd") or Mvcc()
     if store.consistent_index < snapshot.index:
-        received_path = directory.received_db(snapshot.index)
-        received = _read(files, received_path)
-        if received is not None and received.consistent_index >= snapshot.index:
-            return RecoveredV3(saved, received, received_path)
         has_keys = saved is not None and not saved.is_new
         unapplied = _unapplied_entries(
             directory, store.consistent_index, snapshot, list(log()), has_keys

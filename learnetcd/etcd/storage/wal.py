@@ -54,6 +54,7 @@ from learnetcd.etcd.storage.directory import (
 )
 from learnetcd.etcd.storage.errors import DiskFailedError
 from learnetcd.etcd.storage.files import File, Files
+from learnetcd.etcd.storage.markers import PendingMarkers
 from learnetcd.etcd.storage.record import (
     LENGTH_BYTES,
     MAX_DATA,
@@ -94,7 +95,7 @@ class Wal:
         # One thread may append while another syncs. A deque makes that safe without a lock.
         self._waiting: deque[Window] = deque()
         self._is_syncing = False
-        self._uncommitted_snapshots: list[SnapshotName] = []
+        self._markers: PendingMarkers[SnapshotName] = PendingMarkers()
         self._running_crc = 0
         self._end = 0
         """The offset in the current segment at which the next record goes."""
@@ -138,6 +139,13 @@ class Wal:
                     self._cut()
         finally:
             self._is_syncing = False
+
+    def append_atomically(self, window: Window) -> None:
+        """Make records durable, all of them or none, by starting a new segment with them."""
+        self.sync()
+        with self.fail_permanently():
+            self._cut(window)
+        self._mark_durable(window)
 
     @property
     def is_synced(self) -> bool:
@@ -193,11 +201,6 @@ class Wal:
 
         Until `file.sync()` returns, a power failure may keep all, some or none of its sectors.
         """
-        starts_with_entries = bool(window.entries) and window.early_state is None
-        assert not (self._uncommitted_snapshots and starts_with_entries), (
-            f"entries follow the snapshot {self._uncommitted_snapshots}, but no commit index has "
-            "reached it"
-        )
         records = window.records()
         assert could_share_one_sync(kind for kind, _ in records), f"no window: {window}"
         data = self._pack_records(records)
@@ -214,18 +217,12 @@ class Wal:
             self.last_written = window.entries[-1].index
         self.hard_state = window.hard_state or window.early_state or self.hard_state
         if window.marker is not None:
-            self._uncommitted_snapshots.append(window.marker)
+            self._markers.read_marker(window.marker.index, window.marker)
             # A snapshot from the leader replaces a shorter log, so the next entry follows it.
             self.last_written = max(self.last_written, window.marker.index)
         # A restart ignores a snapshot until the commit index has reached it (etcd #10219).
-        reached = [
-            name for name in self._uncommitted_snapshots if name.index <= self.hard_state.commit
-        ]
-        if reached:
+        if self._markers and (reached := self._markers.take_valid(self.hard_state.commit)):
             self.snapshot = max(self.snapshot, *reached)
-            self._uncommitted_snapshots = [
-                name for name in self._uncommitted_snapshots if name not in reached
-            ]
             self.release()
 
     def _pack_records(self, records: Sequence[tuple[RecordType, bytes]]) -> bytes:
@@ -254,13 +251,14 @@ class Wal:
 
     # --- starting a segment ----------------------------------------------------------------
 
-    def _cut(self) -> None:
-        """Finish the current segment and start a new one."""
+    def _cut(self, first: Window | None = None) -> None:
+        """Finish the current segment and start a new one, which may already contain records."""
         _, old_file = self.held[-1]
         old_end = self._end
         name = SegmentName(self.segment.sequence + 1, self.last_written + 1)
         path = f"{self._directory.wal}/{NEXT_FILE}"
-        file = self._start_segment(path, self._segment_header())
+        head = self._segment_header() + self._pack_records(first.records() if first else ())
+        file = self._start_segment(path, head)
         self._files.rename(path, f"{self._directory.wal}/{name}")
         self._files.sync_folder(self._directory.wal)
         self.held.append((name, file))

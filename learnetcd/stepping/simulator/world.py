@@ -479,11 +479,14 @@ class World:
         self._shared.discard(member)
 
     def _new_disk(self, member: int, initial: StoredState) -> Disk:
-        wal = self.setup.config(member).parts.wal
+        config = self.setup.config(member)
+        wal = config.parts.wal
         if wal is not None:  # a student's own WAL
             disk: Disk = wal.disk(initial)
             return disk
-        return FileDisk(member, initial) if self.setup.disks == FILES else ValueDisk(initial)
+        if self.setup.disks == FILES:
+            return FileDisk(member, initial, config.atomic_install)
+        return ValueDisk(initial, config.atomic_install)
 
     def start(self, member: int) -> None:
         """Start a member from its disk."""

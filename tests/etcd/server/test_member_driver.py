@@ -280,7 +280,7 @@ def test_snapshots_are_saved_one_at_a_time_in_order():
         done.append(f"{snapshot.index} ends")
 
     async def test(driven: DrivenMember) -> None:
-        driven.storage.save_snapshot = save
+        driven.storage.save_snapshot = driven.storage.install_snapshot = save
         driven.storage.write = lambda entries, state: done.append("written")
         effects: list[Effect] = [
             SaveSnapshot(own_snapshot, True),

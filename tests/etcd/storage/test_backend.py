@@ -14,6 +14,7 @@ from learnetcd.etcd.raft.entry import Entry, Snapshot
 from learnetcd.etcd.storage import v3_recovery
 from learnetcd.etcd.storage.backend import (
     Backend,
+    DatabaseCopy,
     MemoryDatabase,
     consistent_index_of,
     has_database_file,
@@ -199,26 +200,10 @@ def test_users_and_roles_that_etcd_has_written_stay(files):
     assert after == before
 
 
-def test_leader_database_replaces_the_local_one_with_its_snapshot(files):
-    save(files, snapshot_at(52))
-    leader_data = files.read(DB)
-    files.remove(DB)
-    save(files, snapshot_at(7))
-    backend = Backend(files, Directory(ROOT), v3_at(7))
-    store = backend.hold_received_database(50, leader_data)
-    assert saved_content(files) == content(v3_at(7)), "it counts only with its snapshot"
-    backend.save(Snapshot(50, 2, Configuration((1,)), v3=store))
-    assert saved_content(files) == content(v3_at(52))
-    backend.save(snapshot_at(53))
-    assert saved_content(files) == content(v3_at(53))
-    with backend.read() as reader:
-        assert content(read(MemoryDatabase(b"".join(reader.copy())))) == saved_content(files)
-
-
 @pytest.mark.parametrize("data", [b"", b"something else" * 1000])
-def test_a_snapshot_without_a_database_is_rejected(files, data):
+def test_a_snapshot_without_a_database_is_rejected(data):
     with pytest.raises(CorruptDataError):
-        Backend(files, Directory(ROOT)).hold_received_database(50, data)
+        DatabaseCopy.load(data)
 
 
 # --- at a start -----------------------------------------------------------------------------------
@@ -297,7 +282,7 @@ def test_unused_snap_db_file_left_by_etcd_is_loaded(files):
     files.rename(DB, beside)
     save(files, snapshot_at(35))
     recovered = start(files, 50, [])
-    assert (content(recovered.store), recovered.received_path) == (content(v3_at(52)), beside)
+    assert (content(recovered.store), recovered.is_received) == (content(v3_at(52)), True)
 
 
 def test_unreadable_database_is_rejected_not_replaced(files):

@@ -3,8 +3,9 @@
     DATA/incomplete/member/snap, wal      written first
     DATA/member/snap, wal                 renamed into place, the WAL last
 
-A member would start from a half-written directory as if it had no keys. The files are staged inside
-DATA rather than beside it, because DATA is often a mount point.
+A member would start from a half-written directory as if it had no keys, so it refuses to start
+while it finds `incomplete` but no WAL. The files are staged inside DATA rather than beside it,
+because DATA is often a mount point.
 """
 
 from __future__ import annotations
@@ -31,12 +32,12 @@ def staged(target: Directory) -> Iterator[Directory]:
         raise UserError(f'wal-dir "{wal}" exists')
     if Path(target.snap).resolve().is_relative_to(wal.resolve()):
         raise UserError(f'wal-dir "{wal}" would contain the database: choose another directory')
-    draft_wal = f"{wal}.incomplete" if target.wal_dir else ""
-    draft = Directory(f"{root}/incomplete", draft_wal)
+    draft = target.draft
     try:
         with clean_up_on_sigterm(), ExitStack() as undo:
-            for folder in (root, Path(target.member), wal.parent):
-                _make_folder(folder, undo)
+            _make_folder(root, undo)
+            if target.wal_dir:
+                _make_folder(wal.parent, undo)
             _create_draft(draft, undo)
             yield draft
             _move_into_place(draft, target, undo)
@@ -55,11 +56,13 @@ def _create_draft(draft: Directory, undo: ExitStack) -> None:
 
 
 def _move_into_place(draft: Directory, target: Directory, undo: ExitStack) -> None:
+    files = RealFiles()
+    _make_folder(Path(target.member), undo)
     for old, new in ((draft.snap, target.snap), (draft.wal, target.wal)):
-        os.rename(old, new)
+        files.rename(old, new)
         undo.callback(shutil.rmtree, new, ignore_errors=True)
-        RealFiles().sync_folder(str(Path(new).parent))
-    shutil.rmtree(draft.root)
+        files.sync_folder(str(Path(new).parent))
+    files.remove_folder(draft.root)
 
 
 def _make_folder(folder: Path, undo: ExitStack) -> None:
@@ -71,7 +74,7 @@ def _make_folder(folder: Path, undo: ExitStack) -> None:
 
     if not folder.is_dir():
         _make_folder(folder.parent, undo)
-        folder.mkdir(PRIVATE_FOLDER, exist_ok=True)
+        RealFiles().make_folder(str(folder), PRIVATE_FOLDER)
         undo.callback(remove)
         RealFiles().sync_folder(str(folder.parent))
 

@@ -20,6 +20,8 @@ def build_raft_config(settings: Settings) -> Config:
         tick_ms=settings.heartbeat_interval_ms,
         election_ticks=settings.election_timeout_ms // settings.heartbeat_interval_ms,
         pre_vote=settings.pre_vote or profile.pre_vote,
+        # Also in the paper's profile: recovery and backups read the log up to the commit index.
+        remember_commit_index=True,
         snapshot_entries=settings.snapshot_count,
         request_timeout_ms=TIMEOUT_MS + 2 * settings.election_timeout_ms,
         quota_bytes=backend_quota(settings, profile),

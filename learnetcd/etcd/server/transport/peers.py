@@ -153,9 +153,7 @@ class Peers:
         assert isinstance(install, InstallSnapshot), f"a snapshot was unpacked, not {install}"
         snapshot = install.snapshot
         try:
-            v3 = self._driver.storage.backend.hold_received_database(
-                snapshot.index, delivery.database
-            )
+            v3 = self._driver.storage.databases.hold(delivery.database)
         except CorruptDataError as error:
             server_log.warn_rarely("rejected a snapshot", reason=str(error))
             return partial(responses.plain_error, 400, str(error))

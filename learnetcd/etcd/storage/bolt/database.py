@@ -133,6 +133,12 @@ class Database:
         self._is_name_durable = True
         bolt.has_failed = False
 
+    def rename(self, path: str) -> None:
+        """Move the file within its directory, and return once the new name is durable."""
+        self._files.rename(self._path, path)
+        self._path = path
+        self._files.sync_folder(posixpath.dirname(path))
+
     def close(self) -> None:
         """Close the file and release its lock."""
         self._bolt.close()

@@ -12,8 +12,8 @@ ones. A partially written record fails its checksum and is discarded.
 Records are interpreted by the same code that reads a real disk (`learnetcd.etcd.storage.replay`):
 an entry replaces any existing entry at its index and removes all later ones. In the diagram, the
 six records together yield the log `1@1 2@2 3@2`, while a crash now would leave `1@1 2@1`. A
-snapshot takes effect once the commit index has reached it. Records that no correct member could
-have written are rejected.
+snapshot takes effect once the commit index has reached it (`learnetcd.etcd.storage.markers`).
+Records that no correct member could have written are rejected.
 
 There are two implementations. The one in this module stores records as values and replays them as
 they are synced rather than after a crash, which makes forking cheap. The other, `file_disk`, stores
@@ -31,6 +31,7 @@ from typing import Protocol
 from learnetcd.etcd.raft.chunks import Chunks
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
 from learnetcd.etcd.raft.rules import Rules
+from learnetcd.etcd.storage.markers import PendingMarkers
 from learnetcd.etcd.storage.replay import InvalidHistoryError, Replay
 
 Record = Entry | HardState | Snapshot
@@ -74,6 +75,10 @@ class Disk(Protocol):
         """Make the first `written` records durable."""
         ...
 
+    def save_snapshot(self, snapshot: Snapshot) -> None:
+        """Write the member's own snapshot, and sync. One from the leader goes through `write`."""
+        ...
+
     def crash(self, kept: int, torn: int = 0) -> None:
         """Discard all unsynced records except the oldest `kept`.
 
@@ -107,11 +112,10 @@ class IncrementalReplay:
 
     __slots__ = ("_error", "_pending_snapshots", "_replay")
 
-    def __init__(self, initial: StoredState) -> None:
+    def __init__(self, initial: StoredState, atomic_install: bool = True) -> None:
         """Start from the state that precedes the first record."""
         self._replay = Replay(initial.snapshot)
-        # Snapshots that the commit index has not reached.
-        self._pending_snapshots: tuple[Snapshot, ...] = ()
+        self._pending_snapshots: PendingMarkers[Snapshot] = PendingMarkers(abandons=atomic_install)
         self._error = ""
         self._replay.read_marker(initial.snapshot.index, initial.snapshot.term)
         for entry in initial.entries:
@@ -126,10 +130,11 @@ class IncrementalReplay:
             match record:
                 case Entry():
                     self._replay.read_entry(record)
+                    self._pending_snapshots.read_entry(record.index)
                 case HardState():
                     self._replay.read_state(record)
                 case Snapshot():
-                    self._pending_snapshots += (record,)
+                    self._pending_snapshots.read_marker(record.index, record)
             if self._pending_snapshots:
                 self._adopt_newest_snapshot()
         except InvalidHistoryError as error:
@@ -145,13 +150,7 @@ class IncrementalReplay:
 
     def _adopt_newest_snapshot(self) -> None:
         """Replace the entries covered by the newest committed snapshot with that snapshot."""
-        commit_index = self._replay.hard_state.commit_index
-        reached = [
-            snapshot for snapshot in self._pending_snapshots if snapshot.index <= commit_index
-        ]
-        self._pending_snapshots = tuple(
-            snapshot for snapshot in self._pending_snapshots if snapshot.index > commit_index
-        )
+        reached = self._pending_snapshots.take_valid(self._replay.hard_state.commit_index)
         newest = max(
             reached,
             key=lambda snapshot: (snapshot.term, snapshot.index),
@@ -178,7 +177,7 @@ class IncrementalReplay:
         """Return a cheap copy."""
         copy = IncrementalReplay.__new__(IncrementalReplay)
         copy._replay = self._replay.fork()
-        copy._pending_snapshots = self._pending_snapshots
+        copy._pending_snapshots = self._pending_snapshots.fork()
         copy._error = self._error
         return copy
 
@@ -203,6 +202,15 @@ class BaseDisk:
     def write(self, records: Iterable[Record]) -> None:
         """Append records without syncing them."""
         self._records.extend(records)
+
+    def sync(self, written: int) -> None:
+        """Make the first `written` records durable."""
+        raise NotImplementedError
+
+    def save_snapshot(self, snapshot: Snapshot) -> None:
+        """Write the member's own snapshot, and sync."""
+        self.write([snapshot])
+        self.sync(self.written)
 
     def last_records(self, count: int) -> list[tuple[int, Record]]:
         """List the last records with their numbers, the oldest first."""
@@ -231,9 +239,9 @@ class ValueDisk(BaseDisk):
 
     __slots__ = ("_durable",)
 
-    def __init__(self, initial: StoredState) -> None:
+    def __init__(self, initial: StoredState, atomic_install: bool = True) -> None:
         super().__init__()
-        self._durable = IncrementalReplay(initial)
+        self._durable = IncrementalReplay(initial, atomic_install)
 
     def sync(self, written: int) -> None:
         """Make the first `written` records durable."""

@@ -73,6 +73,7 @@ class FileDisk(BaseDisk):
     """
 
     __slots__ = (
+        "_atomic_install",
         "_cache",
         "_directory",
         "_files",
@@ -82,9 +83,10 @@ class FileDisk(BaseDisk):
         "_storage",
     )
 
-    def __init__(self, member_id: int, initial: StoredState) -> None:
+    def __init__(self, member_id: int, initial: StoredState, atomic_install: bool = True) -> None:
         """Create a disk whose files hold the initial state `initial`."""
         super().__init__()
+        self._atomic_install = atomic_install
         self._files = MemoryFiles()
         self._directory = Directory(f"S{member_id}.etcd")
         self._initial_snapshot = initial.snapshot
@@ -98,15 +100,20 @@ class FileDisk(BaseDisk):
             self._files, self._directory.root, metadata, SEGMENT_BYTES
         )
         if initial.snapshot.index:
-            self._write_and_sync([initial.snapshot])
+            self._write_and_sync([initial.snapshot], own=initial.snapshot)
         self._write_and_sync([*initial.entries, initial.hard_state])
 
     def sync(self, written: int) -> None:
         """Make the first `written` records durable."""
         self._write_and_sync(self._mark_durable(written))
 
-    def _write_and_sync(self, records: Iterable[Record]) -> None:
-        """Write the records as a driver would, then sync."""
+    def save_snapshot(self, snapshot: Snapshot) -> None:
+        """Write the member's own snapshot, and sync."""
+        self.write([snapshot])
+        self._write_and_sync(self._mark_durable(self.written), own=snapshot)
+
+    def _write_and_sync(self, records: Iterable[Record], own: Snapshot | None = None) -> None:
+        """Write the records as a driver would, then sync. Snapshots but `own` are the leader's."""
         self._recovered = None
         storage = self._open_storage()
         entries: list[Entry] = []
@@ -120,12 +127,16 @@ class FileDisk(BaseDisk):
                     entries = []
                 case Snapshot():
                     storage.write(entries)
-                    storage.save_snapshot(record)
+                    if record is own or not self._atomic_install:
+                        storage.save_snapshot(record)
+                    else:
+                        storage.install_snapshot(record)
                     entries = []
                     should_purge = True
         storage.write(entries)
         storage.sync()
         if should_purge:
+            storage.finish_installation()
             storage.purge(max_wals=KEPT_FILES, max_snapshots=KEPT_FILES)
 
     def _open_storage(self) -> Storage:
@@ -133,7 +144,11 @@ class FileDisk(BaseDisk):
         if self._storage is None:
             self._files = self._copy_files()
             self._storage, _ = open_storage(
-                self._files, self._directory.root, SEGMENT_BYTES, rules=self._rules
+                self._files,
+                self._directory.root,
+                SEGMENT_BYTES,
+                rules=self._rules,
+                abandons=self._atomic_install,
             )
         return self._storage
 
@@ -217,7 +232,13 @@ class FileDisk(BaseDisk):
 
     def _read(self) -> StoredState:
         try:
-            stored = recover(self._files, self._directory, SEGMENT_BYTES, self._rules).stored
+            stored = recover(
+                self._files,
+                self._directory,
+                SEGMENT_BYTES,
+                self._rules,
+                abandons=self._atomic_install,
+            ).stored
         except CorruptDataError as error:
             reason = str(error).removesuffix(".")
             raise CorruptDiskError(reason, StoredState(self._initial_snapshot)) from None
@@ -248,6 +269,7 @@ class FileDisk(BaseDisk):
     def fork(self) -> FileDisk:
         """Return an independent copy."""
         copy = FileDisk.__new__(FileDisk)
+        copy._atomic_install = self._atomic_install
         copy._directory = self._directory
         copy._initial_snapshot = self._initial_snapshot
         copy._rules = self._rules

@@ -42,6 +42,7 @@ from learnetcd.etcd.raft.entry import HardState, Snapshot, StoredState
 from learnetcd.etcd.storage import backend
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.real_files import RealFiles
+from learnetcd.etcd.storage.recovery import require_finished
 from learnetcd.etcd.store_v2.store import Store
 from learnetcd.etcd.store_v3.hash_kv import hash_kv
 from learnetcd.etcd.store_v3.mvcc import Mvcc
@@ -67,6 +68,7 @@ def restore(call: Call) -> None:
     """Make the data directory of one member."""
     folder = _target_folder(call)
     files = RealFiles()
+    require_finished(files, Directory(folder, call.text("wal-dir")))
     if files.exists(folder) and not call.emulates_etcd_3_6:
         raise error(f'data-dir "{folder}" exists')
     if files.exists(folder) and not is_empty_directory(folder):
