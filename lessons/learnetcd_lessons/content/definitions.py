@@ -33,7 +33,10 @@ def source_text(module: str, name: str) -> str:
 
 
 def markdown_listing(module: str, names: Sequence[str], excerpts: Sequence[str] = ()) -> str:
-    """List definitions, or only excerpts of them: `FIRST ... LAST` quotes from two lines."""
+    """List definitions, or only excerpts of them: `FIRST ... LAST` quotes from two lines.
+
+    An excerpt that begins a function, but does not finish it, ends in an ellipsis.
+    """
     code = "\n\n".join(source_text(module, name) for name in names)
     place = f"tiny/{module}.py"
     if excerpts:
@@ -52,7 +55,14 @@ def _excerpt(code: str, excerpt: str) -> str:
     found = re.search(f"^.*{quotes}.*", code, re.M)
     if found is None:
         raise UserError(f"The listing has no lines {excerpt!r}.")
-    return found[0]
+    is_cut_short = found[0].startswith("def ") and found.end() < len(code)
+    return f"{found[0]}\n{_indent_after(code, found.end())}..." if is_cut_short else found[0]
+
+
+def _indent_after(code: str, position: int) -> str:
+    """The indentation of the next line that has text."""
+    rest = code[position:].lstrip("\n")
+    return rest[: len(rest) - len(rest.lstrip())]
 
 
 def expand(code: str) -> str:
