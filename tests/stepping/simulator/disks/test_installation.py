@@ -40,4 +40,4 @@ def test_a_run_is_safe_only_with_an_atomic_installation(tmp_path, setup, command
     assert play_with("").ok
     unsafe = play_with("; knob atomic_install off")
     assert not unsafe.ok
-    assert not unsafe.stopped
+    assert unsafe.stopped == (commands is ABANDONED_MARKER)  # its last restart fails
