@@ -437,3 +437,37 @@ def test_the_end_of_a_watch_repeats_none_of_its_events():
     *_, last = (step for step in steps_of(diagram_of(cluster)) if "watcher" in step.caption)
     assert "compacted" in last.caption
     assert "x=seen" not in last.caption
+
+
+def test_the_figure_names_its_rules():
+    assert "Rules: Raft paper" in text_of(started())
+    assert "Rules: etcd 3.5" in text_of(started(profile="etcd-3.5"))
+
+
+def test_a_leader_sends_an_entry_before_it_saves_it():
+    text = text_of(write(started(), 1))
+    assert (
+        text.index("S1 to S3: x=v0") < text.index("S1: saves x=v0") < text.index("S2: saves x=v0")
+    )
+
+
+def test_a_restarted_leader_learns_of_the_later_term():
+    cluster = started()
+    cluster["S1"].crash()
+    write(cluster, 1)["S1"].restart()
+    assert "yet to learn of term 2" in text_of(cluster)
+    cluster.run(seconds=1)
+    assert "learns of term 2" in text_of(cluster)
+
+
+def test_only_a_read_after_a_restart_is_blamed_on_it():
+    cluster = started()
+    cluster.isolate("S3")
+    write(cluster, 1)["S3"].get("x", serializable=True)
+    assert "stale" in text_of(cluster)
+    assert "restart" not in text_of(cluster)
+    cluster.isolate("S1")
+    cluster["S1"].crash()
+    cluster["S1"].restart()
+    assert cluster["S1"].get("x", serializable=True) is None
+    assert "Its restart has erased" in text_of(cluster)

@@ -105,6 +105,8 @@ def lay_out(excerpt: Excerpt, sizes: Format) -> Diagram:
 
 
 def _add_start(diagram: Diagram, panel: StatePanel, excerpt: Excerpt, start: Frame) -> None:
+    if excerpt.rules:
+        diagram.sheet.add_remark(f"Rules: {excerpt.rules}", ink=DIM)
     diagram.add_head(start)
     panel.add_logs("at the start", start)
     if excerpt.starts_at_table:

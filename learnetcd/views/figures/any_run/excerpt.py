@@ -18,6 +18,7 @@ from learnetcd.stepping.simulator.decisions import FailDisk, SlowDisk
 from learnetcd.stepping.stage import Beat, Stage
 from learnetcd.stepping.stage.captions.deferred_endings import defer_endings
 from learnetcd.stepping.stage.diagram.history import condensed_occurrences
+from learnetcd.stepping.stage.frames.marks import rules_of
 from learnetcd.stepping.stage.model import StageView, Stop
 from learnetcd.stepping.stage.run import Beats
 from learnetcd.views.figures.any_run.draft import Draft
@@ -39,6 +40,8 @@ class Excerpt(NamedTuple):
     """The IDs of the responses to stale reads."""
     is_played: bool = False
     starts_at_table: bool = False
+    rules: str = ""
+    """Whose rules the cluster follows, such as `Raft paper`. A player says that itself."""
 
 
 def opening_number(run: Beats) -> int:
@@ -109,6 +112,7 @@ def excerpt_of_history(history: History, first_step: int) -> Excerpt:
             votes_are_saved=_saves_promptly(session),
             stale=_stale_responses(drafts),
             starts_at_table=has_table,
+            rules=rules_of(timeline.world.setup) if history.storyboard.shows_terms else "",
         )
 
 

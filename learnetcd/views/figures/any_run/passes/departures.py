@@ -11,13 +11,15 @@ tell a wrong story, such as that S1 sent it after S2 had crashed. Each method of
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from functools import partial
+from itertools import takewhile
 from operator import attrgetter
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.causes import ENDS
 from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS, reasons_for_delay
-from learnetcd.stepping.stage.diagram.model import Arrow
+from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Note
 from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.views.figures.any_run.passes.rows import present_frame
 from learnetcd.views.figures.sequence.steps import Band, occurrences_of, sent_in
@@ -35,6 +37,35 @@ def late_messages(bands: Sequence[Band]) -> list[Transit]:
     broadcast = attrgetter("sender", "step", "kind")
     late = {broadcast(sent) for sent in traffic.departures if traffic.is_late(sent)}
     return [sent for sent in traffic.departures if broadcast(sent) in late]
+
+
+def put_sends_before_saves(bands: Sequence[Band], late: Sequence[Transit]) -> None:
+    """Move the level arrows of a leader's entry above its fsync, since they have left before it.
+
+    The fsync usually ends before they arrive, so the leader would seem to wait for its disk.
+    """
+    departures = sent_in(*(band.step.beat for band in bands))
+    level = {sent.id: sent for sent in departures if sent not in late}
+    places = [(band, row) for band in bands for row in band.rows]
+    for position, (band, row) in enumerate(places):
+        save = row.marks[0]
+        if not isinstance(save, Note) or save.kind != "saved" or band.step.is_current:
+            continue
+        for home, copy in takewhile(partial(_has_left_before, save, level), places[position + 1 :]):
+            # An arrow that left during the flight would have to begin above the fsync too.
+            if not any(save.step <= sent.step < copy.marks[0].step for sent in late):
+                home.rows.remove(copy)
+                band.rows.insert(band.rows.index(row), copy)
+
+
+def _has_left_before(
+    save: Note, level: Mapping[str, Transit], place: tuple[Band, DiagramRow]
+) -> bool:
+    band, row = place
+    sent = level.get(row.marks[0].id)
+    if sent is None or band.step.is_current or band.step.fold:
+        return False
+    return (sent.kind, sent.sender) == ("entry", save.party) and sent.step < save.step
 
 
 class _Traffic:

@@ -12,8 +12,9 @@ from learnetcd.stepping.stage.diagram.order import is_grouped, lane_order
 from learnetcd.stepping.stage.model import Sides, partitions_in
 from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.views.figures.any_run.excerpt import Excerpt
-from learnetcd.views.figures.any_run.passes.departures import late_messages
+from learnetcd.views.figures.any_run.passes.departures import late_messages, put_sends_before_saves
 from learnetcd.views.figures.any_run.passes.joining import join_beats
+from learnetcd.views.figures.any_run.passes.restarts import explain_restarts
 from learnetcd.views.figures.any_run.passes.rows import select_rows
 from learnetcd.views.figures.any_run.passes.series import omit_series
 from learnetcd.views.figures.any_run.passes.story import story_of
@@ -49,6 +50,7 @@ def select(excerpt: Excerpt) -> Selection:
     """Choose what to show."""
     steps = fold_repetitions(excerpt.drafts)
     steps = join_beats(steps)
+    steps = list(explain_restarts(steps, excerpt.stale))
     if not excerpt.is_played:
         steps = [step._replace(number=number) for number, step in enumerate(steps, 1)]
     opening = _opening_of(steps[0])
@@ -58,6 +60,7 @@ def select(excerpt: Excerpt) -> Selection:
     bands = select_rows(steps, story, cast.frame, cast.order)
     bands = omit_series(bands)
     late = late_messages(bands)
+    put_sends_before_saves(bands, late)
     bands = space_rows(bands, late, cast.frame, cast.order)
     return Selection(opening, cast, bands, late)
 
