@@ -50,7 +50,9 @@ def drawn_text(chapter, name):
 )
 def test_a_figure_has_each_caption_and_what_decides_the_story(chapter, name, facts):
     _, steps = steps_ahead(open_scene(chapter, name))
-    captions = [f"{step.number} {' '.join(step.caption.split())}" for step in steps]
+    captions = [" ".join(step.caption.split()) for step in steps]
+    if not any(step.beat.board and step.beat.board.is_map for step in steps):  # it has its own
+        captions = [f"{step.number} {text}" for step, text in zip(steps, captions, strict=True)]
     text = drawn_text(chapter, name)
     assert [each for each in (*captions, *facts) if each not in text] == []
 

@@ -1,7 +1,7 @@
 // Quizzes, exercises and their answers.
 
 #import "style.typ": *
-#import "figures.typ": whole-if-short, unsqueezable
+#import "figures.typ": flush-unless-short, unsqueezable
 #import "text.typ": page-of
 
 #let options(..items) = enum(
@@ -30,7 +30,8 @@
 
 #let task-label(label) = text(fill: accent, weight: "bold", label)
 #let quiz(label, reference, body) = task(task-label(label), reference, body, breakable: false)
-#let exercise(label, name, reference, body, command) = whole-if-short(task(
+// A long one may break across pages, and a figure that is still floating would then cut it in two.
+#let exercise(label, name, reference, body, command) = flush-unless-short(task(
   task-label(label) + h(0.8em) + strong(name), reference,
   unsqueezable(body) + block(above: 0.8em, note(command)),
 ))

@@ -82,9 +82,10 @@ class Sheet:
     def _add_caption(self, step: Step, top: float) -> float:
         """Return the caption's bottom."""
         y, bold = top + LEADING / 2, step.is_decisive
-        if bold:
+        is_numbered = self.shows_numbers or step.is_current
+        if bold and is_numbered:
             self._captions.append(element("circle", cx=8.5, cy=y, r=5.8, fill=ENTRY))
-        if step.number and (self.shows_numbers or step.is_current):
+        if step.number and is_numbered:
             ink = WHITE if bold else DIM
             self._captions.append(text((8.5, y), str(step.number), ink, size=8, bold=True))
         lines = wrap(step.caption, self.margin - CAPTION_LEFT - 5, CAPTION_SIZE, bold=bold)

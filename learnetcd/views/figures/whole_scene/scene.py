@@ -31,7 +31,9 @@ def whole_scene(
     """
     opening, steps = steps_ahead(stage)
     if only:
-        steps = [step for step in steps if step.number in only]
+        selected = (step for step in steps if step.number in only)
+        # Gaps in the numbers would look like missing panels.
+        steps = [step._replace(number=number) for number, step in enumerate(selected, 1)]
     if is_about_messages(stage.view().picture, [step.beat for step in steps]):
         sheets = [sequence_diagram(opening, steps).sheet]
     elif opening.board:
