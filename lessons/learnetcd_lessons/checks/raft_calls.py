@@ -14,6 +14,8 @@ from random import Random
 from types import ModuleType
 from typing import Any, TypeAlias
 
+from learnetcd.util.text import join_with_and
+
 Instance: TypeAlias = Any
 """An object of a class in the student's module."""
 BoundMethod: TypeAlias = Callable[..., object]
@@ -112,11 +114,27 @@ def _check_commit_call(_module: ModuleType, raft: Instance, method: BoundMethod)
             return ""  # chapter 5's method commits such an entry, and chapter 8's does not
         situation += f" Entry {expected} is from its own term."
     if raft.commit_index != expected:
-        return f"{situation} Expected commit index {expected}, but got {raft.commit_index}."
+        mistake = f"Expected commit index {expected}, but got {raft.commit_index}."
+        return f"{situation} {mistake} {_explain_commit(raft, before, expected)}"
     told = [getattr(message.body, "commit_index", None) for message in raft.outbox]
     if expected > before and told.count(expected) < len(raft.peers):
         return f"{situation} It does not tell its followers the new commit index, {expected}."
     return ""
+
+
+def _explain_commit(raft: Instance, before: int, expected: int) -> str:
+    """Count the copies of the entry that decides. Not every miscount has a run that shows it."""
+    if raft.commit_index < before:
+        return "A commit is never taken back, because members may have applied the entry."
+    index = max(expected, raft.commit_index)
+    logs = {raft.name: raft.log.last.index, **raft.match_index}
+    holders = [name for name, last_index in logs.items() if last_index >= index]
+    copies = f"Entry {index} is on {join_with_and(holders) or 'no member'}"
+    if index == expected:
+        return f"{copies}, a majority, so its client need not wait any longer."
+    if 2 * len(holders) == len(logs):
+        return f"{copies}, only half of the members. A majority is more than half."
+    return f"{copies}, so the others could elect a leader that lacks it."
 
 
 def check_append(module: ModuleType) -> str:

@@ -102,7 +102,8 @@ def part_markdown(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.ExercisePart(name):
             owner = chapter.owner_of(name)
             exercise = owner.exercise(name)
-            return f"Exercise: {exercise.title}."
+            full_stop = "" if exercise.title.endswith("?") else "."
+            return f"Exercise: {exercise.title}{full_stop}"
         case _:
             return ""
 

@@ -1,4 +1,4 @@
-# gets: Expected commit index
+# gets: only half of the members
 def advance_commit(self: "Raft") -> None:
     stored = sorted([self.log.last.index, *self.match_index.values()], reverse=True)
     index = stored[(len(stored) - 1) // 2]
