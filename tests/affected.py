@@ -23,6 +23,12 @@ LESSONS = LECTURES | {"lessons", "checks/raft_lab"}
 TUI = LESSONS | {"tui", "truth"}
 VIEWS = TUI | {"views", "examples", "stepping/cluster", "stepping/stage", "stepping/tiny_cluster"}
 STEPPING = VIEWS | {"stepping", "checks", "recipes", "student_code"}
+USERS_OF_COMMANDS = {
+    *(f"etcd/{name}" for name in ("conformance", "etcdctl", "history", "server")),
+    "client",
+    "tiny",
+    "util",
+}
 EVERYTHING = {""}
 
 RULES = {
@@ -36,6 +42,7 @@ RULES = {
     "learnetcd/stepping/stage/": VIEWS,
     "learnetcd/stepping/": STEPPING,
     "learnetcd/checks/": STEPPING,
+    "learnetcd/cli/": STEPPING | USERS_OF_COMMANDS,
     "learnetcd/tiny/": STEPPING | {"tiny"},
 }
 """The first prefix that matches decides."""
@@ -45,12 +52,22 @@ def affected_by(path):
     file = PurePosixPath(path)
     if file.is_relative_to("tests") and file.match("test_*.py"):
         return {str(file.relative_to("tests"))}
+    if file.is_relative_to("tests") and file.suffix == ".txt" and len(file.parts) > 2:
+        return tests_that_read(file) or EVERYTHING
     for prefix, tests in RULES.items():
         if path.startswith(prefix):
             return tests
     if file.suffix == ".md" or file.is_relative_to("docs"):
         return BOOK | tests_that_name(file.name)
     return EVERYTHING
+
+
+def tests_that_read(stored):
+    """Stored output lies beside its tests, or in a folder of its own there."""
+    for folder in stored.parents[:2]:
+        if any((ROOT / folder).glob("test_*.py")) and folder.name != "tests":
+            return {folder.relative_to("tests").as_posix()}
+    return set()
 
 
 def tests_that_name(page):

@@ -31,3 +31,15 @@ def test_an_edited_test_runs_and_a_deleted_one_does_not():
 def test_a_page_affects_the_tests_that_read_it_without_a_browser():
     assert "tests/tui/test_tutorial.py" in select(["docs/tutorial.md"])
     assert not any(path.startswith("tests/lab/") for path in select(["README.md"]))
+
+
+def test_stored_output_affects_only_the_tests_beside_it():
+    captions = "tests/stepping/stage/captions"
+    selected = select([f"{captions}/failover_captions.txt", "tests/tui/snapshots/ascii.txt"])
+    assert selected == [captions, "tests/test_architecture.py", "tests/tui"]
+
+
+def test_a_command_does_not_affect_raft():
+    selected = set(select(["learnetcd/cli/serve.py"]))
+    assert "tests/etcd/server" in selected
+    assert selected.isdisjoint({"tests", "tests/etcd", "tests/etcd/raft"})
