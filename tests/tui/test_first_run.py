@@ -81,7 +81,7 @@ def test_escape_skips_the_tour_and_s_offers_it_again():
         await user.type("right")
         assert "Tour" not in user.screen
         await user.type("s", "tour", "enter")
-        assert "Tour 1/4" in user.screen
+        assert "Tour 1/5" in user.screen
 
     use(new_app(is_new=True), scenario, SMALL)
 

@@ -143,7 +143,7 @@ def test_the_c_locale_gets_ascii(tmp_path: Path):
 
 
 def test_a_typical_session_works_in_a_real_terminal(terminal: Tmux):
-    terminal.wait_for("Tour 1/4")
+    terminal.wait_for("Tour 1/5")
     terminal.press("Right", "Right", "Right", "P", "y=2", "Enter", "C", "1|23", "Enter")
     terminal.wait_for("put y=2")
     terminal.wait_for("partition: S1 | S2 S3")

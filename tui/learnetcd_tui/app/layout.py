@@ -24,6 +24,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from textual.widget import Widget
 
+from learnetcd.stepping.stage.model.member_map.formats import heights_for
 from learnetcd_tui.stage.gauges import MIN_DIAGRAM_WIDTH, rows_for_panels
 from learnetcd_tui.stage.picture import brief_height, shows_rows_above_why
 from learnetcd_tui.stage.state import StageState
@@ -47,7 +48,7 @@ MIN_TEXT_ROWS = 11
 CODE_BELOW_HEIGHT = 36
 """From this height on, the code of a request's box is below the picture without a key."""
 REQUEST_ROWS = 19
-"""The rows of that picture, which stay the same as its boxes appear."""
+"""The rows of Memory there, which stay the same as its boxes appear."""
 
 WIDE_WIDTH = 160
 """From this width on, the pane starts open, and every page goes beside the picture."""
@@ -96,6 +97,8 @@ class Layout:
         if pane is None:
             return 0
         room = self.width - (PAGE_WIDTHS.start if self.parts.page else 0)
+        if self.state.shows_map and self.height >= LARGE_HEIGHT and self.parts.console is None:
+            return 0  # beside the map, most of the pane would stay empty
         if room >= WIDE_WIDTH:
             share = self.width * 4 // 9 if self.height >= LARGE_HEIGHT else self.width // 3
             return min(max(pane.wanted_width, share), room - MIN_DIAGRAM_WIDTH)
@@ -177,6 +180,8 @@ class Layout:
         if not self.is_tall:
             is_reading_code = self._is_code_below and self.is_pane_entered
             return 0 if is_reading_code or self.is_panel else brief_height(state, self.height)
+        if state.shows_map and self.is_pane_below:
+            return heights_for(self._middle_rows - MIN_TEXT_ROWS).total
         if state.shows_boxes and self.is_pane_below and self.height >= CODE_BELOW_HEIGHT:
             return REQUEST_ROWS
         half = self._middle_rows // 2

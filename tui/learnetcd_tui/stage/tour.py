@@ -1,4 +1,4 @@
-"""The first-run tour: an election, a write, a leader crash and a recovery.
+"""The first-run tour: an election, a write, a leader crash, a recovery, and a look inside.
 
 The tour has no state. Its next step follows from the frame, so keys can be pressed in any order.
 """
@@ -15,7 +15,7 @@ SKIPPED = "The tour is closed. To take it later, press s and choose tour."
 
 
 def next_tour_hint(frame: Frame) -> str:
-    """What the user should do next."""
+    """What the user should do next in Cluster; "" once only the last step remains."""
     leaders = [member for member in frame.members if member.role == "leader"]
     down = [member for member in frame.members if member.status == "crashed"]
     tiles = (tile for member in frame.members for tile in member.log)
@@ -28,31 +28,40 @@ def next_tour_hint(frame: Frame) -> str:
     if is_cut:
         return "Tour: press Shift-H to heal the partition, or → to watch it."
     if not leaders and has_written:
-        return "Tour 3/4: press → until a new leader is elected."
+        return "Tour 3/5: press → until a new leader is elected."
     if not leaders:
-        return "Tour 1/4: press → until a leader is elected. Esc skips the tour."
+        return "Tour 1/5: press → until a leader is elected. Esc skips the tour."
     is_first_leader = leaders[0].term == 1
     if is_waiting:
-        step = " 2/4" if is_first_leader or not has_written else ""
+        step = " 2/5" if is_first_leader or not has_written else ""
         return f"Tour{step}: press → to follow the request until the client has its response."
     if _is_replicating_no_op(frame, leaders[0]):
         if has_written and not down:
-            return "Tour 4/4: press → until every member has caught up."
-        step = "3/4" if has_written else "1/4"
+            return "Tour 4/5: press → until every member has caught up."
+        step = "3/5" if has_written else "1/5"
         return f"Tour {step}: a new leader first commits an empty entry, a no-op. Press →."
     if not has_written:
-        return "Tour 2/4: press Shift-P, then Enter, to write a key."
+        return "Tour 2/5: press Shift-P, then Enter, to write a key."
     if len(down) > 1:
         return "Tour: a majority is still running. Press Shift-U to restart a member."
     if down and is_first_leader:
-        return f"Tour 3/4: a majority works without {down[0].name}. Press Shift-U to restart it."
+        return f"Tour 3/5: a majority works without {down[0].name}. Press Shift-U to restart it."
     if down:
         return (
-            f"Tour 4/4: the cluster and its data survived. Press Shift-U to restart {down[0].name}."
+            f"Tour 4/5: the cluster and its data survived. Press Shift-U to restart {down[0].name}."
         )
     if is_first_leader:
-        return f"Tour 3/4: press Shift-K to crash the leader, {leaders[0].name}."
-    return FINISHED
+        return f"Tour 3/5: press Shift-K to crash the leader, {leaders[0].name}."
+    return ""
+
+
+def last_tour_hint(*, is_inside: bool, offer: str) -> str:
+    """How to follow a write through Inside, which may `offer` to go back to one."""
+    if not is_inside:
+        return "Tour 5/5: press Tab for Inside, to see what a write does within a member."
+    if offer:
+        return f"Tour 5/5: {offer[0].lower()}{offer[1:]}"
+    return "Tour 5/5: press Shift-P, then Enter, to follow a write through this member."
 
 
 def _is_replicating_no_op(frame: Frame, leader: Member) -> bool:

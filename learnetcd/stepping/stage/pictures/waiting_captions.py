@@ -1,4 +1,4 @@
-"""The captions of the picture in `waiting`: who has a response now, or waits for something new."""
+"""The captions of overlapping requests: who has a response now, or waits for something new."""
 
 from __future__ import annotations
 
@@ -8,13 +8,12 @@ from learnetcd.stepping.simulator.decisions import ApplyCommitted, FinishBackend
 from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.captions.requests import describe_request, describe_response
 from learnetcd.stepping.stage.frames.clients import request_kind
-from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.waiting import Crowd, ended_requests
+from learnetcd.stepping.stage.pictures.waiting import Crowd, ended_requests, moved_requests
 from learnetcd.stepping.stage.pictures.waits import (
     APPLIER,
     LOCK,
-    QUEUE,
     READ_INDEX,
     Backlog,
 )
@@ -32,14 +31,13 @@ def describe(context: BeatContext, crowd: Crowd) -> Caption | None:
     kinds = {step.cause.kind for step in context.steps if step.cause}
     if kinds & {"action", "elected", "partition", "heal"}:
         return None  # the cards show the effect, so the caption names the cause
-    old, new = Backlog(context.before, crowd.member), Backlog(context.world, crowd.member)
-    moved = [
-        one
-        for one in crowd.records
-        if contents.is_plain_request(one) and one.answer is None
-        if one.asked_in > context.before.step or new.wait_of(one) != old.wait_of(one)
-    ]
-    return _describe_wait(context, new, moved) if moved else None
+    moved = moved_requests(context, crowd)
+    if not moved:
+        return None
+    backlog = Backlog(context.world, crowd.member)
+    if backlog.wait_of(moved[-1]).what == APPLIER and not crowd.has_slow_store:
+        return None  # the commit is the point, and Raft's caption reports it
+    return _describe_wait(context, backlog, moved)
 
 
 def _describe_responses(context: BeatContext, ended: list[ClientRecord]) -> Caption | None:

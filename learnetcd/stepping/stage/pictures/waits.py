@@ -1,4 +1,4 @@
-"""What each request at a member waits for. `waiting` draws it.
+"""What each request at a member waits for. `member_waits` shows it.
 
     a write                its fsync, its commit, the applier
     a linearizable read    a read index, the entries up to there, the readers' lock
@@ -19,11 +19,10 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import ApplyCommitted
 from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.request_path import RAFT, WAL
 from learnetcd.stepping.stage.steps.spans import Span
-
-QUEUE = "apply queue"
 
 
 class Wait(NamedTuple):
@@ -33,12 +32,10 @@ class Wait(NamedTuple):
     """The words after "waits for"."""
     entry: int = 0
     """The index in this member's log, if it waits for an entry there."""
-    tile: str = ""
-    """What Raft has yet to provide, if it waits for something else from Raft."""
 
 
 LOCK = Wait("the backend commit")
-READ_INDEX = Wait("a read index", tile="index?")
+READ_INDEX = Wait("a read index")
 APPLIER = "the applier"
 
 
@@ -83,11 +80,11 @@ class Backlog:
         if read_index := member.fresh_reads.get(id_):
             if read_index in self.indexes:
                 return Wait(Label(self.entry_text(read_index), " to be applied"), read_index)
-            return Wait(f"{name} to catch up", tile="entry?")
+            return Wait(f"{name} to catch up")
         if index := self._index_by_request.get(id_):
             return Wait(self._next_need(index), index)
         # Its proposal is held, on its way, lost or overwritten. The member cannot always tell.
-        return Wait("a log entry" if member.raft.leader else "a leader", tile="entry?")
+        return Wait("a log entry" if member.raft.leader else "a leader")
 
     def _next_need(self, index: int) -> str:
         if index in self.rows[QUEUE]:
@@ -130,7 +127,8 @@ def ends_beat(span: Span, picture: str, shown: int) -> bool | None:
         return None
     before, after = span.before, span.after
     has_request = before.clients.last_id != after.clients.last_id
-    if picture == "member" and has_request:
+    has_timeout = any(step.cause and step.cause.kind == "timeout" for step in span.steps)
+    if picture == "member" and (has_request or has_timeout):
         return None
     has_only_cards = []
     for member in {*before.alive_ids} & {*after.alive_ids}:

@@ -19,10 +19,9 @@ from learnetcd.stepping.stage.model.board import (
 from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
 from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
 from learnetcd.stepping.stage.pictures.request_path import ACK, RAFT, stage_id
-from learnetcd.stepping.stage.pictures.waits import QUEUE
 from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.sequence.shapes import line, rectangle
-from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, FAULT, INK, WHITE
+from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, INK, WHITE
 from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup, element
 
@@ -69,7 +68,7 @@ def board_key(board: Board) -> Key:
 def _colors(board: Board) -> Key:
     if board.axis == LOG_AXIS:
         yield from _log_colors(board)
-    elif board.request:
+    elif board.is_map:
         yield from _request_colors(board)
     elif board.axis == TIME_AXIS:
         yield "the key's current value", rectangle(SAMPLE, WHITE, COMMITTED)
@@ -80,13 +79,6 @@ def _colors(board: Board) -> Key:
     elif board.axis in (*VERSION_AXES, RECORD_AXIS):
         yield "current version", rectangle(SAMPLE, COMMITTED)
         yield "earlier version", rectangle(SAMPLE, WHITE, COMMITTED)
-    elif any(row.id == QUEUE for row in board.rows):
-        yield "what a client waits for, and how long so far", line((-5, 0), (5, 0), ENTRY, 1.5)
-        yield "slow or blocked", line((-5, 0), (5, 0), FAULT, 1.5)
-        yield "a response", line((-5, 0), (5, 0), COMMITTED, 1.5)
-        yield "a committed entry", rectangle(SAMPLE, COMMITTED)
-        yield "the store's keys", rectangle(SAMPLE, WHITE, COMMITTED)
-        yield "a part at which nothing waits is left out", Markup()
 
 
 def _log_colors(board: Board) -> Key:
@@ -104,6 +96,9 @@ def _request_colors(board: Board) -> Key:
         yield "under way", rectangle(SAMPLE, WHITE, ENTRY)
     if any(tile.tone == "good" for tile in board.tiles):
         yield "done, and committed", rectangle(SAMPLE, COMMITTED)
+    rows = {row.id for row in board.rows}
+    if any(arrow.target in rows for arrow in board.arrows):
+        yield "a dashed arrow is a message in flight", Markup()
     yield "boxes with the same number happen in parallel", Markup()
     yield "✓: a committed entry", Markup()
 

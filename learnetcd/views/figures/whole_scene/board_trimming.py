@@ -23,10 +23,8 @@ from learnetcd.stepping.stage.model.board import (
     Text,
     Tile,
 )
-from learnetcd.stepping.stage.pictures.request_path import HTTP, has_stage
-from learnetcd.stepping.stage.pictures.waits import QUEUE
 from learnetcd.views.figures.sequence.mentions import mentions_name
-from learnetcd.views.figures.sequence.steps import Step, changes_in
+from learnetcd.views.figures.sequence.steps import Step
 
 
 class Panel(NamedTuple):
@@ -54,15 +52,11 @@ class Panel(NamedTuple):
 def trim(panel: Panel, *, is_brief: bool) -> Board:
     """Return a panel's board without the rows that it does not need."""
     board = panel.board
-    if _repeats_a_finished_request(panel):  # its path would seem to belong to this step
-        cards = tuple(row for row in board.rows[1:] if row.card)
-        board = replace(board, rows=cards or board.rows, tiles=(), arrows=())
     if board.is_map:  # its parts keep their places
         return board
     wanted = _concerned_rows(panel, board)
     if not is_brief:
         wanted |= _rows_with_content(board)
-    wanted -= _idle_parts(board)
     rows = tuple(row for row in board.rows if row.id in wanted) or board.rows
     if is_brief:
         rows = tuple(_on_one_line(row, board) for row in rows)
@@ -85,14 +79,6 @@ def _rows_with_content(board: Board) -> set[str]:
     return uncarded | {tile.row for tile in board.tiles} | {line.row for line in board.lines}
 
 
-def _idle_parts(board: Board) -> set[str]:
-    """In the picture of waiting requests, a part at which nothing waits says nothing."""
-    if all(row.id != QUEUE for row in board.rows):
-        return set()
-    occupied = {tile.row for tile in board.tiles}
-    return {row.id for row in board.rows if row.group and not row.notes} - occupied
-
-
 def _with_only(rows: tuple[BoardRow, ...], board: Board) -> Board:
     kept = {row.id for row in rows}
     lines = (line for line in board.lines if line.row in kept)
@@ -104,14 +90,6 @@ def _with_only(rows: tuple[BoardRow, ...], board: Board) -> Board:
         markers=tuple(marker for marker in board.markers if marker.row in kept),
         arrows=tuple(arrow for arrow in board.arrows if _rows_of([arrow], board) <= kept),
     )
-
-
-def _repeats_a_finished_request(panel: Panel) -> bool:
-    before = panel.previous.board
-    if not (before and before.request and before.request == panel.board.request):
-        return False
-    has_crash = any(change.kind == "crashed" for change in changes_in(panel.step.beat))
-    return has_crash and has_stage(before, HTTP, "respond")
 
 
 def _with_gap(line: Line, board: Board) -> Iterator[Line]:
