@@ -135,10 +135,10 @@ def print_error(message: str, exit_code: int) -> int:
 
 
 def report_internal_error(error: Exception) -> int:
-    """Report an unexpected exception as a bug, unless a resource or package is missing."""
+    """Report an unexpected exception as a bug, unless its cause is the user's to fix."""
     if os.environ.get(SHOW_TRACEBACKS):
         raise error
-    explanation = exhaustion_message(error) or installation_advice(error)
+    explanation = exhaustion_message(error) or installation_advice(error) or _blame_edit(error)
     if explanation:
         return print_error(explanation, exit_code=2)
     message = (
@@ -146,6 +146,12 @@ def report_internal_error(error: Exception) -> int:
         f"{SHOW_TRACEBACKS}=1 to see the traceback, and please report it."
     )
     return print_error(message, exit_code=70)
+
+
+def _blame_edit(error: Exception) -> str:
+    from learnetcd.stepping.code_view.edits import describe_mistake  # commands start without it
+
+    return describe_mistake(error)
 
 
 def installation_advice(error: Exception) -> str:

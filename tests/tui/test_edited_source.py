@@ -115,4 +115,21 @@ def test_a_mistake_at_the_start_is_reported_as_the_users(file, change, problem, 
         [sys.executable, "-c", program], capture_output=True, text=True, check=False
     )
     assert (result.returncode, "Traceback" in result.stderr) == (2, False)
-    assert re.search(problem, result.stderr)
+    assert re.search(problem, result.stderr, re.DOTALL)
+
+
+def test_another_command_does_not_call_a_mistake_an_internal_error(clone):
+    save(clone, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = sixty_four"})
+    command = [sys.executable, "-m", "learnetcd", "tiny", "--help"]
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert result.returncode == 2
+    assert re.search(r"Your edit fails at .*raft.py, line \d+", result.stderr)
+
+
+def test_a_scene_shows_its_code_although_an_edit_is_broken(clone, start):
+    save(clone, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = = 64"})
+    terminal = start("tui one-write --no-animation")
+    terminal.wait_for(b"quit")
+    os.write(terminal.master_fd, RIGHT * 3 + b"??")
+    terminal.wait_for(b"has your edits")
+    assert_quits_normally(terminal)

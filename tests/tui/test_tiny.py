@@ -26,7 +26,7 @@ WAKES = "execute() wakes the client handler"
 def test_a_small_screen_shows_the_cluster_with_the_decisive_line():
     async def scenario(user):
         await user.type("right")
-        await user.type("right")
+        await user.type(".")
         for text in ("vote? ─", "counts votes", "up_to_date = ", "(0, 0) >= (0, 0) is True"):
             assert text in user.screen
         await user.type("NNNP", "enter", "N")

@@ -48,23 +48,33 @@ def fingerprint(file: Path) -> int:
     return crc32("\n".join(code).encode())
 
 
+def describe_mistake(error: BaseException) -> str:
+    """Blame an error on the user's edit if it has passed through the edited code; otherwise ""."""
+    line = _line_to_blame(error)
+    if line is None or not edited_files():
+        return ""
+    place = f"{line.filename}, line {line.lineno}"
+    return f"Your edit fails at {place}:\n    {line.line}\n{_describe(error)}\n{UNDO}"
+
+
 @contextmanager
 def blaming_edits() -> Iterator[None]:
     """Report an import that fails, or that hangs until Ctrl+C, as a mistake in the user's edit."""
     try:
         yield
     except (Exception, KeyboardInterrupt) as error:
-        edited = edited_files()
-        line = _line_to_blame(error)
-        if not edited or (isinstance(error, KeyboardInterrupt) and line is None):
-            raise
-        problem = _describe(error)
-        if line is None:  # our own code uses some of the tiny edition's names
-            problem = f"Your edit of {join_with_and(edited)} cannot be loaded. {problem}"
-        else:
-            place = f"{line.filename}, line {line.lineno}"
-            problem = f"Your edit fails at {place}. {problem}\n    {line.line}"
-        raise UserError(f"{problem}\n{UNDO}") from None
+        if mistake := describe_mistake(error):
+            raise UserError(mistake) from None
+        if _is_missing_name(error) and (edited := edited_files()):
+            problem = f"Your edit of {join_with_and(edited)} lacks a name that the simulator needs."
+            raise UserError(f"{problem}\n{_describe(error)}\n{UNDO}") from None
+        raise
+
+
+def _is_missing_name(error: BaseException) -> bool:
+    if isinstance(error, ImportError):
+        return (error.name or "").startswith("learnetcd.tiny")
+    return isinstance(error, AttributeError)
 
 
 def _line_to_blame(error: BaseException) -> traceback.FrameSummary | None:
@@ -77,5 +87,5 @@ def _line_to_blame(error: BaseException) -> traceback.FrameSummary | None:
 
 def _describe(error: BaseException) -> str:
     if isinstance(error, KeyboardInterrupt):
-        return "It was still running there."
+        return "That line was still running when you pressed Ctrl+C."
     return f"{type(error).__name__}: {error.msg if isinstance(error, SyntaxError) else error}"
