@@ -36,11 +36,15 @@ class ElectionStarted(TraceEvent):
     reason: str
     needed: int
     """The number of votes needed to win."""
+    is_held: bool = False
+    """Whether its requests wait for the fsync of the log that they describe."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         if self.pre_vote:
             return f"{me} starts a pre-vote for term {self.term}: {self.reason}."
         sends = " and sends RequestVote" if self.needed > 1 else ""
+        if sends and self.is_held:
+            sends = ", but holds RequestVote until its log is synced"
         return f"{me} starts an election for term {self.term}{sends}: {self.reason}."
 
 

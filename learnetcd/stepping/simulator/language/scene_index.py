@@ -49,7 +49,7 @@ TERMS = {
     "Figure 7": ("figure7-a", "figure7-b", "figure7-c", "figure7-d", "figure7-e", "figure7-f"),
     "Figure 8": ("fig8", "fig8-on", "fig8-own-entry", "fig8-etcd"),
     "flow control": ("inflight-window", "quota"),
-    "fsync": ("crash-durability", "ack-after-sync", "vote-before-disk"),
+    "fsync": ("crash-durability", "ack-after-sync", "vote-before-disk", "campaign-before-sync"),
     "GC pause": ("paused-leader", "lease-pause", "v3-lock-lost"),
     "idempotency": ("retry-duplicates",),
     "idempotent": ("retry-duplicates",),

@@ -10,6 +10,7 @@ from learnetcd.stepping.simulator.clients import RequestQueued
 from learnetcd.stepping.simulator.formatting import message_noun
 from learnetcd.stepping.simulator.interventions import decode_message
 from learnetcd.stepping.simulator.sentences import event_sentence
+from learnetcd.stepping.stage.captions.elections import requests_released
 from learnetcd.stepping.stage.captions.fsyncs import saved_in_log
 from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
@@ -122,6 +123,8 @@ def _fsync_caption(step: Step, who: CaptionSubject, span: Span) -> Caption:
     """Say what an fsync has made durable, and what has waited for it."""
     if disks.is_lying(span.after, who.members[0]):
         return sync_caption(who, span.after)
+    if released := requests_released(who, [step]):
+        return released
     sent = [packet.message for packet in step.sent]
     if saved := saved_in_log(step, span.after):
         template = "{who:'s} fsync puts {entries} on disk."

@@ -2,9 +2,20 @@
 
 from __future__ import annotations
 
-from learnetcd.etcd.raft.messages import TimeoutNow
+from collections.abc import Sequence
+
+from learnetcd.etcd.raft.election import tally_votes
+from learnetcd.etcd.raft.messages import RequestVote, TimeoutNow
+from learnetcd.etcd.raft.quorum import VoteResult
 from learnetcd.etcd.raft.roles import Candidate
-from learnetcd.etcd.tracing import TraceEvent, elections, join_member_names, member_name, membership
+from learnetcd.etcd.tracing import (
+    TraceEvent,
+    elections,
+    join_member_names,
+    member_name,
+    membership,
+    storage,
+)
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.world import World
@@ -35,6 +46,7 @@ from learnetcd.stepping.stage.reasons.membership import (
 from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stepping.stage.reasons.safety import bypassed_rule
 from learnetcd.stepping.stage.steps.spans import Span, is_log_behind
+from learnetcd.stepping.stage.steps.step import Step
 
 
 def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:
@@ -55,6 +67,12 @@ def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Capt
             return _vote_counted(event, who, span)
         case elections.ElectionLost():
             return _defeat(who, span)
+        case storage.LogSynced():
+            return requests_released(who, span.causes)
+        case elections.BecameLeader() if _has_waited_for_own_vote(who.members[0], span):
+            template = "{who:'s} own vote is now on disk, so it becomes the leader of term {term}."
+            label = f"{who.name} leads"
+            return say(template, reasons.OWN_VOTE_SAVED, who=who, term=event.term, label=label)
         case elections.BecameLeader():
             return _elected(event, who, span.after)
         case elections.LeaderSteppedDown():
@@ -83,6 +101,10 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
                 "{who} {who:time} out and {who:ask} for pre-votes, but cannot reach a majority."
             )
         return say(template, reasons.PRE_VOTE.given(silence), who=who)
+    if _holds_requests(span):
+        template = "{who} {who:start} term {term}, but the vote requests must wait for an fsync."
+        label = f"term {event.term}"
+        return say(template, reasons.HELD_REQUEST, who=who, term=event.term, label=label)
     template = "{who} times out, votes for itself and requests votes for term {term}."
     reason = reasons.TIMEOUT.given(silence)
     if isinstance(step.decision, decisions.Campaign):
@@ -112,6 +134,48 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
     if _awaits_own_vote(member, span.after):
         reason = reason._replace(rule=f"{reason.rule} Its own vote counts once it is on disk.")
     return say(template, reason, who=who, term=event.term, label=f"term {event.term}")
+
+
+def _holds_requests(span: Span) -> bool:
+    """Whether a new candidate's log is unsynced, and it has therefore asked nobody yet."""
+    step = span.causes[0]
+    has_asked = any(isinstance(packet.message, RequestVote) for packet in step.sent)
+    return not has_asked and any(
+        isinstance(event, elections.ElectionStarted) and event.is_held and event.needed > 1
+        for _, event in step.events
+    )
+
+
+def requests_released(who: CaptionSubject, steps: Sequence[Step]) -> Caption | None:
+    """The caption of an fsync for which a candidate's vote requests have waited; otherwise None."""
+    sent = [packet.message for step in steps for packet in step.sent]
+    if who.is_plural or not any(isinstance(message, RequestVote) for message in sent):
+        return None
+    if not any(step.has(elections.VoteCounted) for step in steps):
+        return None  # that election is already over
+    template = "{who:'s} fsync completes, so it now sends its vote requests."
+    return say(template, reasons.REQUEST_RELEASED, who=who)
+
+
+def _has_waited_for_own_vote(member: int, span: Span) -> bool:
+    """Whether a member already had a majority before its own fsync, and has no rival leader."""
+    return not _other_leaders(span.after, member) and any(
+        isinstance(event, elections.VoteCounted)
+        and event.voter == member
+        and event.votes > event.needed
+        and not is_joint(span.after, member)
+        for step in span.causes
+        for _, event in step.events
+    )
+
+
+def _lacks_only_own_vote(member: int, world: World) -> bool:
+    """Whether the others' votes form a majority, so that a candidate waits only for its disk."""
+    if not _awaits_own_vote(member, world):
+        return False
+    raft = world.member(member).raft
+    assert isinstance(raft.role, Candidate), "only a candidate awaits its own vote"
+    return not raft.role.pre_vote and tally_votes(raft, raft.role.votes) is VoteResult.WON
 
 
 def _awaits_own_vote(member: int, world: World) -> bool:
@@ -219,6 +283,9 @@ def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, span: Span)
     if not voters:
         template = "{who} already has {voter:'s} vote, so its count stays the same."
         return say(template, REPEATED_VOTE, who=who, voter=CaptionSubject(event.voter))
+    if _lacks_only_own_vote(candidate, world):
+        template = "{who} has a majority, but cannot lead until its own vote is on disk."
+        return say(template, reasons.OWN_VOTE, who=who)
     arrival = "A {kind} reaches {who}" if len(voters) == 1 else "More {kind}s reach {who}"
     if is_joint(world, who.members[0]):
         reason = joint("vote-counted", world, who.members[0])

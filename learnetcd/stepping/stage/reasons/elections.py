@@ -40,6 +40,13 @@ FORCED_TIMEOUT = Reason(
     "The member becomes a candidate in the next term and sends RequestVote to the others.",
     "Raft §5.2",
 )
+HELD_REQUEST = Reason(
+    "timeout",
+    "A vote request describes the candidate's log, so it waits until that log is on disk. "
+    "Otherwise, the candidate could crash, lose entries, and still win with these votes.",
+    "Raft §5.4.1; Figure 2, persistent state",
+)
+REQUEST_RELEASED = HELD_REQUEST._replace(topic="sync")
 NO_TIMER = Reason(
     "no-election",
     "Only followers and candidates wait for an election timeout. To get a new election, crash the "
@@ -114,6 +121,13 @@ MAJORITY = Reason(
     guarantee="Any two majorities share a member, which votes only once, so a term has at most "
     "one leader.",
 )
+OWN_VOTE = Reason(
+    "own-vote",
+    "A candidate leads only once its term and its own vote are on disk. Otherwise, it could crash, "
+    "forget the term, and lead it a second time.",
+    "Raft Figure 2, persistent state",
+)
+OWN_VOTE_SAVED = OWN_VOTE._replace(topic="elected")
 ELECTED = MAJORITY._replace(topic="elected")
 DEFEAT = Reason(
     "defeat",

@@ -46,6 +46,8 @@ CONCERNS = [
     Concern("sends heartbeats much more often", "Heartbeat", "HeartbeatHeard"),
     Concern("receives no heartbeat", "times? out", "FireTimer"),
     Concern("timer expire early", "times? out|tries again", "Campaign"),
+    Concern("describes the candidate's log", "vote requests"),
+    Concern("leads only once its term", "own vote", "VoteCounted"),
     Concern("cannot be a candidate", "does not start", "ElectionNotStarted"),
     Concern("Only followers and candidates wait", "no election timer", "Campaign"),
     Concern("Timeouts are normally random", "election timers? .*(set|changed)", "SetTimer"),
