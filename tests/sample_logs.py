@@ -43,6 +43,14 @@ def stage_after(*commands: str) -> Stage:
     return Stage(session)
 
 
+def stage_right_after(*commands: str) -> Stage:
+    """Like `stage_after`, but time passes only where a command says so."""
+    session = Session(new_cluster())
+    for command in commands:
+        session.act(command)
+    return Stage(session)
+
+
 def puts(member: str, count: int, key: str = "x") -> list[str]:
     return [f"put {member} {key}={number}" for number in range(count)]
 

@@ -84,7 +84,7 @@ def test_a_write_that_overtakes_another_is_not_mistaken_for_it():
             if need and need.wordings[0].startswith("for busy"):
                 assert client.request not in logged
                 queued.add(client.request)
-            elif need and need.wordings[0] == "for a majority":
+            elif need and need.wordings[0] in ("for a majority", "for acks"):
                 assert client.request in logged
     assert "put x=1" in queued
     assert [tile.text for tile in frame.members[0].log] == ["no-op", "x=2", "x=1"]

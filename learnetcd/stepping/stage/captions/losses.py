@@ -10,11 +10,16 @@ from learnetcd.stepping.stage.model import Beat
 from learnetcd.stepping.stage.model.sentence import Sentence
 
 
-def describe_forgotten_commits(indexes: range) -> str:
-    """The caption of a restart, after the member's name."""
+def describe_forgotten_commits(indexes: range, committed: int = 0) -> str:
+    """The caption of a restart, after the member's name. The cluster has `committed` so far."""
+    has_missed = committed > indexes[-1]
+    if has_missed:
+        indexes = range(indexes[0], committed + 1)
     entries = describe_entries(indexes[0], indexes[-1]).capitalize()
     if len(indexes) == 2:
         entries = f"Entries {indexes[0]} and {indexes[1]}"
+    if has_missed:
+        return f" restarts. {entries} are committed, but it has yet to learn that."
     verb = "is" if len(indexes) == 1 else "are"
     return f" restarts. {entries} {verb} still committed, but it must relearn that."
 

@@ -38,7 +38,8 @@ def with_forgotten_commits(text: BeatText, part: BeatPart) -> BeatText:
     if has_other_news or not forgotten or not GroundTruth(world).is_intact:
         return text
     name = CaptionSubject(member).name
-    return text._replace(caption=Sentence(name, describe_forgotten_commits(forgotten)))
+    words = describe_forgotten_commits(forgotten, GroundTruth(world).commit_index)
+    return text._replace(caption=Sentence(name, words))
 
 
 def with_applies(text: BeatText, span: Span) -> BeatText:

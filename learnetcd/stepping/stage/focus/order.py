@@ -10,6 +10,7 @@ from learnetcd.stepping.stage.focus.relevance import (
     with_mentioned_client,
     with_named_client,
     with_relevant_client,
+    with_relevant_keys,
     with_relevant_meters,
     without_clutter,
 )
@@ -28,11 +29,12 @@ RULES: tuple[Rule, ...] = (
     with_relevant_meters,
     with_relevant_client,
     with_client_at_stake,
+    with_relevant_keys,
     without_clutter,
     lambda beat, _: with_entry_names(beat),
 )
 
-TINY_RULES = (with_subject_entry, with_relevant_meters, with_relevant_client)
+TINY_RULES = (with_subject_entry, with_relevant_meters, with_relevant_client, with_relevant_keys)
 """The tiny edition's captions point at nothing. It names entries once it has its occurrences."""
 
 

@@ -29,47 +29,69 @@ COUNTED_MESSAGES = {
 
 def with_relevant_meters(beat: Beat, focus: Focus) -> Beat:
     """Keep the meters that concern a caption, the most relevant first."""
-    subjects = focus.subjects
-    messages = focus.messages
-    named = {member.id for member in beat.after.members if f"member-{member.id}" in subjects}
-    named.update(beat.focus)
-    earlier_wins = [one for one in beat.before.meters if one.kind == "votes" and one.reached]
-    kinds = {message.kind for message in messages}
-    is_election = any(subject.startswith("meter-votes") for subject in subjects)
-    is_election |= bool(kinds) and kinds.issubset(COUNTED_MESSAGES["votes"])
-    new_votes = _votes(beat.after, beat.focus) - _votes(beat.before, beat.focus)
+    return map_frames(beat, _MeterChoice(beat, focus).select)
 
-    def is_relevant(meter: Meter, frame: Frame) -> bool:
-        if meter.id in subjects or meter.kind == "read" or _has_rival(meter, frame):
-            return True
-        if meter.is_split:
-            return True
-        if meter in earlier_wins or (frame.follows_requests and _is_hopeless(meter, frame)):
-            return False
-        if meter.kind == "commit" and focus.entries:
-            return _has_any(meter.owner, focus.entries, beat.after)
-        if meter.kind == "commit" and (is_election or beat.kind == "request"):
-            return False
-        if meter.kind == "votes" and (meter.owner, meter.term) in new_votes:
-            return True
-        return meter.owner in named or _has_traffic(meter, messages)
 
-    def rank(meter: Meter) -> tuple[bool, bool, bool, int]:
-        is_focus = meter.owner in beat.focus
-        return meter.id in subjects, is_focus, _has_traffic(meter, messages), meter.term
+class _MeterChoice:
+    """What a caption is about, and the rules that follow from that for each meter."""
 
-    def select(frame: Frame) -> Frame:
-        is_overview = beat.first > beat.last or (beat.kind == "violation" and not is_election)
-        meters = (meter for meter in frame.meters if is_overview or is_relevant(meter, frame))
-        ranked = sorted(meters, key=rank, reverse=True)
-        # Of several requests, count only one.
-        if frame.follows_requests and ranked and not is_overview:
-            kinds = [meter.kind for meter in ranked]
-            kind = "read" if "read" in kinds and beat.kind == "response" else kinds[0]
-            ranked = [meter for meter in ranked if meter.kind == kind]
+    def __init__(self, beat: Beat, focus: Focus) -> None:
+        self._beat = beat
+        self._focus = focus
+        kinds = {message.kind for message in focus.messages}
+        has_only_votes = bool(kinds) and kinds.issubset(COUNTED_MESSAGES["votes"])
+        names_votes = any(subject.startswith("meter-votes") for subject in focus.subjects)
+        self._is_election = names_votes or has_only_votes
+        is_violation = beat.kind == "violation" and not self._is_election
+        self._is_overview = beat.first > beat.last or is_violation
+        self._new_votes = _votes(beat.after, beat.focus) - _votes(beat.before, beat.focus)
+
+    def select(self, frame: Frame) -> Frame:
+        """The frame with only the relevant meters, in order."""
+        ranked = sorted(frame.meters, key=self._rank, reverse=True)
+        if not self._is_overview:
+            ranked = [meter for meter in ranked if self._is_relevant(meter, frame)]
+            if frame.follows_requests and ranked:
+                ranked = self._of_one_request(ranked)
         return replace(frame, meters=tuple(ranked))
 
-    return map_frames(beat, select)
+    def _rank(self, meter: Meter) -> tuple[bool, bool, bool, int]:
+        is_named = meter.id in self._focus.subjects
+        is_focus = meter.owner in self._beat.focus
+        return is_named, is_focus, _has_traffic(meter, self._focus.messages), meter.term
+
+    def _of_one_request(self, ranked: list[Meter]) -> list[Meter]:
+        kinds = [meter.kind for meter in ranked]
+        kind = "read" if "read" in kinds and self._beat.kind == "response" else kinds[0]
+        return [meter for meter in ranked if meter.kind == kind]
+
+    def _is_relevant(self, meter: Meter, frame: Frame) -> bool:
+        if self._always_matters(meter, frame):
+            return True
+        if self._is_over(meter, frame):
+            return False
+        if meter.kind == "commit":
+            return self._counts_subject(meter)
+        return (meter.owner, meter.term) in self._new_votes or self._takes_part(meter)
+
+    def _always_matters(self, meter: Meter, frame: Frame) -> bool:
+        is_named = meter.id in self._focus.subjects
+        return is_named or meter.kind == "read" or meter.is_split or _has_rival(meter, frame)
+
+    def _is_over(self, meter: Meter, frame: Frame) -> bool:
+        was_won = meter.kind == "votes" and meter.reached and meter in self._beat.before.meters
+        return was_won or (frame.follows_requests and _is_hopeless(meter, frame))
+
+    def _counts_subject(self, meter: Meter) -> bool:
+        if self._focus.entries:
+            return _has_any(meter.owner, self._focus.entries, self._beat.after)
+        is_elsewhere = self._is_election or self._beat.kind == "request"
+        return not is_elsewhere and self._takes_part(meter)
+
+    def _takes_part(self, meter: Meter) -> bool:
+        is_named = f"member-{meter.owner}" in self._focus.subjects
+        is_focus = meter.owner in self._beat.focus
+        return is_named or is_focus or _has_traffic(meter, self._focus.messages)
 
 
 def _votes(frame: Frame, voters: Collection[int]) -> set[tuple[int, int]]:
@@ -235,6 +257,20 @@ def _texts(entries: Collection[Tile]) -> set[Label]:
 def _entry_text(client: Client) -> str:
     """The text of a request's entry: `x=1` for `put x=1`."""
     return message_label(client.request)
+
+
+def with_relevant_keys(beat: Beat, focus: Focus) -> Beat:
+    """In the stores, put the key of the caption's entry or request first."""
+    client = beat.after.client
+    texts = [client.request] if client else [tile.text for tile in focus.entries]
+    keys = {Label(text).key for text in texts}
+
+    def select(frame: Frame) -> Frame:
+        stores = frame.stores and frame.stores.about(keys)
+        return frame if stores is frame.stores else replace(frame, stores=stores)
+
+    stores = beat.after.stores
+    return map_frames(beat, select) if stores and len(stores.keys) > 1 else beat
 
 
 def without_clutter(beat: Beat, focus: Focus) -> Beat:

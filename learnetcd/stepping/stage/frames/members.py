@@ -49,7 +49,7 @@ def build_member(
         up=view.alive,
         paused=view.paused,
         voted_for=view.vote,
-        log=tuple(_build_tile(entry, view.commit_index) for entry in entries),
+        log=tuple(_build_tile(entry, view) for entry in entries),
         last_index=view.last_index,
         commit_index=view.commit_index,
         snapshot_index=view.snapshot_index,
@@ -85,10 +85,11 @@ def with_timer(member: Member, view: MemberView) -> Member:
     return replace(member, timer=remaining, timer_ms=timer.fires_in_ms, timeout_ms=timer.full_ms)
 
 
-def _build_tile(entry: EntryView, commit_index: int) -> Tile:
+def _build_tile(entry: EntryView, view: MemberView) -> Tile:
     state = ENTRY_STATES[entry.mark]
-    if entry.index <= commit_index:  # a member that is down may have saved its commit index
-        state = "committed"
+    if entry.index <= view.commit_index:  # a member that is down may have saved its commit index
+        # The others' copies can commit an entry that a crash would still erase from this log.
+        state = "committed" if entry.index <= view.durable_index else "memory"
     return Tile(
         index=entry.index,
         term=entry.term,

@@ -61,7 +61,7 @@ def _empty_slot(voter: Member, meter: Meter, frame: Frame) -> Slot:
 
 def _progress(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:
     """The words for a voter that is about to be counted."""
-    if not meter.owner:
+    if not meter.owner or (meter.kind == "votes" and meter.reached):
         return ()
     reasons = {pending.member: pending.reason for pending in badges.pending_in(frame, meter)}
     if reasons.get(voter.id) == "coming":
@@ -70,7 +70,7 @@ def _progress(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:
     copy = voter.tile_at(meter.index) if _holds_entry(voter, meter, frame) else None
     is_saving = copy is not None and copy.state == "memory" and voter.up and not voter.paused
     if is_saving or reasons.get(voter.id) == "saving":
-        return "still saving", "saving"
+        return ("saving",)
     return ()
 
 

@@ -6,13 +6,16 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from learnetcd.etcd.member import namespace
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.store_v2.store import Store
 from learnetcd.etcd.store_v2.tree import find, walk_nodes
 from learnetcd.etcd.store_v3.mvcc import Mvcc
+from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
+from learnetcd.stepping.labels import Label
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage.model import Frame
+from learnetcd.stepping.stage.model import Client, Frame
 from learnetcd.stepping.stage.model.stores import MAX_KEYS, Contents, Stores, compare_stores
 
 RECENT_REVISIONS = 32
@@ -31,13 +34,16 @@ def stores_in(frame: Frame, world: World, furthest: Member | None) -> Stores | N
     revisions = _recent_keys([newest, *running.values()])
     if not revisions and not frame.clients:
         return None
+    requests = frame.clients[-1:]
+    revisions = dict.fromkeys(_v3_keys(requests, world), 0) | revisions
     members: dict[int, Contents | None] = {}
     for member in frame.members:
         if member.id in running:
             members[member.id] = _contents(running[member.id], revisions)
         elif member.status == "crashed":
             members[member.id] = None
-    return compare_stores(members, _contents(newest, revisions), revisions)
+    subjects = [Label(client.request).key for client in requests]
+    return compare_stores(members, _contents(newest, revisions), revisions, subjects)
 
 
 def changed_stores(before: World, after: World) -> Iterator[int]:
@@ -56,6 +62,14 @@ def _is_readable(member: Member) -> bool:
     v2: object = member.store
     v3: object = member.v3.store
     return isinstance(v2, Store) and len(v2) <= MAX_V2_NODES and isinstance(v3, Mvcc)
+
+
+def _v3_keys(clients: Iterable[Client], world: World) -> Iterator[bytes]:
+    """The keys that some requests read, which may not have changed for a long time."""
+    for client in clients:
+        match world.clients[client.id].request:
+            case V3Request(RangeRequest(key=key)):
+                yield key
 
 
 def _recent_keys(members: Iterable[Member]) -> dict[bytes, int]:

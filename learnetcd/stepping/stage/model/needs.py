@@ -50,6 +50,10 @@ MAJORITY = Need(
     ("for a majority", "for majority", "majority"),
     "{peer} commits its entry once it knows that a majority has it on disk.",
 )
+ACKS = Need(
+    ("for acks", "acks"),
+    "A majority has its entry on disk, but {peer} commits it only once it has been told so.",
+)
 OUTDATED_LEADER = Need(
     ("on outdated {peer}", "on {peer}"),
     "{peer} has appended it, but a later term has another leader, which may not have it.",

@@ -4,14 +4,15 @@
     S2  x=1  no y  behind
     S3  memory erased
 
-A view has room for only a few keys. It takes them from the front of `Stores.keys`, where those
-that differ come first and the latest writes next, and draws them in the order of their names.
+A view has room for only a few keys. It takes them from the front of `Stores.keys`, and draws them
+in the order of their names. The key that a step is about comes first, then those that differ, and
+then the latest writes.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Literal, NamedTuple
 
 from learnetcd.stepping.labels import Label, key_label, pair_label, width_in_cells
@@ -51,6 +52,14 @@ class StoreRow:
         notes = () if self.cells else ("empty",)
         return notes if self.state == "current" else (*notes, self.state)
 
+    def in_order(self, positions: Sequence[int]) -> StoreRow:
+        """The same row, with its keys in another order."""
+        if not self.cells:
+            return self
+        cells = tuple(self.cells[position] for position in positions)
+        stale = tuple(self.stale[position] for position in positions)
+        return replace(self, cells=cells, stale=stale)
+
 
 @dataclass(frozen=True, slots=True)
 class Stores:
@@ -71,6 +80,20 @@ class Stores:
         """What the members have for one of the keys."""
         return [row.cells[position] for row in self.rows if row.cells]
 
+    def about(self, subjects: Collection[str]) -> Stores:
+        """The same stores, with some keys in front of those that differ."""
+        filled = [row for row in self.rows if row.cells]
+
+        def rank(position: int) -> tuple[bool, bool]:
+            is_agreed = not any(row.stale[position] for row in filled)
+            return not _is_among(self.keys[position], subjects), is_agreed
+
+        order = sorted(range(len(self.keys)), key=rank)
+        if order == sorted(order):
+            return self
+        keys = tuple(self.keys[position] for position in order)
+        return replace(self, keys=keys, rows=tuple(row.in_order(order) for row in self.rows))
+
     def fit(self, room: int) -> dict[int, int]:
         """The width of each key that fits into some cells, by its position. Spaces part them."""
         widths: dict[int, int] = {}
@@ -84,17 +107,21 @@ class Stores:
 
 
 def compare_stores(
-    members: Mapping[int, Contents | None], newest: Contents, revisions: Mapping[bytes, int]
+    members: Mapping[int, Contents | None],
+    newest: Contents,
+    revisions: Mapping[bytes, int],
+    subjects: Collection[str] = (),
 ) -> Stores:
     """Compare the stores with the `newest` that any member has had. A crashed member has None.
 
-    `revisions` orders the keys by their latest change.
+    `revisions` orders the keys by their latest change, and `subjects` come before all others.
     """
     filled = [one for one in members.values() if one and one.size]
 
-    def rank(key: bytes) -> tuple[bool, int, bytes]:
+    def rank(key: bytes) -> tuple[bool, bool, int, bytes]:
         is_agreed = all(one.values.get(key) == newest.values.get(key) for one in filled)
-        return is_agreed, -revisions.get(key, 0), key
+        is_subject = bool(subjects) and _is_among(key_label(key), subjects)
+        return not is_subject, is_agreed, -revisions.get(key, 0), key
 
     keys: list[bytes] = []
     key_count = 0
@@ -104,6 +131,11 @@ def compare_stores(
         key_count = newest.size + len(deleted)
     rows = tuple(_build_row(member, own, newest, keys) for member, own in members.items())
     return Stores(tuple(map(key_label, keys)), rows, key_count)
+
+
+def _is_among(key: str, subjects: Collection[str]) -> bool:
+    """A v2 request may name a key with its leading slash."""
+    return key in subjects or f"/{key}" in subjects
 
 
 def _build_row(

@@ -91,7 +91,7 @@ def _build_cell(member: Member, index: int, progress: Progress | None) -> LogCel
         tile.term,
         text="" if only_repeats_term else Label(tile.text).abbreviated,
         state="memory" if tile.state == "memory" else "disk",
-        is_underlined=tile.state == "committed",
+        is_underlined=tile.state == "committed" or index <= member.commit_index,
         marks=marks,
     )
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from learnetcd.etcd.raft.quorum import majority
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.build_views.request_outcomes import (
     SEARCH_LIMIT,
@@ -22,6 +23,7 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.clients import request_kind
+from learnetcd.stepping.stage.frames.meters import voters_in
 from learnetcd.stepping.stage.model import Frame, needs
 from learnetcd.stepping.stage.model.needs import Need
 from learnetcd.stepping.stage.reasons.reason import join_sentences
@@ -134,11 +136,21 @@ class _Request:
             return self._fill(needs.APPLY if is_known else needs.UNKNOWN_COMMIT)
         for member in world_queries.running_members(self._world):
             if (member.raft.role.name, member.raft.term) == ("leader", entry.term):
-                is_outdated = self._is_outdated(member.id)
-                return self._fill(
-                    needs.OUTDATED_LEADER if is_outdated else needs.MAJORITY, member.id
-                )
+                return self._fill(self._need_of_commit(member.id, logged), member.id)
         return self._fill(needs.COMMIT if self._truth.leader else needs.LEADER)
+
+    def _need_of_commit(self, leader: int, logged: RequestEntry) -> Need:
+        if self._is_outdated(leader):
+            return needs.OUTDATED_LEADER
+        index = logged.entry.index
+        holders = {
+            member
+            for member, log in self._truth.logs.items()
+            if log.term_at(index) == logged.entry.term and index <= log.durable_index
+        }
+        groups = voters_in(self._world, leader).values()
+        is_stored = all(len(holders & {*voters}) >= majority(len(voters)) for voters in groups)
+        return needs.ACKS if is_stored else needs.MAJORITY
 
     def _need_of_leader(self) -> Need:
         leader = self._truth.leader

@@ -60,7 +60,7 @@ def check_need(client, need, world):
         assert not GroundTruth(world).leader
     rafts = [world.member(one).raft for one in world.alive_ids]
     terms = {f"S{raft.id}": raft.term for raft in rafts if raft.role.name == "leader"}
-    if words == "for a majority":
+    if words in ("for a majority", "for acks"):
         assert terms
     if words.startswith("on outdated"):
         assert terms[words.split()[-1]] < max(terms.values())
