@@ -97,7 +97,7 @@ def test_only_the_captions_evidence_is_filled():
 def test_rows_fade_with_their_age():
     spans = [span for line in lines_of(played(4, "put S2 x=1"), (80, 30)) for span in line.spans]
     styles = {span.text.strip(): span.style for span in spans}
-    assert [styles["times out: term 1"], styles["★ elected"]] == ["faint", "past"]
+    assert [styles["times out: term 1"], styles["★ elected"]] == ["faint", "past-leader"]
 
 
 def test_a_card_keeps_its_colors_whatever_the_caption_is_about():
@@ -132,7 +132,8 @@ def test_an_overwritten_entry_is_named_in_the_diagram_and_beside_its_log():
     text = "\n".join(rows_of(stage))
     assert "discards x=9" in text
     assert "entry 2 was x=9" in text
-    assert [text for text in filled(lines_of(stage)) if " " in text] == ["discards x=9"]
+    diagram = lines_of(stage)[CARD_ROWS:]
+    assert [text for text in filled(diagram) if " " in text] == ["discards x=9"]
 
 
 def lane_names(run):
@@ -204,10 +205,11 @@ def test_a_one_way_cut_has_a_row_and_stays_in_the_title():
 
 
 def test_the_meter_shows_the_responses_that_are_on_their_way():
-    meter = rows_of(played(2))[-1]
-    assert "S2 counts votes in term 1   S2   S1 S3 (on the way)" in meter
-    assert "1 of 3: needs 1 more" in meter
-    assert "on the way" not in rows_of(played(2, "cut 2|13"))[-1]
+    text = "\n".join(rows_of(played(2)))
+    assert "S2 counts votes in term 1" in text
+    assert text.count("vote on the way") == 2
+    assert "1 of 3: needs 1 more" in text
+    assert "on the way" not in "\n".join(rows_of(played(2, "cut 2|13")))
 
 
 @pytest.mark.parametrize("members", range(1, 8))

@@ -77,8 +77,7 @@ def test_play_names_the_vote_that_was_not_needed():
     states = list(states_of_play(new_app(animates=True).player, 16))
     elected = [state for state in states if "has 2 of 3 votes" in words(state)]
     assert elected
-    assert all("S2   S1   S3 (not needed)   2 of 3" in picture(state) for state in elected)
-    assert "not needed" not in picture(replace(elected[0], is_playing=False))
+    assert all("S2   S1 ┃ S3 (not needed)   2 of 3" in picture(state) for state in elected)
 
 
 def test_the_copies_stay_for_as_long_as_the_caption_of_the_commit():
@@ -100,11 +99,11 @@ def test_the_diagram_and_the_tally_keep_step_with_the_messages():
     for state in states_of_play(new_app(animates=True).player, 16):
         drawn = picture(state)
         if state.view.beat.kind == "elected" and state.is_in_flight:
-            assert "┃" not in drawn  # a leader's lifeline
+            assert "┃" not in drawn.partition("counts votes")[0]  # a leader's lifeline
             assert "not yet delivered" not in drawn
             seen.add("votes")
         if "save the no-op" in words(state) and not state.is_in_flight:
-            assert "S1 S3 (acks on the way)" in drawn
+            assert "S1 S3: ack on the way" in drawn
             assert "not yet delivered" in drawn
             seen.add("acknowledgments")
     assert seen == {"votes", "acknowledgments"}

@@ -1,5 +1,7 @@
 """The tiny edition's screen: its outline, its tour, and the way there."""
 
+import re
+
 import pytest
 from textual.events import Resize
 from textual.widget import Widget
@@ -155,7 +157,7 @@ def test_without_a_diagram_a_commit_shows_the_acknowledgment_that_caused_it():
     keys = "→15 3K →5 1K →2 C 2|13 enter →5 3U →9 H →4 3P name=bob enter →7"
     screen = screen_of(43, keys, SMALL)
     assert "S2's acknowledgment makes a majority" in screen
-    assert "S3 gets ack no-op from S2" in screen
+    assert re.search("S3 ★ .* ack no-op from S2", screen)
 
 
 def test_several_entries_that_end_in_a_read_are_named_by_its_index():

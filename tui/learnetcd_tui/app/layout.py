@@ -42,8 +42,10 @@ LARGE_HEIGHT = 45
 
 ROWS_AROUND_MIDDLE = 5
 """The usual rows of the title, the caption and the footer. A tall screen's caption has one more."""
-MIN_TEXT_ROWS = 11
+MIN_TEXT_ROWS = 10
 """The picture's panels leave at least this much to a text below them."""
+MIN_BORDERED_ROWS = 15
+"""Below the picture, Code gives up its border if it has fewer rows."""
 
 CODE_BELOW_HEIGHT = 36
 """From this height on, the code of a request's box is below the picture without a key."""
@@ -144,7 +146,9 @@ class Layout:
     @property
     def is_pane_compact(self) -> bool:
         """Whether the pane goes without its border."""
-        return self.is_panel or (self._is_code_below and not self.is_tall)
+        is_low = self._middle_rows - self._rows_above_text < MIN_BORDERED_ROWS
+        is_cramped = not self.is_tall or (is_low and not self.state.shows_boxes)
+        return self.is_panel or (self._is_code_below and is_cramped)
 
     @property
     def _is_code_below(self) -> bool:
@@ -186,8 +190,9 @@ class Layout:
             return REQUEST_ROWS
         half = self._middle_rows // 2
         width = self.width - self.pane_width - self.page_width
-        wanted = rows_for_panels(len(state.view.beat.after.members), width) + 1
-        return max(half, wanted) if self._middle_rows - wanted >= MIN_TEXT_ROWS else half
+        least = rows_for_panels(len(state.view.beat.after.members), width)
+        most = self._middle_rows - MIN_TEXT_ROWS
+        return max(half, min(least + 1, most)) if least <= most else half
 
     @cached_property
     def picture_rows(self) -> int | None:

@@ -124,12 +124,13 @@ def draw_timer_panel(state: StageState, width: int, height: int) -> list[Line]:
     meters, _ = shown_tally(state)
     is_counting = any(meter.owner for meter in meters) and not state.is_racing
     is_quiet = not racers or is_counting or bool(state.row_caption)
-    note = "time left of a random timeout"
+    note = "time left until each times out"
     if not racers:
         has_leader = any(member.status == "leader" for member in state.frame.members)
         note = "heartbeats reset them" if has_leader else ""
     lines = draw_timers(state, width - PADDED_BORDER_COLUMNS, height - BORDER_ROWS, is_quiet)
-    title = Line("Election timers", "dim" if is_quiet else "strong")
+    is_subject = not is_quiet or state.view.beat.kind == "heartbeat"
+    title = Line("Election timers", "strong" if is_subject else "dim")
     return draw_frame(title, lines, Line(note, "dim"), width)
 
 
@@ -149,8 +150,11 @@ def draw_quorum_panel(state: StageState, width: int, height: int) -> list[Line]:
         if height > SPACIOUS_ROWS:  # the border would be far from the boxes
             lines[-2] = Line().pad_to((size[0] - result.width) // 2).append(result)
             result = Line()
-    else:
+    elif meters:
         lines = draw_rivals(meters, frame, *size)
+    else:
+        lines = [Line()] * size[1]
+        result = Line("no count in this step", "dim")
     title = Line(_title_of(meters), "dim" if is_quiet else "strong")
     return draw_frame(title, lines, result, width)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import assert_never
 
+from learnetcd.views.pages import editions
 from learnetcd.views.pages.page import (
     Block,
     Bytes,
@@ -31,6 +32,9 @@ from learnetcd_tui.canvas import (
 )
 from learnetcd_tui.tabs.code import draw_code
 from learnetcd_tui.tabs.dump import hex_dump
+
+MIN_WHOLE_ROWS = 10
+"""With less room, a function is never tried whole."""
 
 
 @dataclass(slots=True)
@@ -85,6 +89,16 @@ def lay_out(page: Page, width: int) -> PageLayout:
     if page.starts_over and layout.anchor is None:
         layout.anchor = 0
     return layout
+
+
+def lay_out_most(page: Page, width: int, rows: int) -> PageLayout:
+    """Show a whole function if it fits, if need be without its comments, and else its excerpt."""
+    if rows >= MIN_WHOLE_ROWS and any(isinstance(block, Code) for block in page.blocks):
+        whole = editions.unabridged(page)
+        for form in (whole, editions.without_comments(whole)):
+            if len((layout := lay_out(form, width)).lines) <= rows:
+                return layout
+    return lay_out(page, width)
 
 
 def target_of(line: Line) -> Target | None:

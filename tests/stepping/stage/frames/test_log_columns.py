@@ -116,7 +116,7 @@ def test_what_a_lagging_member_lacks_folds_after_its_first_entry():
         "elect S1", *puts("S1", 3), "crash S3", *puts("S1", 9, "color")
     )
     assert header == "Logs 1–4 5 6–9 10 11 12 13"
-    assert lagging == "S3 … ✓"
+    assert lagging.replace("╌", "").split() == ["S3", "…", "✓", *["missing"] * 5]
 
 
 def test_a_long_conflict_has_text_at_its_start_and_then_terms():
@@ -178,4 +178,4 @@ def test_a_snapshot_is_one_tile_and_stands_out_when_it_is_installed():
     lines = draw_logs(Player(stage).state(), 80)[1:-1]
     assert [line.text.count("[") for line in lines] == [1, 1, 1]
     assert "snapshot-3" in stage.view().beat.subjects
-    assert any("subject" in span.style for span in lines[2].spans if "[snap" in span.text)
+    assert any(span.style == "entry-fill" for span in lines[2].spans if "[snap" in span.text)

@@ -1,0 +1,166 @@
+"""The panels of the timers, the quorum and the logs: what they say, and that they stay put."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.frames.quorum import slots_of, standing_meters
+from learnetcd.views.pages import Subject, catalog, editions
+from learnetcd.views.pages.page import Code
+from learnetcd_tui.drawing import to_text
+from learnetcd_tui.guide import Guide, GuidePage
+from learnetcd_tui.stage.picture import draw_picture
+from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.timers import unled_members
+from learnetcd_tui.theme import to_ascii
+from tests.sample_logs import stage_right_after
+from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
+from tests.tui.terminal_user import screen_after, use
+
+LAPTOP = (120, 36)
+MAXIMIZED = (180, 50)
+
+
+def picture(stage, width=120, height=29, **changes):
+    state = replace(Player(stage, animates=False).state(), **changes)
+    return "\n".join(line.text for line in draw_picture(state, width, height, height))
+
+
+def remarks(stage):
+    frame = stage.view().beat.after
+    (meter,) = frame.tally or standing_meters(frame)
+    return {slot.name: slot.remarks[0] for slot in slots_of(meter, frame) if slot.remarks}
+
+
+@pytest.mark.parametrize(
+    ("size", "keys"), [(LAPTOP, ()), (LAPTOP, ("?", "?")), (MAXIMIZED, ()), (SMALL, ("?", "?"))]
+)
+def test_no_panel_moves_between_steps(size, keys):
+    async def scenario(user):
+        await user.type(*ELECTION, *keys)
+        places = set()
+        for step in (["P", "enter"], *[["right"]] * 3, ["K"], *[["right"]] * 3):
+            await user.type(*step)
+            rows = enumerate(user.screen.splitlines())
+            titles = r"╭ Logs|╭ Election timers|majority ┛|\? Why|─ Code"
+            places.add(tuple(y for y, row in rows for _ in re.findall(titles, row)))
+        return places
+
+    (places,) = use(new_app(), scenario, size)
+    assert len(places) >= (1 if size == SMALL else 3)
+
+
+@pytest.mark.plain(reason="compiled code cannot be traced")
+def test_a_large_window_has_why_and_the_whole_function_without_a_key():
+    screen = screen_after(new_app(), "right", "right", size=MAXIMIZED)
+    assert "votes at most once per term" in screen
+    assert "def handle_vote_request" in screen
+    assert "RequestVoteReply(granted)" in screen
+
+
+def test_the_timers_are_listed_in_place_of_the_remark_that_no_code_runs():
+    screen = screen_after(new_app(), size=MAXIMIZED)
+    assert "def tick" in screen
+    assert "No member runs any code" not in screen
+
+
+def test_a_lesson_gets_no_shortest_timer_and_no_second_page():
+    guide = Guide([GuidePage("One", "Who times out first?")])
+    screen = screen_after(scene_app("first-leader", guide=guide), "?", size=(240, 60))
+    assert "Election timers" in screen
+    assert "shortest" not in screen
+    assert "def " not in screen
+    assert "shortest" in screen_after(scene_app("first-leader"), size=(240, 60))
+
+
+def test_a_lesson_gets_no_count_that_its_caption_is_not_about():
+    stage = stage_right_after("elect S1", "settle", "crash S2", "crash S1")
+    assert "A leader needs 2 of 3 votes" in picture(stage)
+    assert not re.search("needs|majority", picture(stage, hides_future=True))
+
+
+@pytest.mark.plain(reason="compiled code cannot be traced")
+def test_a_folded_method_stays_folded_where_there_is_room_for_all_of_it():
+    stage = stage_right_after("time out S1")
+    page = catalog.build("code", Subject(stage, stage.next()))
+    whole = editions.unabridged(editions.fold(page, "Write it first."))
+    assert [len(block.code.lines) for block in whole.blocks if isinstance(block, Code)] == [1]
+
+
+@pytest.mark.parametrize(
+    ("commands", "expected"),
+    [
+        (["crash S3", "put S1 x=1"], {"S2": "no copy yet", "S3": "down"}),
+        (["cut 12|3", "pause S2", "put S1 x=1"], {"S2": "paused", "S3": "cut off"}),
+        (["cut 2>1 3>1", "put S1 x=1"], {"S2": "replies cut off", "S3": "replies cut off"}),
+    ],
+)
+def test_an_empty_box_names_its_member_and_says_why(commands, expected):
+    stage = stage_right_after("elect S1", "settle", *commands)
+    assert remarks(stage) == expected
+    for width, height in ((120, 29), (80, 19)):
+        text = picture(stage, width, height)
+        assert "majority" in text
+        assert all(remark.split()[-2:][0] in text for remark in expected.values()), text
+
+
+def test_a_count_takes_its_quorum_from_the_frame():
+    frame = replace(stage_right_after("elect S1", "settle", "crash S1").view().beat.after, quorum=1)
+    assert [meter.text for meter in standing_meters(frame)] == ["A leader needs 1 of 3 votes"]
+
+
+def test_a_repair_shows_the_missing_entries_and_no_old_count():
+    writes = ("put S1 x=1", "settle", "put S1 x=2", "settle")
+    stage = stage_right_after("elect S1", "settle", "crash S3", *writes, "restart S3")
+    assert stage.view().beat.caption.startswith("S3 restarts. Entries 1 to 3 are committed")
+    while "lacks" not in stage.next().beat.caption:
+        pass
+    text = picture(stage)
+    assert re.search(r"S3 .*no-op ✓.* missing .* missing ", text)
+    assert "counts copies" not in text
+
+
+def test_a_one_way_cut_leaves_only_the_deaf_follower_unled():
+    frame = stage_right_after("elect S1", "settle", "cut 1>2 3>1").view().beat.after
+    assert [member.name for member in unled_members(frame)] == ["S2"]
+
+
+def test_timers_are_thin_while_a_leader_resets_them():
+    assert "█" not in picture(stage_right_after("elect S1", "settle"), hides_future=True)
+    assert "█" in picture(stage_right_after("elect S1", "settle", "crash S1"), hides_future=True)
+
+
+def test_an_entry_reads_the_same_in_cluster_and_logs():
+    async def scenario(user):
+        await user.type(*ELECTION, "P", "enter", *["right"] * 4)
+        cluster = user.screen
+        await user.type("tab", "tab")
+        return cluster, user.screen
+
+    for screen in use(new_app(), scenario, LAPTOP):
+        assert screen.count("x=1 ✓") == 3
+        assert "t1: term 1  ■ on disk  ■ committed ✓" in screen
+
+
+def test_messages_above_the_code_leave_the_stores_alone():
+    screen = screen_after(
+        new_app(), *ELECTION, "P", "enter", "right", "right", "?", "?", size=SMALL
+    )
+    assert screen.count("│ store: empty") == 3
+    assert "ack x=1 from S1" in screen
+
+
+@pytest.mark.parametrize("name", ["split", "joint-elect", "fig8", "cut-leader"])
+def test_every_beat_fills_its_room_exactly(name):
+    stage = Stage.open(name)
+    for number in range(len(stage.view().stops)):
+        stage.seek(number)
+        state = Player(stage, animates=False).state()
+        for width, height in ((120, 20), (100, 43)):
+            lines = draw_picture(state, width, height, height)
+            assert len(lines) <= height
+            assert max(line.width for line in lines) <= width
+            assert all(to_ascii(line.text).isascii() for line in lines)
+            assert to_text(lines, light=True).plain.count("\n") == len(lines) - 1
