@@ -1,7 +1,7 @@
 """What chapter 24's maps share: a member's outline, the places of its parts, and a write's path.
 
-They enlarge the Inside picture. The parts are in the same places, and the steps have the names
-and the colors of its boxes.
+They have the parts of the Inside picture, stacked to leave room for what is within each. The steps
+have the names and the colors of its boxes.
 """
 
 from __future__ import annotations

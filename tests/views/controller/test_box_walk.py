@@ -28,7 +28,7 @@ WRITE = [
 
 
 def walking(action="put", text="x=1", *, member=2, before=(), size=3, **knobs):
-    """A user who has just sent a request to the default cluster, led by S2, and opened Inside."""
+    """A user who has just sent a request to the default cluster, led by S2, and follows it."""
     controller = Controller(Session(new_cluster(default_setup(size).with_knobs(**knobs))))
     controller.boxes.is_enabled = True
     for command in ("elect S2", "settle", *before):
@@ -36,6 +36,7 @@ def walking(action="put", text="x=1", *, member=2, before=(), size=3, **knobs):
     controller.member = member
     controller.do(action, text)
     key_defaults.show_picture(controller, "member")
+    press_next(controller)
     return controller
 
 
@@ -73,7 +74,7 @@ def test_each_press_adds_one_box_with_its_data_its_part_and_its_function():
         ("entry 2: x=1", "Raft", "propose"),
         ("entry 2 is on disk", "WAL", "write_and_sync"),
         ("in flight", "WAL", "write_and_sync"),
-        ("copies: 1 counted, 2 needed", "WAL", "write_and_sync"),
+        ("1 copy, needs 2", "WAL", "write_and_sync"),
         ("2 of 3 copies", "Raft", "advance_commit"),
         ("store: x=1", "store", "put"),
         ("snapshot: due now", "HTTP server", "handle_key"),
@@ -128,32 +129,100 @@ def after_a_write(*commands):
     return controller, present
 
 
+def roles(controller):
+    return {row.member: row.role for row in controller.boxes.view().beat.board.rows if row.member}
+
+
 def test_a_finished_write_is_replayed_once_from_its_first_box():
-    controller, _ = after_a_write()
+    controller, present = after_a_write("run 50 ms")
+    assert controller.session.view().step == present
+    assert controller.boxes.offer.startswith("Press → to replay put x=1")
+    press_next(controller)
     assert list(boxes(controller)) == WRITE
-    controller.session.seek(controller.session.view().length)
+    assert controller.session.view().step == present
     for picture in ("raft", "member"):
         key_defaults.show_picture(controller, picture)
-    assert not controller.session.steps_ahead
+    assert "Press" not in controller.boxes.offer
 
 
-def test_passing_through_inside_does_not_rewind_the_other_pictures():
-    controller, present = after_a_write()
-    key_defaults.show_picture(controller, "logs")
+def test_a_replay_has_the_roles_of_its_time_and_says_that_it_is_one():
+    controller, present = after_a_write("crash S2", "elect S3", "restart S2", "run 2000 ms")
+    board = controller.boxes.view().beat.board
+    assert (roles(controller)[3], board.tiles, board.is_replay) == ("leader", (), False)
+    press_next(controller)
+    for _ in zip(WRITE, boxes(controller), strict=True):
+        assert roles(controller) == {1: "follower", 2: "leader", 3: "follower"}
+        assert controller.boxes.view().beat.board.is_replay
     assert controller.session.view().step == present
+    assert not controller.boxes.view().beat.board.is_replay
 
 
-def test_an_action_before_the_replay_has_moved_keeps_the_finished_write():
+def test_a_request_during_a_replay_keeps_the_finished_write():
     controller, _ = after_a_write()
+    press_next(controller, 2)
     controller.do("put", "y=2")
     assert held(controller, "store") == ["x=1"]
     assert len(controller.session.branches()) == 1
 
 
-@pytest.mark.parametrize("news", ["crash S3", "cut 1|23", "elect S1"])
-def test_a_replay_does_not_hide_later_news(news):
-    controller, present = after_a_write(news)
-    assert controller.session.view().step == present
+@pytest.mark.parametrize("fault", ["crash S2", "cut 1|2|3"])
+def test_no_replay_stands_in_the_way_of_an_election(fault):
+    controller, _ = after_a_write(fault)
+    assert not controller.boxes.offer
+
+
+@pytest.mark.parametrize("presses", range(len(WRITE) + 1))
+@pytest.mark.parametrize("first", ["raft", "member"])
+def test_a_change_of_picture_keeps_the_step_its_caption_and_its_code(first, presses):
+    controller = Controller(Session(new_cluster()))
+    controller.boxes.is_enabled = True
+    controller.session.act("elect S2")
+    controller.session.act("settle")
+    key_defaults.show_picture(controller, first)
+    controller.do("put", "x=1")
+    press_next(controller, presses)
+    seen = set()
+    for picture in (first, "member", "logs", "store", "disk", "raft", first):
+        key_defaults.show_picture(controller, picture)
+        beat = controller.boxes.view().beat
+        seen.add((beat.last, str(beat.caption), beat.why, function(controller)))
+    assert len(seen) == 1
+
+
+def test_a_deposed_leaders_write_is_not_drawn_as_a_followers_append():
+    controller = walking(before=("cut 2|13",))
+    for command in ("elect S3", "cut 1>2", "run 100 ms"):
+        controller.session.act(command)
+    board = controller.stage.show("member").beat.board
+    assert roles(controller)[2] == "follower"
+    assert "append" not in {tile.text for tile in board.tiles}
+    assert not any("S1" in arrow.id or "S3" in arrow.id for arrow in board.arrows)
+
+
+def test_the_election_behind_a_waiting_write_has_its_timeout_and_its_vote():
+    controller = walking(before=("cut 2|13",))
+    kinds = []
+    while "elected" not in kinds:
+        press_next(controller)
+        kinds.append(controller.stage.view().beat.kind)
+    assert kinds[-3:] == ["timeout", "vote", "elected"]
+
+
+@pytest.mark.parametrize("member", ["S1", "S2"])
+def test_a_crashed_member_has_no_box(member):
+    controller = walking()
+    press_next(controller, 3)
+    controller.do("more", f"crash {member}")
+    rows = {tile.row for tile in controller.boxes.view().beat.board.tiles}
+    assert "S1" not in rows
+    assert bool(rows) == (member == "S1")
+
+
+def test_a_read_asks_the_others_with_an_arrow_to_each():
+    controller = walking("get", "x", before=("put S2 x=1", "settle"))
+    press_next(controller)
+    arrows = controller.boxes.view().beat.board.arrows
+    assert {arrow.target for arrow in arrows if arrow.source == "Raft ask"} == {"S1", "S3"}
 
 
 def test_back_retraces_the_same_pictures():
@@ -205,6 +274,7 @@ def test_a_write_behind_the_no_op_still_takes_one_press_for_each_box():
     controller.member = 2
     controller.do("put", "x=1")
     key_defaults.show_picture(controller, "member")
+    press_next(controller)
     assert list(boxes(controller)) == WRITE
     for tile in reversed(WRITE):
         controller.boxes.back()
@@ -215,7 +285,7 @@ def test_a_request_from_the_menu_is_followed_at_its_own_member():
     controller = walking()
     press_next(controller, len(WRITE))
     controller.stage.chosen_member = 3
-    assert "no request to S3" in texts(controller)
+    assert "no request" in texts(controller)
     controller.do("more", "v3 get S1 x serializable")
     assert controller.boxes.view().beat.caption.startswith("S1's HTTP server receives")
     assert list(boxes(controller)) == ["HTTP server receive", "store read", "HTTP server respond"]
@@ -225,7 +295,7 @@ def test_a_write_without_a_majority_stops_at_its_wal():
     controller = walking(before=("crash S1", "crash S3"))
     press_next(controller, 2)
     assert "cannot commit" in controller.boxes.aside
-    assert "copies: 1 counted, 2 needed" in texts(controller)
+    assert "1 copy, needs 2" in texts(controller)
     assert list(boxes(controller)) == ["WAL fsync"]
 
 
@@ -317,6 +387,7 @@ def test_five_members_and_one_member_reach_the_response():
     controller.session.act("elect S1")
     controller.do("put", "x=1")
     key_defaults.show_picture(controller, "member")
+    press_next(controller)
     assert list(boxes(controller)) == [tile for tile in WRITE if not tile.startswith("S")]
 
 
@@ -332,7 +403,7 @@ def test_the_browser_goes_by_box_and_gets_the_aside():
     bridge.controller.session.act("elect S2")
     bridge.execute({"do": "put", "target": "member 2", "words": "x=1"})
     bridge.execute({"do": "show", "picture": "member"})
-    for command in ("next", "next", "back"):
+    for command in ("next", "next", "next", "back"):
         bridge.execute({"do": command})
     script = bridge.script()
     assert lit(bridge.controller) == "Raft append"

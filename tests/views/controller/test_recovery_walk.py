@@ -1,4 +1,4 @@
-"""In Memory, a member recovers with one press for each part."""
+"""In Inside and in Memory, a member recovers with one press for each part."""
 
 import pytest
 
@@ -15,9 +15,10 @@ pytestmark = pytest.mark.plain("the compiled core cannot be traced")
 MISSED_WRITE = ("put S2 y=2", "settle", "crash S1", "put S2 z=3", "settle")
 
 
-def after(*commands, **knobs):
-    """A user in Inside, who has written x=1 and then chosen these commands from the menu."""
+def after(*commands, picture="member", **knobs):
+    """A user in a picture, who has written x=1 and then chosen these commands from the menu."""
     controller = walking(**knobs)
+    key_defaults.show_picture(controller, picture)
     for command in ("settle", *commands):
         controller.do("more", command)
         assert not controller.was_rejected, controller.notice
@@ -29,8 +30,7 @@ def names(controller):
 
 
 def test_each_press_draws_one_arrow_with_its_function_and_nothing_else_moves():
-    controller = after("backend commit S1", *MISSED_WRITE, "restart S1")
-    assert "Memory" in controller.notice
+    controller = after("backend commit S1", *MISSED_WRITE, "restart S1", picture="disk")
     seen = []
     layouts = set()
     for _ in boxes(controller):
@@ -52,6 +52,19 @@ def test_each_press_draws_one_arrow_with_its_function_and_nothing_else_moves():
     assert len(layouts) == 1
 
 
+def test_a_restart_stays_in_inside_and_shows_the_term_and_the_vote():
+    controller = after(*MISSED_WRITE, "restart S1")
+    states = []
+    for _ in boxes(controller):
+        view = controller.boxes.view()
+        assert view.picture == "member"
+        states.append(
+            [row.holds.state for row in view.beat.board.rows if row.id in ("Raft", "WAL")]
+        )
+    saved = "term 1, vote S2"
+    assert states[:2] == [["", saved], [saved, saved]]
+
+
 def test_back_retraces_the_same_pictures():
     controller = after(*MISSED_WRITE, "restart S1")
     beats = [controller.boxes.view().beat for _ in boxes(controller)]
@@ -65,14 +78,14 @@ def test_an_election_is_a_part_of_a_former_leaders_recovery():
     assert names(after("reboot S2")) == ["load", "read", "elect", "commit", "apply"]
 
 
-def test_a_running_follower_that_receives_a_snapshot_is_shown_in_memory():
+def test_a_running_follower_that_receives_a_snapshot_is_shown_in_inside():
     controller = after("isolate S1", "put S2 y=2", "settle", "take snapshot", "heal")
     press_next(controller)
-    assert "S1 recovers" in controller.notice
+    assert "inside S1 (follower)" in controller.boxes.view().beat.board.description
     assert names(controller) == ["transfer", "install"]
 
 
-def test_memory_is_offered_after_a_restart_without_joining_the_cycle():
+def test_inside_offers_a_recovery_after_a_restart():
     controller = after("crash S1")
     key_defaults.show_picture(controller, "raft")
     cycle = controller.stage.pictures()
@@ -80,6 +93,8 @@ def test_memory_is_offered_after_a_restart_without_joining_the_cycle():
     assert controller.stage.view().picture == "raft"
     assert controller.stage.pictures().names == cycle.names
     key_defaults.show_picture(controller, controller.stage.pictures().neighbor("raft", -1))
+    assert "S1's recovery" in controller.boxes.offer
+    press_next(controller)
     assert names(controller) == ["load", "read", "commit", "apply"]
 
 
@@ -95,7 +110,7 @@ def test_a_restart_from_the_browsers_menu_starts_the_walk():
         bridge.controller.session.act(command)
     bridge.execute({"do": "show", "picture": "member"})
     bridge.execute({"do": "restart", "target": "member 1"})
-    assert "Memory" in bridge.script()["notice"]
+    assert bridge.script()["has_lit_box"]
     bridge.execute({"do": "next"})
     script = bridge.script()
     assert "S1 reads its WAL" in script["beats"][script["number"] - script["first"]]["caption"]
@@ -121,21 +136,23 @@ def caption(controller):
     return " ".join([beat.caption, *beat.aside.splitlines()])
 
 
+@pytest.mark.parametrize("picture", ["member", "disk"])
 @pytest.mark.parametrize(
     ("writes", "text", "sources"),
     [
         ((), "cannot use its snapshot", []),
-        (("y=2", "z=3"), "old snapshot: x=1", ["snapshot prefix"]),
+        (("y=2", "z=3"), "old snapshot: x=1", ["snapshot"]),
     ],
 )
-def test_a_restart_says_why_it_ignores_a_snapshot(writes, text, sources):
+def test_a_restart_says_why_it_ignores_a_snapshot(writes, text, sources, picture):
     puts = [command for write in writes for command in (f"put S2 {write}", "settle")]
-    controller = after(*puts, "run 300 ms", "reboot S1", snapshot_entries=1)
+    controller = after(*puts, "run 300 ms", "reboot S1", picture=picture, snapshot_entries=1)
     assert text in caption(controller)
     assert "does not mark committed" in caption(controller)
     board = controller.boxes.view().beat.board
-    assert "unused" in [tile.text for tile in board.tiles]
-    assert [arrow.source for arrow in board.arrows] == sources
+    states = [row.holds.state for row in board.rows if row.holds]
+    assert "unused" in [*states, *(tile.text for tile in board.tiles)]
+    assert [arrow.source.split()[0] for arrow in board.arrows] == sources
 
 
 def test_a_member_that_never_voted_restarts_without_a_vote():
@@ -157,7 +174,7 @@ def test_the_step_before_a_restart_has_the_same_columns_and_leaders_log():
         board = controller.boxes.view().beat.board
         return board.columns, [tile for tile in board.tiles if tile.row == "peer"]
 
-    controller = after(*MISSED_WRITE, "restart S1")
+    controller = after(*MISSED_WRITE, "restart S1", picture="disk")
     restarted = layout()
     controller.boxes.back()
     assert layout() == restarted

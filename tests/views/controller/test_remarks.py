@@ -20,7 +20,7 @@ from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.remarks import ATTACH_KEY
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd.views.pages.menu import Menu
-from tests.views.controller.test_box_walk import boxes
+from tests.views.controller.test_box_walk import boxes, press_next
 
 
 def after(*commands, profile="paper"):
@@ -56,6 +56,7 @@ def test_a_restart_names_exactly_its_differences_from_etcd(profile, api, last, r
     beat = shown(controller)
     assert beat.aside == remark
     key_defaults.show_picture(controller, "disk")
+    press_next(controller)
     in_memory = " ".join(shown(controller).aside for _ in boxes(controller))
     assert (SAVED_COMMIT in in_memory) == (SAVED_COMMIT in beat.why) == (profile == "paper")
     lacks_database = remark in (SAVED_BOTH, SAVED_KEYS)

@@ -151,10 +151,10 @@ def _peer_row(now: Moment, route: Route, name: str) -> BoardRow:
         "WAL": [item for item in _wal(state, None).items if item.tone != "active"],
     }
     last = {part: items[-1] if items else Item("none", "muted") for part, items in parts.items()}
-    lines = [Text(Label(f"{part:5}", item.text), item.tone, "code") for part, item in last.items()]
-    if {name, route.name} in now.cut_links:
-        lines.append(FaultText(f"cut off from {route.name}", "bad"))
-    return replace(row, card=Card(tuple(lines)))
+    lines = (Text(Label(f"{part:5}", item.text), item.tone, "code") for part, item in last.items())
+    is_cut_off = {name, route.name} in now.cut_links
+    faults = (FaultText(f"cut off from {route.name}", "bad"),) if is_cut_off else ()
+    return replace(row, card=Card(faults), summary=tuple(lines))
 
 
 def _role(state: State) -> str:

@@ -170,7 +170,7 @@ def test_a_request_passes_through_only_the_parts_that_it_needs(request_line: str
 
 def test_an_uncommitted_write_stops_before_the_store():
     board = free_run("member", "cut 1|23", "put S1 x=1", "run 50 ms").view().beat.board
-    assert notes(board, "Raft") == ["copies: 1 counted, 2 needed"]
+    assert notes(board, "Raft") == ["1 copy, needs 2"]
     assert tiles(board, "store") == []
     assert [row.holds.items for row in board.rows if row.id == "store"] == [()]
 
