@@ -264,7 +264,10 @@ def _marks(chart: HistoryChart, row: str, call: ClientCall) -> Iterator[Part]:
     if point and not point.is_valid:
         label = f"stale, from {member}" if call.is_read else "fits nowhere"
         yield Marker(id_, row, column, "cross", label, "bad")
-        if point.is_stale and (old := _source_of_read(chart, call)):
+        if point.is_stale and (newer := _contradicting_read(chart, call)):
+            ends = f"call {newer.id}", f"call {call.id}"
+            yield BoardArrow(f"order {call.id}", *ends, tone="bad")
+        elif point.is_stale and (old := _source_of_read(chart, call)):
             ends = _value_id(old), f"call {call.id}"
             yield BoardArrow(f"source {call.id}", *ends, tone="bad", starts_vertically=True)
     elif call.is_rejected:
@@ -280,6 +283,24 @@ def _marks(chart: HistoryChart, row: str, call: ClientCall) -> Iterator[Part]:
         yield Marker(id_, row, column, "cross", f"stale, from {member}", "bad")
     elif call.record.outcome == "done":
         yield Marker(id_, row, column, "dot", "not checked", "muted")
+
+
+def _contradicting_read(chart: HistoryChart, stale: ClientCall) -> ClientCall | None:
+    """The read that had returned a newer value before this one began, if no write had finished.
+
+    A write that is still open may take effect later, so only such a read proves this one stale.
+    """
+    old = _source_of_read(chart, stale)
+    changes = chart.changes.get(stale.store_key, [])
+    newer = [change for change in changes if old and change.time > old.time]
+    if any(change.call.end < stale.start and not change.call.is_read for change in newer):
+        return None
+    for call in reversed(chart.calls):
+        point = chart.point_of.get(call)
+        is_earlier_read = call.is_read and call.end < stale.start
+        if point and point.is_valid and is_earlier_read and call.store_key == stale.store_key:
+            return call if any(point.value == change.value for change in newer) else None
+    return None
 
 
 def _source_of_read(chart: HistoryChart, read: ClientCall) -> Point | None:
