@@ -71,7 +71,7 @@ def test_each_part_is_a_slide_without_notes_or_spoilers():
     assert "Time until election timeout" not in question
     assert answer == "When does S2 lead? A soon ✓ Two votes are enough. B late"
     assert index.count("<img ") == len(images)
-    assert not any(text in "".join(files().values()) for text in ("secret", "<script", "<i>"))
+    assert not any(text in "".join(files().values()) for text in ("secret", "<script>", "<i>"))
     assert "dashoffset" not in "".join(images), "LibreOffice would show every timer as full"
     assert not Path("state").exists(), "no class took place"
 

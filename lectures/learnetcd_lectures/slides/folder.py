@@ -1,4 +1,4 @@
-"""The folder of a lecture's slides: the numbered images, and a page that prints them.
+"""The folder of a lecture's slides: the numbered images, and a page that shows and prints them.
 
 Each file ends with a comment that holds a checksum of its content and the lecture's name. Writing
 the slides again replaces only the files for which that still matches, and so never a file of the
@@ -10,7 +10,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from hashlib import sha256
 from html import escape
+from importlib.resources import files
 from pathlib import Path
+from string import Template
 
 from learnetcd.errors import UserError
 from learnetcd_lectures.parts import Lecture
@@ -18,27 +20,18 @@ from learnetcd_lectures.slides.deck import HEIGHT, WIDTH, Slide
 
 INDEX = "index.html"
 
-STYLE = f"""
-@page {{ margin: 0; size: {WIDTH}px {HEIGHT}px; }}
-body {{ margin: 0; }}
-img {{ display: block; margin: auto; }}
-@media print {{
-  img {{ height: 100vh; object-fit: contain; width: 100%; }}
-  img + img {{ break-before: page; }}
-}}
-@media screen {{
-  body {{ background: #555; }}
-  img {{ margin: 1em auto; max-width: 96vw; }}
-}}
-"""
+
+def slide_files(lecture: Lecture, slides: Sequence[Slide]) -> dict[str, str]:
+    """The slides in order, and then their page, by file name."""
+    digits = max(2, len(str(len(slides))))
+    numbered = {f"{number:0{digits}}.svg": slide for number, slide in enumerate(slides, start=1)}
+    contents: dict[str, str] = {name: slide.svg for name, slide in numbered.items()}
+    return contents | {INDEX: _index_page(lecture.title, numbered)}
 
 
 def write_slides(lecture: Lecture, slides: Sequence[Slide], folder: Path) -> None:
     """Write the slides and their page. If another file is in the way, write nothing."""
-    digits = max(2, len(str(len(slides))))
-    numbered = {f"{number:0{digits}}.svg": slide for number, slide in enumerate(slides, start=1)}
-    contents: dict[str, str] = {name: slide.svg for name, slide in numbered.items()}
-    contents[INDEX] = _index_page(lecture.title, numbered)
+    contents = slide_files(lecture, slides)
     if folder.exists() and not folder.is_dir():
         raise UserError(f"{folder} is a file, but --slides needs the name of a folder.")
     try:
@@ -79,14 +72,11 @@ def _with_checksum(lecture: Lecture, content: bytes) -> bytes:
 
 
 def _index_page(title: str, slides: dict[str, Slide]) -> str:
-    lines = [
-        "<!doctype html>",
-        '<html lang="en">',
-        '<meta charset="utf-8">',
-        '<meta name="viewport" content="width=device-width, initial-scale=1">',
-        f"<title>{escape(title)}</title>",
-        f"<style>{STYLE}</style>",
-        *(f'<img src="{name}" alt="{escape(slide.words)}">' for name, slide in slides.items()),
-        "</html>",
-    ]
-    return "\n".join(lines)
+    package = files("learnetcd_lectures.slides")
+    images = (f'<img src="{name}" alt="{escape(slide.words)}">' for name, slide in slides.items())
+    return Template(package.joinpath("page.html").read_text("utf-8")).substitute(
+        title=escape(title),
+        size=f"{WIDTH}px {HEIGHT}px",
+        images="\n".join(images),
+        script=package.joinpath("paging.js").read_text("utf-8"),
+    )
