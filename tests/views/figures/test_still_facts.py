@@ -52,7 +52,8 @@ def test_a_remembered_vote_is_visible_except_while_the_class_predicts_it():
 
 
 def test_a_slide_labels_the_heartbeats_and_the_new_term_of_its_caption():
-    assert slide("election", "S2 sends heartbeats").count(">heartbeat<") == 2
+    svg = slide("election", "S2 sends heartbeats")
+    assert (svg.count(">heartbeat<"), svg.count(">got heartbeat<")) == (1, 1)
     assert ">term 1→2<" in slide("split-vote", "S3 is first")
 
 
@@ -76,7 +77,7 @@ def test_a_delivered_message_gives_way_to_its_acknowledgment():
 def test_a_resent_entry_stays_beside_its_acknowledgment():
     svg = slide("election", "No committed write")
     assert ">ack 1<" in svg
-    assert svg.count(">x=1<") == 5  # three logs, the caption and the message
+    assert ">got x=1<" in svg
 
 
 def test_the_card_has_the_captions_request_when_several_finish_together():
@@ -98,7 +99,7 @@ def test_a_watchers_note_keeps_clear_of_another_clients_write():
 def test_a_commit_shows_the_deciding_acknowledgment_and_then_its_announcement():
     beats = {beat.kind: beat for beat in Stage(*RUNS["chapter 5: write-and-commit"]()).beats()}
     assert [(one.sender, one.label) for one in beats["commit"].after.arrived] == [(2, "ack 1")]
-    assert still_words(beats["commit-learned"]).count("commit 1") == 2
+    assert still_words(beats["commit-learned"]).count("got commit 1") == 2
 
 
 def test_a_partition_has_sides_and_the_client_a_line_to_its_member():

@@ -26,6 +26,8 @@ class Need:
     client: int = 0
     remark: str = ""
     """The cause in a few words that follow the request, where the picture does not show it."""
+    read_index: int = 0
+    """The entry that a read's member has yet to apply, which a view marks in its log."""
 
     def of(self, client: int, member: str, peer: str = "") -> Need:
         """Fill in one of the templates below, for a request to `member`."""

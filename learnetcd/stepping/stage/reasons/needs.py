@@ -78,7 +78,8 @@ class _Request:
         leader = self._member.raft.leader
         match explain_wait(self._outcomes, self._record).awaited:
             case Awaited.APPLY:
-                return self._fill(needs.CATCH_UP)
+                read_index = self._member.fresh_reads.get(self._record.request_id, 0)
+                return replace(self._fill(needs.CATCH_UP), read_index=read_index)
             case Awaited.QUORUM:
                 return self._need_of_confirmation(leader)
             case Awaited.FIRST_COMMIT:

@@ -53,6 +53,7 @@ MAX_EVEN_COLUMNS = 4
 NARROW_GAP = 4
 ROW_GAP = 5
 
+REMOVED_OPACITY = 0.35
 TILE_PADDING = 2
 BADGE_CLEARANCE = 10
 TERM_BAND = 16
@@ -145,6 +146,8 @@ def column_sprites(
             elif entry := member.tile_at(column.first):
                 markup = _draw_tile(entry, column, box, layout.labels, shows_term=frame.shows_terms)
                 markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
+                if member.membership == "removed":
+                    markup = element("g", markup, opacity=REMOVED_OPACITY)
                 yield Sprite(Layer.TILE, markup, box, member.id, entry.index)
 
 
@@ -256,7 +259,8 @@ def _draw_term_band(entry: Tile, box: PixelBox) -> tuple[Markup, PixelBox]:
         room = PixelBox(0, -TERM_BAND / 2, inner_width)
     else:
         band = PixelBox((TERM_BAND - inner_width) / 2, 0, TERM_BAND, inner_height)
-        label = str(entry.term)
+        # A bare number could be an index, but the band has room for only two characters.
+        label = f"t{entry.term}" if entry.term < 10 else str(entry.term)
         room = PixelBox(TERM_BAND / 2, 0, inner_width - TERM_BAND)
     fill = colors.TERMS[entry.term % len(colors.TERMS)]
     background = draw_rectangle(band, rx=4, fill=fill, at=band)

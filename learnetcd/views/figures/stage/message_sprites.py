@@ -1,7 +1,8 @@
 """The messages on the ring: where each one rests, and how it is drawn.
 
 A label rests on its link if it can, and otherwise beside it. If one finds no room, all are drawn
-smaller. On a link, no label rests ahead of one that will arrive before it.
+smaller. On a link, no label rests ahead of one that will arrive before it. A message that has
+arrived has no arrowhead, lies on the rim of its receiver, and says `got`.
 """
 
 from __future__ import annotations
@@ -35,6 +36,10 @@ DOT = 10
 """The heights of a message. A dot has no label."""
 MAX_CELLS = 16
 ARROW = 10
+DOCKED = 3
+"""How far an arrived message overlaps its receiver."""
+TURNS = sorted((0.15 * step for step in range(-16, 17)), key=abs)
+"""The angles from its link at which it may do so, in radians."""
 ASIDES = (0, 15, -15, 30, -30, 45, -45, 60, -60, 75, -75)
 """The distances from its link at which a message may rest, toward the outside of the ring."""
 ATTEMPTS = ((FULL_HEIGHT, ASIDES[:3], 7), (SMALL_HEIGHT, ASIDES[:6], 7), (SMALL_HEIGHT, ASIDES, 1))
@@ -79,11 +84,14 @@ def draw_message(message: Message, label: str, box: PixelBox, layout: RingLayout
     body = draw_rectangle(box, corner_radius, fill, color)
     if not label:
         return body
+    size = SMALL_FONT_SIZE if box.height == SMALL_HEIGHT else None
+    words = text(0, 0, label, ink, font_weight=BOLD, font_size=size)
+    if message.position == AT_RECEIVER:
+        return Markup(body + words)
     angle, edge = _bearing(box, layout.positions[message.receiver])
     heading = f"rotate({math.degrees(angle):.0f}) translate({edge + 2:.0f})"
     arrow = element("path", d="M0,-5L8,0L0,5Z", fill=color, transform=heading)
-    size = SMALL_FONT_SIZE if box.height == SMALL_HEIGHT else None
-    return Markup(arrow + body + text(0, 0, label, ink, font_weight=BOLD, font_size=size))
+    return Markup(arrow + body + words)
 
 
 def measure_message(
@@ -94,6 +102,8 @@ def measure_message(
     x, y = layout.positions[message.sender].center
     if not label:
         return label, PixelBox(x, y, DOT, DOT)
+    if message.position == AT_RECEIVER:  # `got vote?` would be a question itself
+        label = f"got “{label}”" if label.endswith("?") else f"got {label}"
     size = SMALL_FONT_SIZE if height == SMALL_HEIGHT else FONT_SIZE
     return label, PixelBox(x, y, prose_width(label, size, is_bold=True) + height * 0.6, height)
 
@@ -113,6 +123,9 @@ class _Ring:
         """Give a message the best free place, if there is one. A dot stays on its link."""
         label, start = measure_message(message, self.frame, self.layout, height)
         link = message.sender, message.receiver
+        if message.position == AT_RECEIVER:
+            self._dock(message, start)
+            return
         if not label:
             if link in self.dotted_links:  # heartbeats that travel the same way share one dot
                 return
@@ -125,6 +138,25 @@ class _Ring:
                 self.taken.append(box.padded(3))
                 if label:
                     self.taken.append(head.padded(2))
+                return
+
+    def _dock(self, message: Message, start: PixelBox) -> None:
+        """Put a message on the rim of its receiver, as near to its link as there is room."""
+        goal = self.layout.positions[message.receiver]
+        toward_sender, _ = _bearing(goal, start)
+        # Along a short link, a label would reach its middle, and seem to travel on it.
+        middle = start.toward(goal, 0.5)
+        places = []
+        for turn in TURNS:
+            across, down = math.cos(toward_sender + turn), math.sin(toward_sender + turn)
+            box = start._replace(x=goal.x, y=goal.y)
+            while box.distance_to(goal) < self.layout.radius - DOCKED:
+                box = box._replace(x=box.x + across, y=box.y + down)
+            places.append(box)
+        for box in sorted(places, key=lambda place: place.distance_to(middle) < DOT):
+            if self._is_free(box, -DOCKED):
+                self.places[message.id] = box
+                self.taken.append(box.padded(3))
                 return
 
     def sprite(self, message: Message) -> Sprite:
@@ -166,8 +198,6 @@ class _Ring:
         ahead, behind = _queue_around(message, self.frame)
         if ahead or behind:
             wanted = 20 + (stop - 20) * len(behind) / (len(ahead) + len(behind))
-        if message.position == AT_RECEIVER:
-            wanted = stop = 100
         distances = {id_: math.dist(box.center, goal.center) for id_, box in self.places.items()}
         nearest = max((distances[id_] for id_ in ahead if id_ in distances), default=0)
         farthest = min((distances[id_] for id_ in behind if id_ in distances), default=math.inf)

@@ -63,11 +63,12 @@ function codeTitle({ member, path, callers, function: name }) {
   return html("p", { className: "code-title" }, html("b", {}, member), calls);
 }
 
-/** A long line wraps at a parenthesis or a dot, rather than within a name. @param {string} text */
+/** A long line wraps at a parenthesis or a dot, rather than within a name or an arrow. @param {string} text */
 const withBreaks = (text) =>
   text
     .split(/(?<=\()(?!\))|(?=\.[a-z_]{8})/)
-    .flatMap((part, index) => (index ? [html("wbr"), part] : [part]));
+    .flatMap((part, index) => [...(index ? [html("wbr")] : []), ...part.split(/(->)/)])
+    .map((part) => (part === "->" ? span("code-arrow", part) : part));
 
 /** @param {CodeLine} line */
 function row({ number, text, ran, value, is_decisive, clauses }) {

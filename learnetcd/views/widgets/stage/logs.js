@@ -15,6 +15,7 @@ const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 /** @typedef {Column & Box} LogSlot One column of one log. */
 
 const TWO_LINE_HEIGHT = 38;
+const THREE_LINE_HEIGHT = 48;
 const SMALL_TILE = 64;
 const TIGHT_TILE = 46;
 
@@ -29,12 +30,14 @@ export function logs(moment, allColumns) {
     const y = top + (number + 0.5) * row;
     const member = find(frameOf(moment), id);
     const look = member && { crashed: "down", leader: "leads" }[member.up ? member.role : roleOf(member)];
-    return shape("g", { key: id, class: `row ${look ?? ""}` }, [
+    const isRemoved = member?.membership === "removed";
+    return shape("g", { key: id, class: `row ${isRemoved ? "removed" : (look ?? "")}` }, [
       shape("g", { class: "owner", transform: place({ x: left + 14, y }), "data-element": `member-${id}` }, [
         rectangle(30, 22, 11),
         text(0, 0, fitted(member?.name ?? "", 30), "strong"),
       ]),
       ...entries(moment, id, columns, y),
+      ...readIndex(moment, id, columns, y),
     ]);
   });
   return [
@@ -74,6 +77,25 @@ function entries(moment, id, columns, y) {
     return compacted.includes(box) ? [] : [fold(member, box)];
   });
   return compacted.length ? [snapshot(id, compacted), ...shapes] : shapes;
+}
+
+/** A mark on the entry that a member must apply before it responds to the read on the client's card.
+ * @type {(moment: Moment, id: number, columns: Column[], y: number) => Shape[]} */
+function readIndex(moment, id, columns, y) {
+  const frame = frameOf(moment);
+  const read = frame.clients.at(-1);
+  const index = frame.needs?.find(({ client }) => client === read?.id)?.read_index;
+  const column = columns.find(({ first, last }) => first === index && last === index);
+  if (!column || read?.member !== id || !moment.layout.showsClient(frame)) return [];
+  const isEmpty = !find(frame, id)?.log.some((entry) => entry.index === index);
+  const words = isEmpty && column.kind === "text" ? ["read", "index"] : [];
+  return [
+    group({ x: column.x, y }, "read-index", [
+      shape("title", {}, `read index ${index}`),
+      rectangle(column.width - 2, moment.layout.logs.row - 2, 7),
+      ...words.map((word, line) => text(0, 13 * line - 7, word, "strong")),
+    ]),
+  ];
 }
 
 /** @type {(boxes: Box[]) => Box} */
@@ -183,9 +205,11 @@ function wideFace(entry, { width, height }, beat) {
   const hasTwoLines = height >= TWO_LINE_HEIGHT;
   const isLong = widthOf(entry.text, "code bold") > width - 4;
   const showsLoss = entry.was && (hasTwoLines || beat.after.violation);
-  const lineHeight = hasTwoLines ? 16 : 12;
   const hasBand = beat.after.shows_terms !== false;
-  const isBandBelow = hasBand && hasTwoLines && !isLong && !showsLoss;
+  const isTall = height >= THREE_LINE_HEIGHT;
+  const isBandBelow = hasBand && hasTwoLines && (!isLong || isTall) && !showsLoss;
+  const isFull = isBandBelow && isLong;
+  const lineHeight = hasTwoLines && !isFull ? 16 : 12;
   const room = width - (hasBand && !isBandBelow ? 20 : 4);
   const lossMargin = room > SMALL_TILE ? 12 : 0; // a small tile needs every letter
   const rows = showsLoss
@@ -201,11 +225,11 @@ function wideFace(entry, { width, height }, beat) {
   return [
     ...rows.map((words, row) => {
       const look = entry.was && row < rows.length - 1 ? "code was" : "code";
-      const y = lineHeight * (row - (rows.length - Number(!isBandBelow)) / 2);
+      const y = lineHeight * (row - (rows.length - 1) / 2) - (isBandBelow ? 8 : 0);
       const isShort = hasTwoLines && widthOf(words, "code bold") < 0.5 * room; // a projector enlarges it
       return text(x, y, words, isShort && !isLong ? `${look} short` : look);
     }),
-    hasBand && termBand(entry, band, isBandBelow ? term : String(entry.term)),
+    hasBand && termBand(entry, band, isBandBelow ? term : briefTerm(entry)),
     // On a flat tile, a badge of the usual size would cover the value.
     hasTwoLines
       ? badge(entry, corner)
@@ -214,6 +238,9 @@ function wideFace(entry, { width, height }, beat) {
         ]),
   ];
 }
+
+/** A bare number could be an index, but a narrow band has room for only two characters. @param {Tile} entry */
+const briefTerm = ({ term }) => (term < 10 ? `t${term}` : String(term));
 
 /** @type {(entry: Tile, box: Box, words: string) => Shape} */
 const termBand = ({ term }, box, words) =>

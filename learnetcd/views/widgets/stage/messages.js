@@ -12,6 +12,8 @@ const DOT = 12;
 /** The room for a label, and for its brief form in a crowded ring. */
 const LABEL = 112;
 const BRIEF_LABEL = 80;
+/** The extra room for the word that says that a message has arrived. */
+const GOT = 44;
 const BRIEF_HEIGHT = 20;
 const NARROWEST = 56;
 const REMARK_ROW = 14;
@@ -21,10 +23,13 @@ const ARROW = 16;
 const MAX_RIM = 0.45;
 /** How many places along a link are tried. */
 const ALONG = 13;
-/** An arrived message stops short of a crown or a tag, because beside its link it could seem to be the client's. */
-const ARRIVAL_GAPS = [14, 11, 20, 27, 34, 41];
+/** How far an arrived message overlaps its receiver's disc. */
+const DOCKED = 4;
 /** The angles from its link at which a message may touch its receiver, in radians. */
-const TURNS = [0, 0.3, -0.3, 0.6, -0.6, 0.9, -0.9, 1.2, -1.2];
+const TURNS = [
+  0,
+  ...Array.from({ length: 14 }, (_, index) => [0.15 * (index + 1), -0.15 * (index + 1)]).flat(),
+];
 /** The distances from its link at which a message may rest. Far inside the ring, it would be on another link. */
 const OUTWARD_FIRST = [0, 16, -16, 32, 46, -32, 62, -46, -62];
 const INWARD_FIRST = [0, -16, 16, -32, 32, 46, 62, -46, -62];
@@ -73,11 +78,14 @@ export function messages(moment, { flights, settled }) {
     const part = sum(done) / moves.length;
     // A heartbeat that rested as a dot gets its label at once, if this beat is about it.
     const wasDot = beat.ready.messages.some(({ id, label }) => id === message.id && !label);
-    const size = (part < 0.5 && !wasDot ? origin : after.get(message.id)) ?? own;
+    const arrived = beat.after.arrived?.find(({ id }) => id === message.id);
+    const size = (part < 0.5 && !wasDot ? origin : arrived ? undefined : after.get(message.id)) ?? own;
     const fades = fate === "lost" && !after.has(message.id);
     const opacity = fades ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;
     const box = { ...size, ...between(source, goal, part), copies: undefined };
-    const shown = (part >= 0.5 && beat.after.arrived?.find(({ id }) => id === message.id)) || message;
+    // It has the words with which it will arrive, but not yet the look.
+    const shown = arrived && part >= 0.5 ? { ...message, label: arrived.label } : message;
+    if (shown !== message) Object.assign(box, sizeOf(shown, box.height === BRIEF_HEIGHT));
     return [token(moment, shown, box, opacity, fades && time >= stop ? "lost" : "flying")];
   });
   return [...resting, ...flying];
@@ -90,15 +98,18 @@ const isBesideStores = ({ ids, storesWidth }) => ids.length > 3 && storesWidth >
 const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived, ...messages];
 
 /** @type {(message: Message, frame: Frame) => Message & {remark?: string[]}} */
-const withText = (message, frame) => ({
-  ...message,
-  ...frame.message_texts?.find(({ id }) => id === message.id),
-});
+function withText(message, frame) {
+  const named = { ...message, ...frame.message_texts?.find(({ id }) => id === message.id) };
+  if (!frame.arrived?.includes(message)) return named;
+  // `got vote?` would be a question itself.
+  return { ...named, label: named.label.endsWith("?") ? `got “${named.label}”` : `got ${named.label}` };
+}
 
 /** @type {(message: Message & {copies?: number}, isBrief: boolean, most?: number) => string} */
-function labelOf({ kind, label, copies }, isBrief, most = LABEL) {
+function labelOf({ kind, label, copies, position }, isBrief, most = Infinity) {
   const count = copies ? ` ×${copies}` : "";
-  const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL) - 7 * count.length;
+  const usual = (isBrief ? BRIEF_LABEL : LABEL) + (position === 1 ? GOT : 0);
+  const room = Math.min(most, usual) - 7 * count.length;
   // `ack x=2 ×2` would read as arithmetic.
   if (copies && kind === "ack") return `${copies}× ${fitted(label, room)}`;
   return fitted(label, room) + count;
@@ -119,11 +130,12 @@ function token({ beat, layout, button }, message, box, opacity, state) {
   const label = box.height === DOT ? "" : labelOf(named, box.height === BRIEF_HEIGHT, box.width - 8);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
-  const isGone = state === "stopped" || beat.after.arrived?.includes(message);
+  const hasArrived = beat.after.arrived?.includes(message);
+  const isGone = state === "stopped" || hasArrived;
   const isPeer = message.sender !== CLIENT && message.receiver !== CLIENT && !isGone;
   const attributes = {
     key: message.id,
-    class: `message ${message.kind} ${state}${box.height === DOT ? " dot" : ""}`,
+    class: `message ${message.kind} ${state}${hasArrived ? " arrived" : ""}${box.height === DOT ? " dot" : ""}`,
     transform: place(box),
     opacity,
     "data-element": `message-${message.id}`,
@@ -132,7 +144,7 @@ function token({ beat, layout, button }, message, box, opacity, state) {
   return shape("g", attributes, [
     !label.includes(named.label) && shape("title", {}, named.label),
     shape("circle", { class: "grip", r: 16 }),
-    arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
+    !hasArrived && arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
     rectangle(box.width, box.height, message.kind === "entry" ? 5 : box.height / 2),
     box.height > DOT && text(0, 0, label),
     state === "lost" && cross(origin, 14),
@@ -162,19 +174,23 @@ function headOf(message, box, layout) {
   return { x: box.x + heading.x * reach, y: box.y + heading.y * reach, width: ARROW, height: ARROW };
 }
 
-/** The places from which a message's arrowhead touches its receiver, the nearest to its link first.
+/** The places at which a message lies on the rim of its receiver, the nearest to its link first.
  * @type {(message: Message, size: {width: number, height: number}, layout: Layout) => Box[]} */
 function againstReceiver(message, size, layout) {
   const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
   const angle = Math.atan2(sender.y - receiver.y, sender.x - receiver.x);
-  return TURNS.flatMap((turn) => {
-    const from = {
-      x: receiver.x + layout.reach * Math.cos(angle + turn),
-      y: receiver.y + layout.reach * Math.sin(angle + turn),
-    };
-    const { edge } = bearing(message, { ...size, ...from }, layout);
-    return ARRIVAL_GAPS.map((gap) => ({ ...size, ...toward(receiver, from, layout.reach + gap + edge) }));
+  const places = TURNS.map((turn) => {
+    const outside = { x: receiver.x + Math.cos(angle + turn), y: receiver.y + Math.sin(angle + turn) };
+    /** @param {number} length */
+    const at = (length) => ({ ...size, ...toward(receiver, outside, length) });
+    let length = layout.radius;
+    while (touches(at(length), receiver, layout.radius - DOCKED)) length += 2;
+    return at(length);
   });
+  // Along a short link, a label would reach its middle, and seem to travel on it.
+  /** @param {Box} box */
+  const coversLink = (box) => Number(touches(box, between(sender, receiver, 0.5), DOT));
+  return places.sort((one, other) => coversLink(one) - coversLink(other));
 }
 
 /** @type {WeakMap<Frame, {layout: Layout, places: Map<string, Place>}>} */
@@ -204,13 +220,11 @@ function restingPlaces(frame, layout, beat) {
   /** @type {(box: Box, gap: number, receiver?: number) => boolean} */
   const isFree = (box, gap, receiver) =>
     layout.holds(box) &&
-    !layout.ids.some((id) => touches(box, layout.at(id), id === receiver ? layout.radius : clearance)) &&
+    !layout.ids.some((id) => touches(box, layout.at(id), id === receiver ? 0 : clearance)) &&
     !fixed.some((other) => overlap(box, other)) &&
     !taken.some((other) =>
       overlap({ ...box, width: box.width + 2 * gap, height: box.height + 2 * gap }, other),
     );
-  /** @param {Box} box */
-  const isClear = (box) => ![...fixed, ...taken].some((other) => overlap(box, other));
   /** @type {Map<string, Box>} */
   const dots = new Map();
   /** @param {Message} message */
@@ -219,10 +233,10 @@ function restingPlaces(frame, layout, beat) {
   for (const message of visible(frame).filter(({ position }) => position === 1)) {
     const box = [isCrowded || layout.ids.length > 3, true]
       .flatMap((isBrief) => againstReceiver(message, sizeOf(withText(message, frame), isBrief), layout))
-      .find((one) => isFree(one, 0, message.receiver) && isClear(headOf(message, one, layout)));
+      .find((one) => isFree(one, 0, message.receiver));
     if (!box) continue;
     places.set(message.id, box);
-    taken.push(box, headOf(message, box, layout));
+    taken.push(box);
   }
   fixed.push(...obstacles(frame, layout));
   const others = visible(frame).filter(({ position }) => position !== 1);

@@ -14,7 +14,9 @@ export function values(moment) {
     const isStale = logs.some((log) => log.length > logs[number].length) && !entry.was;
     const scale = isNew ? 0.6 + 0.4 * progress(time, schedule.changes, LAND_MS / 2) : 1;
     const [{ x, y }, width] = [layout.at(id), entry.text.length * CHARACTER + 22];
-    const at = number ? { x, y: y + layout.reach + 12 } : { x: x + layout.reach + width / 2, y };
+    const hasTag = frameOf(moment).tags?.some((tag) => tag.member === id && !tag.is_redundant);
+    const below = layout.reach + (hasTag ? 25 : 12);
+    const at = number ? { x, y: y + below } : { x: x + layout.reach + width / 2, y };
     const look = `tile latest ${entry.state}${isStale ? " stale" : ""}`;
     const element = `entry-${id}-${entry.index}`;
     return shape("g", { key: id, class: look, transform: place(at, scale), "data-element": element }, [
