@@ -6,6 +6,7 @@ import { codeHeading } from "../../learnetcd/views/widgets/stage/code.js";
 import { isShortcut } from "../../learnetcd/views/widgets/stage/keys.js";
 import { button } from "../../learnetcd/views/widgets/stage/shapes.js";
 import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
+import { abridgments } from "./abridging.js";
 import { element, send, shrinkToFit } from "./lecturer.js";
 import { Toolbar } from "./toolbar.js";
 
@@ -195,8 +196,14 @@ export function clickableStage(box, onRest) {
 
 /** The player's style sheet applies only within a stage. @param {Page} page */
 function drawCode(page) {
-  const body = element("div", "pane-body", ...renderBlocks(page, () => {}));
+  const body = element("div", "pane-body");
   explanation.replaceChildren(element("div", "le-stage", ...codeHeading(page), body));
+  explanation.style.fontSize = "";
+  const isProjected = shownStage?.element.matches(".steady");
+  for (const form of isProjected ? abridgments(page) : [page]) {
+    body.replaceChildren(...renderBlocks(form, () => {}));
+    if (explanation.scrollHeight <= explanation.clientHeight) return;
+  }
   shrinkToFit(explanation);
   body.querySelector("[data-anchor=bottom]")?.scrollIntoView({ block: "nearest" });
 }

@@ -26,7 +26,8 @@ of a question together with the condition that makes it correct. A `why:` line e
 or the caption above it.
 
 As in a scene, `Ann: v3 put S1 x=1` names a client, and a `"` line ends a beat and gives it its
-caption. The lines of such a beat form one part. `picture:` and `question:` may follow `scene:`.
+caption. The lines of such a beat form one part. `picture:`, `stores:` and `question:` may follow
+`scene:`.
 
 Habits from Markdown and word processors are accepted: other bullets, numbered lists, rules such as
 `---`, a capitalized keyword, and a missing space after a colon.
@@ -57,6 +58,7 @@ from learnetcd_lectures.lecture_lines import (
     FIGURE_KEYWORDS,
     HEADER_KEYWORDS,
     SCENE_KEYWORDS,
+    STORES_KEYWORD,
     figure_name,
     is_key_line,
     normalize_line,
@@ -154,7 +156,7 @@ class _Parser:
         elif keyword in FIGURE_KEYWORDS:
             figure = FigureSource(number, figure_name(written), is_code=keyword == "code")
             add_figure(self.parts, figure)
-        elif keyword in SCENE_KEYWORDS:
+        elif keyword in (*SCENE_KEYWORDS, STORES_KEYWORD):
             add_scene_setting(self.parts, keyword, value)
         elif symbol == scene_file.CAPTION:
             group_actions_into_part(self.parts, self._beat_start, number, line, self._notes)
@@ -288,19 +290,21 @@ def add_expected_result(parts: list[Part], number: int, line: str) -> None:
 
 
 def add_scene_setting(parts: list[Part], keyword: str, value: str) -> None:
-    """Set the picture or the opening caption of the preceding scene."""
+    """Set the picture, the stores or the opening caption of the preceding scene."""
     match parts[-1:]:
         case [ScenePart() as part]:
             scene_file.parse_header(f"{keyword}: {value}")  # raises if the value is invalid
             if keyword == "picture":
                 parts[-1] = replace(part, picture=value)
+            elif keyword == STORES_KEYWORD:
+                parts[-1] = replace(part, shows_stores=value == "shown")
             else:
                 parts[-1] = replace(part, caption=plain_text(value))
         case _:
             message = f"`{keyword}:` must directly follow `scene:`."
             if keyword == "question":
                 message += " To ask the class, use `ask:`."
-            else:
+            elif keyword == "picture":
                 message += f" {FIGURE_HINT}"
             raise UserError(message)
 

@@ -102,8 +102,9 @@ function put(route, body) {
   });
 }
 
-/** Follow the lecture, and let the keyboard control it. @param {Record<string, (data: never) => void>} handlers */
-export function lead(handlers) {
+/** Follow the lecture, and let the keyboard control it.
+ * @param {Record<string, (data: never) => void>} handlers @param {(key: Key) => void} onPress */
+export function lead(handlers, onPress = press) {
   let isOver = false;
   const own = () => {
     isOver = false;
@@ -118,7 +119,8 @@ export function lead(handlers) {
   follow(secret, { message() {}, ...handlers, own, over }, () => {
     if (!isOver) trouble("The connection is lost. If the lecture has stopped, run `learnetcd class` again.");
   });
-  addEventListener("keydown", onKey, { capture: true }); // before the stage, which has keys of its own
+  // Before the stage, which has keys of its own.
+  addEventListener("keydown", (event) => onKey(event, onPress), { capture: true });
   // A clicked button must not keep the focus, or a stray Enter would press it again.
   addEventListener("mousedown", (event) => {
     isTabbing = false;
@@ -133,8 +135,8 @@ let isTabbing = false;
 
 const blurFocus = () => /** @type {HTMLElement | null} */ (document.activeElement)?.blur();
 
-/** @param {KeyboardEvent} event */
-function onKey(event) {
+/** @param {KeyboardEvent} event @param {(key: Key) => void} onPress */
+function onKey(event, onPress) {
   const { key, target } = event;
   if (isShortcut(event) && key !== "Tab") return;
   const isTyping = target instanceof Element && target.matches("textarea, input:not([type=checkbox])");
@@ -158,5 +160,5 @@ function onKey(event) {
   event.stopPropagation();
   // A member that was clicked would keep its focus ring for the rest of the lecture.
   if (!isTabbing && target instanceof Element && target.closest(".le-stage")) blurFocus();
-  if (!event.repeat && !isBetweenCounts) press(KEYS[key]);
+  if (!event.repeat && !isBetweenCounts) onPress(KEYS[key]);
 }

@@ -25,7 +25,7 @@ def enable_no_op(session: Session, rehearsed: Session) -> None:
     """
     history = session.history
     if not history.storyboard.is_lecture:  # "What if" has started another cluster
-        history.storyboard = replace(history.storyboard, is_lecture=True)
+        history.storyboard = replace(history.storyboard, is_lecture=True, shows_stores=False)
     timeline = history.timeline
     world = timeline.world
     is_on = all(world.config(member).empty_entry for member in world.member_ids)

@@ -179,6 +179,8 @@ class ScenePart(ClusterPart):
     scene: str = ""
     picture: str = ""
     """The picture that replaces the scene's own."""
+    shows_stores: bool = False
+    """Whether Raft's picture has the stores, and says what each request waits for."""
     uses_v2: bool = False
     """Whether a bundled scene opens with `api v2`, as all did before lectures had an `api` line."""
 

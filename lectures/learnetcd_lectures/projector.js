@@ -1,7 +1,7 @@
 // The projector page: the stage, with a question beside it. A clicker drives the lecture from here.
 
 import { clickableStage, drawDetour } from "./detour.js";
-import { element, find, imageElement, lead, pointElements, shrinkToFit, trouble } from "./lecturer.js";
+import { element, find, imageElement, lead, pointElements, press, shrinkToFit, trouble } from "./lecturer.js";
 
 /** @typedef {{text: string, options: string[]}} Question */
 /** @typedef {{counts: number[], right: number | null, why: string}} Result */
@@ -41,6 +41,11 @@ function learn(news) {
 
 /** Show a script at the scale of its scene. @param {Script} script */
 function showProjected(script) {
+  // Another page may advance before a caption has appeared. It then gets the time of the next animation.
+  stage.element.classList.toggle(
+    "owes-caption",
+    stage.isInFlight && stage.beat?.last !== script.beats.at(-1)?.last,
+  );
   show({ ...script, scene_boards: sceneOf(script)?.boards });
 }
 
@@ -109,7 +114,15 @@ function drawQuestion({ text, options }, result) {
   shrinkToFit(find("panel"), SMALLEST_TYPE);
 }
 
-lead({
+/** As in a slide show, an early press only ends the animation, so that the class gets to read its caption.
+ * @param {import("./lecturer.js").Key} key */
+function onPress(key) {
+  const isWatching = ["stage", "question"].includes(screen.kind) && !screen.is_playing;
+  if (["next", "advance"].includes(key) && isWatching && stage.isInFlight) stage.catchUp();
+  else press(key);
+}
+
+const handlers = {
   message: learn,
   /** @param {Screen} data */
   screen(data) {
@@ -125,7 +138,8 @@ lead({
     answers = counts.reduce((sum, count) => sum + count, 0);
     draw();
   },
-});
+};
+lead(handlers, onPress);
 
 addEventListener("fullscreenchange", draw);
 addEventListener("resize", draw);

@@ -57,6 +57,7 @@ SCRIPTS_AND_STYLES = (
     "lecturer.js",
     "stage.js",
     "stage.css",
+    "abridging.js",
     "detour.js",
     "detour.css",
     "toolbar.js",

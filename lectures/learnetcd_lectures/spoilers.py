@@ -41,6 +41,7 @@ from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
 from learnetcd.stepping.stage.pictures.kubernetes.cards import ETCD_ROW
 from learnetcd.stepping.stage.pictures.logs import with_log_grid
 from learnetcd.stepping.stage.pictures.picture import describe_rows
+from learnetcd_lectures.evidence import with_evidence
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
 
@@ -189,7 +190,7 @@ def _as_fact(line: Text) -> Text:
 
 
 class LectureStage(Stage):
-    """A stage without the spoilers."""
+    """A stage without the spoilers, and with the `evidence` for each caption."""
 
     def __init__(self, session: Session, spoilers: Spoilers = NO_SPOILERS) -> None:
         """Show a run. `spoilers` can be replaced as the lecture advances."""
@@ -198,8 +199,10 @@ class LectureStage(Stage):
 
     def view(self) -> StageView:
         """The current beat and its context."""
-        return self.spoilers.remove_from_view(super().view())
+        view = super().view()
+        return self.spoilers.remove_from_view(replace(view, beat=with_evidence(view.beat)))
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
         """The known beats with the numbers `first` to `last`."""
-        return tuple(map(self.spoilers.remove_from_beat, super().beats(first, last)))
+        beats = map(with_evidence, super().beats(first, last))
+        return tuple(map(self.spoilers.remove_from_beat, beats))

@@ -39,6 +39,7 @@ class StoryboardWriter:
             client_names=dict(self._client_names),
             decisions=self._decisions,
             is_lecture=True,
+            shows_stores=part.shows_stores,
         )
 
     def first_step_where(self, condition: Condition) -> int:

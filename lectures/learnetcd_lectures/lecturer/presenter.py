@@ -30,7 +30,6 @@ from learnetcd_lectures.lecturer.projector import (
 )
 from learnetcd_lectures.lecturer.publisher import Publisher
 from learnetcd_lectures.page_commands import Action, PageCommand, PlayAction
-from learnetcd_lectures.parts import AnswerPart
 from learnetcd_lectures.presentation import Presentation
 
 NEW_CLUSTER_NOTICE = "This is a new cluster. Undo returns to the previous one."
@@ -59,7 +58,7 @@ class Presenter:
         self.cover: Cover = "address" if address else ""
         self.shows_why = False
         self._edition: Edition = ""
-        self._code_asked_at = 0
+        self._code_asked_at: tuple[int, int] | None = None
         self.publisher = Publisher(presentation, address)
         self._bridge = StageBridge(presentation.controller)
         presentation.controller.boxes.is_enabled = False  # a class goes by beat, even on a detour
@@ -161,11 +160,11 @@ class Presenter:
             case "why":
                 self.shows_why = not was_explaining
             case "code":
-                self._edition = "" if self._shown_edition and not was_explaining else "tiny"
-                self._code_asked_at = presentation.position
+                self._edition = "" if self._edition and not was_explaining else "tiny"
+                self._code_asked_at = self._place
             case "edition":
-                self._edition = "tiny" if self._shown_edition == "full" else "full"
-                self._code_asked_at = presentation.position
+                self._edition = "tiny" if self._edition == "full" else "full"
+                self._code_asked_at = self._place
             case "close" if not was_explaining:
                 self._edition = ""
 
@@ -274,19 +273,14 @@ class Presenter:
         return self.controller.explanation or explain_beat(self.controller.stage.view().beat)
 
     @property
-    def _shown_edition(self) -> Edition:
-        """The code stays open from step to step, but covers a question only on request."""
-        presentation = self.presentation
-        if not presentation.is_on_script:
-            return self._edition
-        has_question = presentation.open_question or isinstance(presentation.part, AnswerPart)
-        is_requested = presentation.position == self._code_asked_at
-        if presentation.is_voting or (has_question and not is_requested):
-            return ""
-        return self._edition
+    def _place(self) -> tuple[int, int]:
+        """The part of the lecture, and the step of its run or of a detour."""
+        return self.presentation.position, self.controller.session.view().step
 
     def publish(self) -> None:
         """Save the class, and update all pages."""
+        if self._place != self._code_asked_at:  # the code covers the picture of the next step
+            self._edition = ""
         undo = self._bridge.undo
         if self.presentation.is_on_script:
             undo.clear()
@@ -299,7 +293,7 @@ class Presenter:
         if has_moved or self.shows_why or self.presentation.is_on_script:
             self.playback.race_step = None
         overlays = Overlays(
-            self.cover, self.explanation, self._page_notice, undo.is_enabled, self._shown_edition
+            self.cover, self.explanation, self._page_notice, undo.is_enabled, self._edition
         )
         self.publisher.publish(overlays)
 

@@ -52,7 +52,7 @@ Cover = Literal["", "blank", "address"]
 """A slide that is not part of the lecture, and hides it."""
 
 Edition = Literal["", "tiny", "full"]
-"""Whose code is beside the picture, if any."""
+"""Whose code is shown, if any."""
 
 DETOUR_ADVICE = ("Next, Back and Play now move the cluster.", "Backspace returns to the lecture.")
 SIGNS = {"+": "✓ ", "-": "✕ "}

@@ -548,7 +548,7 @@ class Outline:
     @property
     def shows_stores(self) -> bool:
         """The keys of a table of logs, or of background requests, are not the user's."""
-        if self.storyboard.is_lecture or self.hides_watchers or self.history.is_incident:
+        if self.hides_watchers or self.history.is_incident:
             return False
         return self.storyboard.shows_stores and not table_of(self.history.timeline)
 

@@ -1,0 +1,60 @@
+"""The evidence for a caption: where a lecture's ring differs from a scene's.
+
+A scene is short, so its last response can stay in the picture. A lecture goes on to other topics,
+and the class would keep looking for a connection. A request that still waits is different: in a
+what-if, its fate is what the class wants to know.
+
+A scene can also list the messages that a caption is about. A lecture has only the caption's words.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.stepping.stage import Beat, Frame
+from learnetcd.stepping.stage.focus.key_messages import arrivals, with_labeled_subjects
+from learnetcd.stepping.stage.model import map_frames
+from learnetcd.stepping.stage.model.occurrences import Transit
+from learnetcd.stepping.stage.model.sentence import Sentence
+
+
+def with_evidence(beat: Beat) -> Beat:
+    """Choose the request on the client's card, and show the messages that the caption names."""
+    if beat.board:
+        return beat
+    if _has_old_success(beat):
+        beat = map_frames(beat, lambda frame: replace(frame, shows_client=False))
+    return _with_named_messages(map_frames(beat, _with_waiting_request))
+
+
+def _with_named_messages(beat: Beat) -> Beat:
+    """Label a read's heartbeats, and keep a message such as `read index 2` at its receiver."""
+    transits = (item for item in beat.occurrences if isinstance(item, Transit))
+    checks = {item.id for item in transits if item.content.purpose == "read-check"}
+    sent = [one for one in beat.after.messages if one.id in checks and one.kind in beat.caption]
+    delivered = (flight.message for flight in beat.flights if flight.fate == "arrives")
+    named = [one for one in delivered if one.kind == "other" and one.label in beat.caption]
+    elements = [f"message-{message.id}" for message in (*sent, *named)]
+    if not elements or not beat.subjects:
+        return beat
+    arrived = (one for one in arrivals(beat, elements) if f"message-{one.id}" in elements)
+    after = replace(beat.after, arrived=beat.after.arrived or tuple(arrived))
+    return with_labeled_subjects(replace(beat, after=after, subjects=(*beat.subjects, *elements)))
+
+
+def _has_old_success(beat: Beat) -> bool:
+    frame = beat.after
+    client = frame.client
+    if client is None or client.state != "ok" or client not in beat.before.clients:
+        return False
+    # While logs disagree, the question is whether they will honor that response.
+    is_at_stake = frame.diverges_at or frame.is_at_risk or frame.violation
+    return not is_at_stake and f"client-{client.id}" not in Sentence(beat.caption).elements
+
+
+def _with_waiting_request(frame: Frame) -> Frame:
+    waiting = [client for client in frame.clients if client.state == "waiting"]
+    if frame.client or not waiting:
+        return frame
+    others = (client for client in frame.clients if client != waiting[-1])
+    return replace(frame, clients=(*others, waiting[-1]), shows_client=True)
