@@ -51,6 +51,9 @@ EXAMPLE = re.compile(r"`examples/\w+\.py`")
 """The name of an example, which becomes a link to the manual."""
 PROGRESS = re.compile(r"^(?:Your etcd has none of your|\S+ +ours, until you solve).*\n?", re.M)
 """Lines of output that report which exercises the reader has solved. Stored ones cannot know."""
+NOT_FOR_THE_SITE = re.compile(r"(?:In a notebook|To open the website),.*?\.(?: |$)", re.M)
+"""A sentence, which an opening page must keep on one line."""
+EVENING = "etcd in one evening"
 
 
 def chapter_page(chapter: Chapter, *, has_lab: bool = False) -> str:
@@ -64,14 +67,25 @@ def chapter_page(chapter: Chapter, *, has_lab: bool = False) -> str:
 
 
 def unnumbered_page(page: unnumbered.UnnumberedPage, *, has_lab: bool = False) -> str:
-    """Return the tour, a tutorial or a reference, as the JSON of a notebook."""
-    page_cells = [part_cell(chapter, part) for chapter, part in page.parts()]
+    """Return an opening page, a tutorial or a reference, as the JSON of a notebook."""
+    parts = page.parts()
+    if page in unnumbered.OPENING_PAGES:
+        parts = [(chapter, _for_newcomers(part)) for chapter, part in parts]
+    page_cells = [part_cell(chapter, part) for chapter, part in parts]
     if has_lab and page is unnumbered.HOUR:
         _link_to_notebook(page_cells, page.file_name)
     if page.after:
         how = "*This page shows stored output. To run and change its cells, use `learnetcd lab`.*"
         page_cells.insert(1, notebook.markdown_cell(how))
     return notebook.serialize_notebook(page_cells + notebook.next_step_cells(page))
+
+
+def _for_newcomers(part: lesson.Part) -> lesson.Part:
+    """Drop the instructions that a reader of the site cannot follow, and link to the evening."""
+    if not isinstance(part, lesson.Prose):
+        return part
+    text = NOT_FOR_THE_SITE.sub("", part.text)
+    return replace(part, text=text.replace(f"*{EVENING}*", f"[{EVENING}](evening.md)"))
 
 
 def _link_to_notebook(page_cells: list[dict[str, Any]], file_name: str) -> None:
@@ -219,6 +233,8 @@ def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
                 run = frames.collapsible_stepper(option.refuted_by)
         is_right = not isinstance(option, Wrong)
         rows.append(answer_html(f"{letter}. {option.text}", feedback, run, is_right=is_right))
+    if chapter.is_page:  # its answers would overwrite its owner's
+        return raw_html(f'<div class="quiz">{"".join(rows)}</div>')
     quiz_number = chapter.quizzes.index(quiz) + 1
     name = f"{chapter.number}.{QUIZ} {quiz_number}"
     return raw_html(f'<div class="quiz" data-answers="{name}">{"".join(rows)}</div>')

@@ -42,7 +42,7 @@ from learnetcd_book.workspace import (
     list_package_files,
 )
 from learnetcd_lessons.content import claims, unnumbered
-from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import ScenePart
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.grading.folder import open_scene_command
@@ -120,9 +120,9 @@ def write_manual(work: Workspace, source_url: str) -> None:
 
 
 def library_scenes_in_book() -> list[str]:
-    """Return the names of the library's scenes that the tour, a chapter or the appendix shows."""
+    """Return the names of the library's scenes that a chapter or the appendix shows."""
     names = {part.scene for part in claims.parts() if isinstance(part, ScenePart)}
-    for chapter in (unnumbered.HOUR.subfolder(), *chapters()):
+    for chapter in chapters():
         names.update(chapter.referenced_scenes())
     return [name for name in LIBRARY if name in names]
 
@@ -131,11 +131,7 @@ def build_chapter(number: int, has_python: bool) -> Texts:
     """Make a chapter's page, the runs of its own scenes, and its notebook for the site."""
     chapter = chapter_by_number(number)
     texts = {f"source/{chapter.slug}.ipynb": chapter_page(chapter, has_lab=has_python)}
-    for name in set(chapter.referenced_scenes()) - set(LIBRARY):
-        stage = Stage(played(chapter.scene(name)))
-        texts[frames.run_path(name)] = frames.run_script(
-            name, stage, open_scene_command(chapter, name), has_python
-        )
+    texts |= _own_scenes(chapter, has_python)
     if has_python:
         for part, transcript in transcripts(chapter).items():
             name = transcript_name(chapter, part)
@@ -144,10 +140,23 @@ def build_chapter(number: int, has_python: bool) -> Texts:
     return texts
 
 
+def _own_scenes(chapter: Chapter, has_python: bool) -> Texts:
+    """Make the runs of the scenes that a text shows, and that are not in the library."""
+    texts = {}
+    for name in set(chapter.referenced_scenes()) - set(LIBRARY):
+        stage = Stage(played(chapter.scene(name)))
+        texts[frames.run_path(name)] = frames.run_script(
+            name, stage, open_scene_command(chapter, name), has_python
+        )
+    return texts
+
+
 def build_page(name: str, has_python: bool) -> Texts:
-    """Make an unnumbered page and its notebook. The chapters make the runs that it shows."""
+    """Make an unnumbered page and its notebook. The chapters make the runs of their scenes."""
     page = unnumbered.PAGES[name]
     texts = {f"source/{page.file_name}": unnumbered_page(page, has_lab=has_python)}
+    if page is unnumbered.HOUR:
+        texts |= _own_scenes(page.subfolder(), has_python)
     if has_python:
         texts[f"notebooks/{page.file_name}"] = notebook.page_text(page)
     if has_python and page is unnumbered.V2:  # the one job that depends on most chapters

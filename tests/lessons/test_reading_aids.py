@@ -23,7 +23,7 @@ STEPS = "<summary>The steps</summary>"
 )
 def test_an_aid_is_only_an_output_and_a_learners_cell_has_none(part, label, text):
     *_, cell = notebook.part_cells(chapter_by_number(3), part)
-    stored = with_reading_aids(cell, 3)
+    stored = with_reading_aids(cell, chapter_by_number(3))
     assert label not in str(cell)
     assert text in str(stored["outputs"][-1]).partition(label)[2]
     assert stored | {"outputs": stored["outputs"][:-1]} == cell

@@ -21,7 +21,8 @@ and part V follows the source of 3.7.
 ROUTES_TEXT = """\
 ## The five parts
 
-Chapter 0, “etcd in one hour”, tours the whole system. If you have only an hour, read that. The
+Chapter 0, “etcd in one hour”, follows one Kubernetes object through etcd. If you have only an hour,
+read that. Chapter 0a has the commands for running etcd yourself. The
 course itself begins with part I. After that, read on in order, or choose: the first page of each
 part says what it needs. Four *build-alongs*, chapters 2a, 6a, 8a and 12a, build and test a small
 etcd of your own, the *tiny edition*. You can skip them at first.

@@ -22,13 +22,14 @@ CALL = re.compile(r'^lesson(?:s\[(\d+)\])?\.(quiz|predict|scene)\("(.+)"\)', re.
 """The groups are the chapter (only in the appendix), the method and its argument."""
 
 
-def with_reading_aids(cell: dict[str, Any], chapter_number: int) -> dict[str, Any]:
+def with_reading_aids(cell: dict[str, Any], owner: Chapter | None) -> dict[str, Any]:
     """Return a cell with the answers to its questions, or the steps of its scene."""
     call = CALL.search("".join(cell["source"]))
     if call is None or cell["cell_type"] != "code":
         return cell
     number, method, name = call.groups()
-    chapter = chapter_by_number(int(number or chapter_number))
+    chapter = chapter_by_number(int(number)) if number else owner
+    assert chapter is not None, "the cells of the appendix name their chapters"
     outputs = list(cell["outputs"])
     if method == "quiz":
         outputs.append(_folded_answer(quiz_answer(chapter.quiz(name))))

@@ -392,6 +392,8 @@ def quiz_file_text(chapter: Chapter) -> str:
 def open_scene_command(chapter: Chapter, scene: str, folder: Path | None = None) -> str:
     """The command that opens a scene; a chapter's own scenes are files in the learner's folder."""
     is_chapter_scene = scene in chapter.scene_names()
+    if is_chapter_scene and chapter.is_page:  # the learner's folder has no copy of its scenes
+        return shell_command("learnetcd", "lesson", chapter.package.rpartition(".")[2])
     path = f"{subfolder_name(folder, chapter)}/scenes/{scene}.txt" if is_chapter_scene else scene
     return shell_command("learnetcd", "tui", "--scene", path)
 

@@ -44,7 +44,9 @@ def index_page() -> str:
 def course_contents(progress: Progress | None) -> str:
     """List the chapters and tutorials by part, below the next step."""
     paragraphs = [_next_step(progress)] if progress else []
-    tour = f"New to etcd? Start with **{unnumbered.HOUR.link()}**. {unnumbered.HOUR.summary}"
+    hour, run = unnumbered.OPENING_PAGES
+    tour = f"New to etcd? Start with **{hour.link()}**. {hour.summary}"
+    tour += f" After that, {run.link()} has the commands for real members."
     has_begun = progress is not None and bool(progress.by_id)
     paragraphs.insert(1 if has_begun else 0, tour)
     line_break = LINE_BREAK if progress else "\n"  # without ticks, the rows are a list

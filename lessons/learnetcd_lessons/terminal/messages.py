@@ -78,7 +78,8 @@ OUTPUT_UNAVAILABLE = (
 
 def format_overview(progress: Progress | None) -> str:
     """All parts and their chapters, with the learner's progress in each exercise."""
-    lines = [*format_entry(unnumbered.HOUR.name, unnumbered.HOUR), ""]
+    lines = [line for page in unnumbered.OPENING_PAGES for line in format_entry(page.name, page)]
+    lines.append("")
     for route in listed_routes():
         lines += [route.heading, "=" * len(route.heading), *wrap(route.advice, WIDTH), ""]
         for page in route.pages():
@@ -373,7 +374,12 @@ def chapter_text(chapter: Chapter | unnumbered.UnnumberedPage, progress: Progres
         parts = [(chapter, part) for part in chapter.parts()]
     else:
         parts = chapter.parts()
-        if after := chapter.next_chapter:
+        if chapter is unnumbered.HOUR:
+            closing = (
+                f"**Next: {unnumbered.RUN.title}.** Run `learnetcd lesson {unnumbered.RUN.name}`."
+            )
+            parts.append((chapter.subfolder(), lesson.Prose(closing)))
+        elif after := chapter.next_chapter:
             closing = (
                 f"To run these cells, open {chapter.file_name} in `learnetcd lab`. "
                 f"The course continues with `learnetcd lesson {after.number}`."

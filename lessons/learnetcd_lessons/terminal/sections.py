@@ -19,7 +19,7 @@ from learnetcd_lessons.search.entries import plain, split_sections
 from learnetcd_lessons.terminal.pages import guide, played, unnumbered_guide
 from learnetcd_tui.guide import Guide, GuidePage
 
-OPENING_SCENES = {HOUR: "forwarding", V2: "ttl"}
+OPENING_SCENES = {HOUR: "web-created", V2: "ttl"}
 DEFAULT_SCENE = "one-write"
 """The scenes on which the unnumbered pages open."""
 OTHER_SCENE = "(This page has no scene. The picture shows another part of the chapter.)"
@@ -88,7 +88,8 @@ def open_section(
         scene = chapter.scene(chapter.referenced_scenes()[0])
     else:
         pages = unnumbered_guide(chapter, lessons_dir).pages
-        scene = load_scene(OPENING_SCENES.get(chapter, DEFAULT_SCENE))
+        name = OPENING_SCENES.get(chapter, DEFAULT_SCENE)
+        scene = chapter.subfolder().scene(name) if chapter.owner else load_scene(name)
     position = find_page(pages, headings(chapter), heading)
     openers = [page.open_session for page in pages[: position + 1] if page.open_session]
     page = pages[position]

@@ -11,7 +11,8 @@ from learnetcd import events
 from learnetcd.stepping.cluster.guesses.call import is_cluster, literal
 
 TYPED_COMMAND = re.compile(
-    r"(?:\$ )?((?:etcdctl|sleep|crash|restart|pause|resume|time out|partition|cut|delay) [\w-].*)"
+    r"(?:\$ )?((?:etcdctl|kubectl|sleep|crash|restart|pause|resume|time out|partition|cut|delay)"
+    r" [\w-].*)"
 )
 
 
@@ -23,10 +24,7 @@ def hint_for(error: Exception, line: str, variables: Mapping[str, object]) -> st
     match error:
         case SyntaxError(text=str(text)) if typed := TYPED_COMMAND.fullmatch(text.strip()):
             command = literal(typed[1]).text
-            # A lesson without a simulated cluster has only real members to send it to.
-            has_terminal = hasattr(type(variables.get("lesson")), "terminal")
-            is_for_real = typed[1].startswith("etcdctl") and has_terminal and not clusters
-            method = "lesson.terminal" if is_for_real else "cluster.act"
+            method = "cluster.act" if clusters else _method_for(typed[1], variables)
             return f"This is a typed command, not Python. Write:\n    {method}({command})"
         case NameError(name=str(name)):
             return _undefined_name(name, line, uses_cluster)
@@ -39,6 +37,15 @@ def hint_for(error: Exception, line: str, variables: Mapping[str, object]) -> st
         case TypeError() | AttributeError() if uses_cluster:
             return _wrong_use(error, line)
     return ""
+
+
+def _method_for(command: str, variables: Mapping[str, object]) -> str:
+    """Return what takes a typed command in a notebook that has no `Cluster`."""
+    for name, value in variables.items():
+        if type(value).__name__ == "ControlPlane" and not name.startswith("_"):  # of the lessons
+            return f"{name}.run"
+    has_terminal = hasattr(type(variables.get("lesson")), "terminal")
+    return "lesson.terminal" if has_terminal and command.startswith("etcdctl") else "cluster.act"
 
 
 def with_member_names(problem: str, line: str) -> str:
