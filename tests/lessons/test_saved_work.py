@@ -23,9 +23,10 @@ from learnetcd_book import exercises_in_page, in_page
 from learnetcd_lessons.belief_test.answers import DONT_KNOW, Answers
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
+from learnetcd_lessons.content.unnumbered import RUN
 from learnetcd_lessons.grading import answer_sheet, folder, grader, my_etcd, sheet_grader
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.jupyter import cell_source, checker, lab, notebook
+from learnetcd_lessons.jupyter import cell_source, checker, lab, notebook, notebook_file
 from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile
 
@@ -137,6 +138,26 @@ def test_an_update_keeps_the_old_notebook_and_brings_the_solutions(
 
     file.path.write_text(file.path.read_text().replace("--name mine", "--name edited"))
     assert not file.is_outdated()
+
+
+@pytest.mark.parametrize("has_checksum", [True, False])
+@pytest.mark.parametrize("note", ["", "My note"])
+def test_an_update_keeps_a_copy_only_of_an_edited_notebook(
+    note, has_checksum, current_folder: Path, monkeypatch: pytest.MonkeyPatch
+):
+    monkeypatch.setenv("JUPYTER_DATA_DIR", str(current_folder.parent / "jupyter"))
+    file = NotebookFile(current_folder, RUN)
+    file.create()
+    contents = json.loads(file.path.read_text())
+    if not has_checksum:  # as up to 0.15.0
+        listed = current_folder / "checksums.txt"
+        listed.write_text(contents["metadata"].pop(notebook_file.CELLS_KEY))
+        monkeypatch.setattr(notebook_file, "EARLIER_CHECKSUMS", listed)
+    contents["cells"][1]["execution_count"] = 1
+    contents["cells"].append(notebook.markdown_cell(note))
+    file.path.write_text(json.dumps(contents))
+    copy = file.update()
+    assert [*current_folder.glob("*/*.before*")] == ([copy] if note else [])
 
 
 @pytest.mark.parametrize("seed", range(8))

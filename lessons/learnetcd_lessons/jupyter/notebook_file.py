@@ -1,11 +1,12 @@
 """A notebook in the learner's folder: write it, and update it when the course has changed.
 
     03_leader_election.ipynb            the current text, with the solutions from the folder
-    03_leader_election.before.ipynb     the learner's earlier notebook, unchanged
+    03_leader_election.before.ipynb     the earlier notebook, if the learner had edited it
 
 A notebook's metadata records its *edition*: learnetcd's version, and a checksum of the text from
 which it was made. A new edition makes it outdated, and so does a link that misses one of the
-course's notebooks. The learner's other edits do not.
+course's notebooks. The learner's other edits do not. A second checksum, of the cells as they were
+written, shows whether there are any. `unedited_notebooks.txt` has those of earlier versions.
 
 Left out: merging. Notes, and code that was never checked, remain in the earlier notebook.
 """
@@ -42,9 +43,16 @@ from learnetcd_lessons.content.unnumbered import (
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import notebook
-from learnetcd_lessons.jupyter.layout import CONTENTS_FILE, notebook_path, resolve_links
+from learnetcd_lessons.jupyter.layout import (
+    CONTENTS_FILE,
+    LINK_TARGET,
+    notebook_path,
+    resolve_links,
+)
 
 EDITION_KEY = "learnetcd_edition"
+CELLS_KEY = "learnetcd_cells"
+EARLIER_CHECKSUMS = Path(__file__).with_name("unedited_notebooks.txt")
 FOLDER_GUIDE = """\
 **Finding your way.** The folder icon above the file list leads to all chapters, in reading order.
 In each folder, open the notebook, which has an orange icon. The other files store answers to
@@ -85,21 +93,21 @@ class NotebookFile:
         text = _sources(self.path.read_bytes())
         return edition != self._current_edition() or text != self._resolve_links(text)
 
-    def update(self) -> Path:
-        """Write the current edition with the learner's solutions, and return the backup's path."""
+    def update(self) -> Path | None:
+        """Write the current edition with the learner's solutions. Return a backup of any edits."""
         contents = self._generate()
         for chapter in self._owners():
             insert_solutions(contents["cells"], self.lessons_dir, chapter)
         text = serialize_and_sign(contents)
-        backup = folder.back_up(self.path, extension=".ipynb")
+        backup = folder.back_up(self.path, extension=".ipynb") if _is_edited(self.path) else None
         folder.write(self.path, text)
         return backup
 
-    def describe_moved_work(self, earlier: Path) -> list[str]:
+    def describe_moved_work(self, earlier: bytes) -> list[str]:
         """Say where each begun exercise is that the earlier notebook had, and this one lacks."""
         if isinstance(self.chapter, UnnumberedPage):
             return []
-        gone = _exercises_in(earlier) - _exercises_in(self.path)
+        gone = _exercises_in(earlier) - _exercises_in(self.path.read_bytes())
         notes = []
         for exercise in self.chapter.exercises:
             id_ = self.chapter.id_of(exercise)
@@ -130,6 +138,7 @@ class NotebookFile:
         if self.chapter is FAULT_TEST:  # our runs would pass for the learner's, and spoil them
             for cell in contents["cells"]:
                 cell.get("outputs", []).clear()
+        contents["metadata"][CELLS_KEY] = _cells_checksum(json.dumps(contents))
         return contents
 
     def _render(self) -> str:
@@ -160,14 +169,32 @@ def write_contents(lessons_dir: Path) -> None:
     with suppress(UserError):  # running its cell reports a corrupt progress file
         progress = Progress.read(lessons_dir)
     text = notebook.contents_text(progress)
-    if path.exists() and _sources(path.read_bytes()) != _sources(text):
+    if path.exists() and _is_edited(path):
         folder.back_up(path, extension=".ipynb")
-    folder.write(path, serialize_and_sign(json.loads(text)))
+    contents = json.loads(text)
+    contents["metadata"][CELLS_KEY] = _cells_checksum(text)
+    folder.write(path, serialize_and_sign(contents))
 
 
-def _exercises_in(path: Path) -> set[str]:
+def _is_edited(path: Path) -> bool:
+    """Whether a notebook's cells may hold the learner's work. Running them is not an edit."""
+    text = path.read_bytes()
+    try:
+        recorded = json.loads(text)["metadata"].get(CELLS_KEY)
+    except (ValueError, LookupError, TypeError, AttributeError):  # it is corrupt
+        return True
+    unedited = [recorded] if recorded else EARLIER_CHECKSUMS.read_text("utf-8").split()
+    return _cells_checksum(text) not in unedited
+
+
+def _cells_checksum(text: str | bytes) -> str:
+    """Return a checksum of what is written in a notebook's cells, wherever its links lead."""
+    return folder.checksum(LINK_TARGET.sub(r"\g<name>", _sources(text)))
+
+
+def _exercises_in(text: bytes) -> set[str]:
     """Return the names of the exercises that a notebook's cells present."""
-    return set(EXERCISE_CALL.findall(_sources(path.read_bytes())))
+    return set(EXERCISE_CALL.findall(_sources(text)))
 
 
 def _sources(text: str | bytes) -> str:
