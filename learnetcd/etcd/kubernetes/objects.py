@@ -40,6 +40,14 @@ def format_object_name(key: bytes, value: bytes) -> str:
     return shorten(str(name), MAX_NAME_LENGTH) if name else ""
 
 
+def deployment_replicas(value: bytes) -> str:
+    """Return how many replicas a Deployment asks for. Empty for any other value."""
+    obj = decode(value)
+    if not isinstance(obj, dict) or obj["kind"] != "Deployment":
+        return ""
+    return flatten_main_fields(obj).get("spec.replicas", "")
+
+
 def describe_contents(value: bytes) -> str:
     """List the main fields of an object, without its metadata."""
     obj = decode(value)

@@ -156,18 +156,23 @@ def change_label(change: ConfigChange, learners: Collection[int] = ()) -> Label:
     return Label(join_labels(phrases, "; "), verb="change" if len(steps) == 1 else "joint change")
 
 
-def object_label(verb: str, name: str) -> Label:
+def object_label(verb: str, name: str, value: bytes = b"") -> Label:
     """A request for a Kubernetes object, whose name is `KIND NAME` or `KIND NAMESPACE/NAME`."""
+    # A Deployment's count says more than a symbol does: `web ×4`.
+    symbol = "" if objects.deployment_replicas(value) else OBJECT_SYMBOLS[verb]
+    return Label(
+        abbreviation(f"{verb} ", symbol), stored_object_label(name, value), verb=f"{verb} object"
+    )
+
+
+def stored_object_label(name: str, value: bytes) -> Label:
+    """A Kubernetes object: `Pod default/web-1`, `Deployment default/web ×4`."""
     kind, _, path = name.partition(" ")
     namespace, slash, own_name = path.rpartition("/")
-    return Label(
-        abbreviation(f"{verb} ", OBJECT_SYMBOLS[verb]),
-        value_label(kind),
-        " ",
-        abbreviation(namespace + slash, ""),
-        key_label(own_name),
-        verb=f"{verb} object",
-    )
+    named = Label(abbreviation(namespace + slash, ""), key_label(own_name))
+    if replicas := objects.deployment_replicas(value):
+        return Label(abbreviation(f"{kind} ", ""), named, f" ×{replicas}")
+    return Label(value_label(kind), " ", named)
 
 
 def _v2_watch_label(request: WatchRequest) -> Label:
@@ -196,7 +201,7 @@ def short_request_label(request: Request) -> Label:
 def _transaction_label(request: kv.TxnRequest) -> Label:
     if write := parse_write(request):
         condition = option(str(write.resource_version or ""), " (if resourceVersion is {})")
-        return Label(object_label(write.verb, write.name), condition)
+        return Label(object_label(write.verb, write.name, write.value), condition)
     start = Label("atomically ")
     if request.compare:
         compares = map(describe_compare, request.compare)
