@@ -1,11 +1,18 @@
-"""What "etcd in one hour" prints outside its transcripts."""
+"""The commands of "Run it yourself", typed as they are printed, with their own ports."""
 
 import re
+import sys
+from itertools import takewhile
+from pathlib import Path
 
-from tests.advice.printed import SPAN, blocks, section, span
+from learnetcd.util.transcript_format import OWN_TERMINAL, match_output, parse_steps, with_real_ids
+from learnetcd_lessons.content.transcripts import terminal_blocks
+from learnetcd_lessons.content.unnumbered import RUN
+from tests.advice.printed import SPAN, blocks, section
 from tests.waiting import wait_until
 
 V3, V2 = "etcdctl", "ETCDCTL_API=2 etcdctl"
+LOG_LINE = re.compile(r'^\{"level":.*\n?', re.M)
 
 
 def start_alone(machine, flags=""):
@@ -15,21 +22,82 @@ def start_alone(machine, flags=""):
     return client
 
 
-def test_the_listing_starts_three_members(machine):
-    (listing,) = blocks("hour", "Deploying one member, and three")
+class Reader:
+    """Types the page's blocks, and after starting or killing a member, waits as a person does."""
+
+    def __init__(self, machine, version):
+        self.members = {name: machine.open_terminal() for name in ("m1", "m2", "m3", "m4")}
+        self.client = machine.open_terminal()
+        self.client.run(f"PATH=$PATH:{Path(sys.executable).parent}")  # for `learnetcd ctl`
+        if version == "3.4":  # as the page says
+            self.client.run('etcdutl() { etcdctl "$@"; }')
+        self.ids = {}
+
+    def type_blocks(self, server):
+        for block in terminal_blocks(RUN.subfolder()):
+            if block.server == server:
+                self.type_steps(parse_steps(block.text))
+
+    def type_steps(self, steps):
+        for position, step in enumerate(steps):
+            inputs = [*takewhile(lambda later: later.kind == "input", steps[position + 1 :])]
+            if step.terminal != OWN_TERMINAL:
+                self.type_for_member(self.members[step.terminal], step.text)
+            elif step.kind == "command" and step.text != "^C":
+                last = [step, *inputs][-1]
+                self.check(step.text, inputs, last.output.get(OWN_TERMINAL, []))
+
+    def type_for_member(self, terminal, text):
+        if text == "^C":
+            terminal.interrupt()
+        elif text == "^\\":
+            terminal.close()
+            self.client.repeat("etcdctl --endpoints=127.0.0.1:2381 endpoint health")
+        else:
+            terminal.start(text)
+            wait_until(lambda: "ready to serve client" in terminal.output(), terminal.output)
+
+    def check(self, command, inputs, expected):
+        def matched_ids():
+            return match_output(expected, LOG_LINE.sub("", self.client.output()), self.ids, command)
+
+        typed = with_real_ids(command, self.ids)
+        if inputs:
+            typed += " <<'END'\n" + "".join(f"{line.text}\n" for line in inputs) + "END"
+        if command.startswith("etcdctl watch"):
+            self.client.start(typed)
+            wait_until(lambda: matched_ids() is not None, self.client.output)
+            self.client.interrupt()
+            return
+        self.client.succeeds(typed)
+        if "snapshot restore" in command:  # it only logs, and the next read shows that it worked
+            return
+        ids = matched_ids()
+        assert ids is not None, f"{typed}\n{self.client.output()}"
+        self.ids = ids
+
+
+def test_one_member_prints_what_the_page_says(machine, version):
+    reader = Reader(machine, version)
+    reader.type_for_member(reader.members["m1"], "etcd")
+    reader.type_blocks("alone")
+
+
+def test_three_members_print_what_the_page_says(machine, version):
+    reader = Reader(machine, version)
+    (listing,) = blocks("run", "Deploying one member, and three")
     peers, program, flags = listing.partition("etcd ")
     for name, port in (("m1", 2379), ("m2", 2381), ("m3", 2383)):
         own = flags.replace("m1", name).replace("2379", str(port)).replace("2380", str(port + 1))
-        machine.open_terminal().start(peers + program + own)
-    client = machine.open_terminal()
-    wait_until(lambda: client.repeat("etcdctl endpoint health --cluster").count("is healthy") == 3)
-    status = client.run(span("hour", "Deploying one member, and three", "etcdctl endpoint status"))
-    assert status.count("true") == 1
+        reader.members[name].start(peers + program + own)
+    health = "etcdctl endpoint health --cluster"
+    wait_until(lambda: reader.client.repeat(health).count("is healthy") == 3)
+    reader.type_blocks("three")
 
 
 def test_each_command_of_the_table_does_its_task(machine):
     _, *rows = re.findall(
-        r"^\| (.+) \| (.+) \| (.+) \|$", section("hour", "Everyday commands"), re.M
+        r"^\| (.+) \| (.+) \| (.+) \|$", section("run", "Optional: the v2 API"), re.M
     )
     v3 = {task: SPAN.findall(cell) for task, cell, _ in rows}
     v2 = {task: SPAN.findall(cell) for task, _, cell in rows}
@@ -69,17 +137,4 @@ def check_plain_commands(machine, client, program, table):
 def test_the_default_quota_is_as_stated(machine):
     metrics = start_alone(machine).run("curl -s http://127.0.0.1:2379/metrics")
     quota = float(re.search(r"^etcd_server_quota_backend_bytes (.+)", metrics, re.M)[1])
-    assert f"quota is {quota / 2**30:g} GiB" in section("hour", "The limits")
-
-
-def test_the_advice_for_a_full_database_makes_it_writable(machine):
-    client = start_alone(machine, "--quota-backend-bytes 2000000")
-    write = "head -c 200000 /dev/zero | etcdctl put k"
-    wait_until(lambda: not client.succeeds(write))
-    assert span("hour", "The limits", "database space") in client.output()
-    revision = re.search(r'"revision":(\d+)', client.run("etcdctl get x -w json"))[1]
-    client.run(f"etcdctl compaction --physical {revision}")
-    client.run(span("hour", "The limits", "etcdctl defrag"))
-    assert not client.succeeds(write)
-    client.run(span("hour", "The limits", "etcdctl alarm"))
-    assert client.succeeds(write)
+    assert f"quota is {quota / 2**30:g} GiB" in section("run", "The limits")

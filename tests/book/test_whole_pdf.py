@@ -15,7 +15,7 @@ from learnetcd_book.printed.index import index, indexed
 from learnetcd_book.printed.markup import blocks, inline
 from learnetcd_lessons.content import claims
 from learnetcd_lessons.content.course import CLUSTER_ROUTE, INSIDE_ROUTE, ROUTES
-from learnetcd_lessons.content.unnumbered import ERRORS, HOUR, folders_with_cells
+from learnetcd_lessons.content.unnumbered import ERRORS, HOUR, RUN, folders_with_cells
 from learnetcd_lessons.jupyter import lab
 
 
@@ -45,7 +45,7 @@ def text_of(pages):
 def test_the_pdf_has_each_part_before_its_chapters_and_the_index_last(pdf):
     titles = [each.title for route in ROUTES for each in (route, *route.pages())]
     found = [title.replace("\N{RIGHT SINGLE QUOTATION MARK}", "'") for title in bookmarks(pdf)]
-    assert found[: len(titles) + 3] == ["Preface", HOUR.title, *titles, "Afterword"]
+    assert found[: len(titles) + 4] == ["Preface", HOUR.title, RUN.title, *titles, "Afterword"]
     assert found[-2:] == ["Bibliography", "Index"]
 
 

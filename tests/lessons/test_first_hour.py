@@ -1,4 +1,4 @@
-"""What a newcomer meets first: the README, "etcd in one hour" and chapter 1."""
+"""What a newcomer meets first: the README, the two opening pages and chapter 1."""
 
 import ast
 import json
@@ -7,18 +7,27 @@ import re
 import pytest
 
 from learnetcd.stepping.cluster.guesses.python_errors import hint_for
+from learnetcd.stepping.simulator.language.scene_runner import play
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.widgets.stage_script import build_poster
 from learnetcd_lessons.content import claims
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.course import MAIN_ROUTE
 from learnetcd_lessons.content.lesson import PAGE_LINK, ScenePart
-from learnetcd_lessons.content.unnumbered import CLAIMS, HOUR, all_notebooks, folders_with_cells
+from learnetcd_lessons.content.unnumbered import (
+    CLAIMS,
+    HOUR,
+    OPENING_PAGES,
+    RUN,
+    all_notebooks,
+    folders_with_cells,
+)
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import contents, lab, notebook
 from learnetcd_lessons.jupyter.cells import Lesson
+from learnetcd_lessons.jupyter.control_plane import ControlPlane
 from learnetcd_lessons.jupyter.layout import LINK_TARGET, file_name
-from learnetcd_lessons.search.entries import course_index, split_sections
+from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal.output import run_chapter, stored_outputs
 from tests.paths import ROOT
 
@@ -31,24 +40,58 @@ def test_the_tour_is_the_first_link_to_the_course(lesson_folder):
     assert lab.first_notebook_url(lesson_folder).endswith(HOUR.file_name)
 
 
-def test_each_section_of_the_tour_leads_to_a_chapter():
-    for heading, text in split_sections(HOUR.text()):
-        targets = {target for _, target in PAGE_LINK.findall(text)}
-        assert targets & set(map(file_name, chapters())), heading
-        assert targets <= set(map(file_name, all_notebooks())), heading
+def test_the_opening_pages_link_only_to_pages_of_the_course():
+    for page in OPENING_PAGES:
+        targets = {target for _, target in PAGE_LINK.findall(page.text())}
+        assert targets <= set(map(file_name, all_notebooks())), page.title
 
 
-def test_the_tours_experiment_finds_that_a_minority_may_fail():
-    table, *_ = run_chapter(HOUR.subfolder()).values()
-    rows = [[*map(int, line.split())] for line in table.text.splitlines()[1:]]
-    assert rows == [[size, size // 2 + 1, (size - 1) // 2] for size in range(1, 6)]
+def test_next_leads_through_both_opening_pages_to_chapter_1():
+    cells = (notebook.next_step_cells(page) for page in OPENING_PAGES)
+    targets = [LINK_TARGET.search("".join(cell["source"]))["name"] for (cell,) in cells]
+    assert targets == [RUN.file_name, file_name(chapters()[0])]
 
 
-def test_a_bare_etcdctl_command_in_the_tour_is_directed_to_its_real_members():
+@pytest.mark.parametrize("name", HOUR.subfolder().referenced_scenes())
+def test_each_scene_of_the_hour_holds_under_the_rules_of_etcd_35(name):
+    assert "profile etcd-3.5" in HOUR.subfolder().scene_text(name)
+    assert play(HOUR.subfolder().scene(name)).ok
+
+
+def test_the_hours_cells_print_what_its_text_says():
+    first, restore = (output.text for output in run_chapter(HOUR.subfolder()).values())
+    assert 'resourceVersion: "2"' in first
+    assert first.rstrip().endswith('"ModRevision" : 2')
+    assert restore.rstrip().endswith("-o name\ndeployment.apps/web")
+
+
+def test_the_hours_answers_leave_those_of_chapter_1_alone(lesson_folder):
+    def files():
+        return {path: path.read_bytes() for path in lesson_folder.rglob("*") if path.is_file()}
+
+    before = files()
+    lesson = Lesson(HOUR.name, lesson_folder)
+    for quiz in lesson.chapter.quizzes:
+        for letter in "AB":
+            assert "Answer again" not in lesson.quiz(quiz.name, letter).text
+    assert files() == before
+
+
+@pytest.mark.parametrize(
+    "name", ["forwarding", "v3-serializable-read", "first-leader", "service-discovery"]
+)
+def test_a_stored_notebook_of_the_first_hour_finds_its_scenes(name):
+    assert Lesson(HOUR.name, hooks=True).scene(name).members
+
+
+@pytest.mark.parametrize("method", ["lesson.terminal", "plane.run"])
+def test_a_bare_etcdctl_command_is_directed_to_the_pages_members(method):
+    variables = {"lesson": Lesson(RUN.name)}
+    if method == "plane.run":
+        variables["plane"] = ControlPlane()
     with pytest.raises(SyntaxError) as raised:
         compile("etcdctl get x", "cell", "exec")
-    hint = hint_for(raised.value, "", {"lesson": Lesson(HOUR.name)})
-    assert hint.endswith('lesson.terminal("etcdctl get x")')
+    assert hint_for(raised.value, "", variables).endswith(f'{method}("etcdctl get x")')
 
 
 def test_the_notebook_of_claims_opens_their_scenes():
@@ -60,9 +103,11 @@ def test_the_notebook_of_claims_opens_their_scenes():
     assert eval(scenes[0], names).members
 
 
-@pytest.mark.parametrize("query", ["what is etcd", "overview", "cheat sheet"])
-def test_a_newcomers_search_finds_the_tour(query):
-    assert course_index().search(query)[0].page == HOUR.name
+@pytest.mark.parametrize(
+    ("query", "page"), [("what is etcd", HOUR), ("overview", HOUR), ("cheat sheet", RUN)]
+)
+def test_a_newcomers_search_finds_an_opening_page(query, page):
+    assert course_index().search(query)[0].page == page.name
 
 
 def test_chapter_1_names_no_version_until_it_explains_them():

@@ -51,7 +51,7 @@ def shell():
 WITH_CELLS = [chapter.number for chapter in chapters() if any(terminal_cells(chapter))]
 
 
-@pytest.mark.parametrize("number", ["hour", *WITH_CELLS] if IS_LONG else ["hour", 6])
+@pytest.mark.parametrize("number", ["run", *WITH_CELLS] if IS_LONG else ["run", 6])
 def test_the_cells_print_what_the_chapter_says(number, open_lesson, capsys):
     lesson = open_lesson(number)
     for block, code in terminal_cells(lesson.chapter):
@@ -63,6 +63,17 @@ def test_the_cells_print_what_the_chapter_says(number, open_lesson, capsys):
             for expected in filter(None, step.output.get(step.terminal, [])):
                 matches = (match_output([expected], line, {}) for line in lines)
                 assert any(match is not None for match in matches), f"{expected}\n{printed}"
+
+
+def test_a_stored_notebook_of_the_first_hour_finds_its_blocks(open_lesson, capsys):
+    lesson = open_lesson("hour")
+    assert [block.server for block in lesson._blocks[:8]] == [
+        "alone",
+        *["three"] * 2,
+        *["alone"] * 5,
+    ]
+    lesson.terminal("etcdctl get color --rev=2\netcdctl get orders", block=8)
+    assert capsys.readouterr().out.endswith("color\nred\n$ etcdctl get orders\norders\n41\n")
 
 
 def test_the_survivors_of_a_killed_member_serve_its_key(open_lesson, capsys):

@@ -13,7 +13,7 @@ import pytest
 
 from learnetcd_lessons.content import claims, lesson
 from learnetcd_lessons.content.chapter import chapters
-from learnetcd_lessons.content.unnumbered import HOUR
+from learnetcd_lessons.content.unnumbered import RUN
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.oracle.members import Members
 from tests.oracle.terminals import MismatchError, Typist
@@ -37,7 +37,7 @@ def blocks_of(text: str) -> list[lesson.TerminalPart]:
 
 TEXTS = {chapter.slug: chapter.text("lesson.md") for chapter in chapters()} | {
     "claims": claims.text(),
-    HOUR.slug: HOUR.text(),
+    RUN.slug: RUN.text(),
 }
 TEXTS |= {f"v2_{chapter.slug}": chapter.appendix_text() for chapter in chapters()}
 COMMAND_BLOCKS = {slug: blocks for slug, text in TEXTS.items() if (blocks := blocks_of(text))}

@@ -85,7 +85,7 @@ TWO_WRITERS = Quiz(
 ENDLESS_UPDATES = Quiz(
     name="endless_updates",
     question="The script and the autoscaler start to fight: one sets 15 replicas, the other 20, "
-    "over and over. `web` is the only object in etcd. What happens to the database?",
+    "as fast as they can. `web` is the only object in etcd. What happens to the database?",
     options=(
         Right(
             "It grows to its quota, and then etcd rejects writes.",
