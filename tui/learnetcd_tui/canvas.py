@@ -12,8 +12,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
-from itertools import zip_longest
+from itertools import groupby, zip_longest
+from typing import NamedTuple
 
 from rich.cells import cell_len
 
@@ -31,8 +31,7 @@ CODE_WORD = re.compile(r"(?:[^\s,]|,\d)*,?\s*")
 """The same for code and output, which may also break after a comma, since JSON has no spaces."""
 
 
-@dataclass(frozen=True, slots=True)
-class Span:
+class Span(NamedTuple):
     """A run of text in a single style."""
 
     text: str
@@ -89,6 +88,14 @@ class Line:
         self.spans += other.spans
         self.width += other.width
         return self
+
+    def joined(self) -> Line:
+        """The same line in as few spans as possible, which is cheaper to paint."""
+        line = Line()
+        for (style, target), spans in groupby(self.spans, lambda span: (span.style, span.target)):
+            line.spans.append(Span("".join(span.text for span in spans), style, target))
+        line.width = self.width
+        return line
 
     def trim(self) -> Line:
         """Remove the blank spans at the end."""

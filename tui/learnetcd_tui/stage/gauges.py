@@ -119,10 +119,11 @@ def draw_dials_in_a_column(state: StageState, width: int, height: int) -> list[L
 
 
 def draw_timer_panel(state: StageState, width: int, height: int) -> list[Line]:
-    """The timers matter while some run down, and the caption counts nothing."""
+    """The timers matter while some run down, unless the caption is about a count."""
     racers = unled_members(state.frame)
     meters, _ = shown_tally(state)
-    is_counting = any(meter.owner for meter in meters) and not state.is_racing
+    is_race = state.is_racing or state.view.beat.kind == "timeout"
+    is_counting = any(meter.owner for meter in meters) and not is_race
     is_quiet = not racers or is_counting or bool(state.row_caption)
     note = "time left until each times out"
     if not racers:

@@ -63,7 +63,7 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
     for line in code.lines:
         is_dim = has_run and not (line.ran or line.is_decisive)
         start = len(lines)
-        lines += _draw_line(line, width, is_dim=is_dim)
+        lines += _rows_of(line, width, is_dim)
         continued += range(start if line.clauses and not line.number else start + 1, len(lines))
         if line.ran or line.is_decisive or line in comments:
             ran += range(start, len(lines))
@@ -74,6 +74,12 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
 
 def _is_comment(line: CodeLine) -> bool:
     return line.text.lstrip().startswith("#")
+
+
+@lru_cache(maxsize=512)
+def _rows_of(line: CodeLine, width: int, is_dim: bool) -> tuple[Line, ...]:
+    """Most lines are the same in each form of a function, and each time that it runs."""
+    return tuple(row.joined() for row in _draw_line(line, width, is_dim=is_dim))
 
 
 def _draw_line(line: CodeLine, width: int, *, is_dim: bool) -> list[Line]:

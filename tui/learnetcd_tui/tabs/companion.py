@@ -41,6 +41,7 @@ class Companion(Drawing):
     def __init__(self) -> None:
         super().__init__()
         self._page = Page()
+        self._title = ""
         self._top: int | None = None
         """The first row in sight; None until the page has been laid out."""
         self._is_prepared = False
@@ -49,11 +50,13 @@ class Companion(Drawing):
         """Show the page of a tab."""
         if not self._is_prepared:  # or else the first write would wait for what repeats it
             self._is_prepared = True
-            self.set_timer(IDLE_S, lambda: import_module("trio.testing"))
+            self.set_timer(IDLE_S, _import_for_repeats)
         self.set_class(name == "why", "-why")
         heading = printable(page.heading).removesuffix(f", {editions.TINY}")
         title = " · ".join(filter(None, (SECTIONS[name].title, heading)))
-        self.border_title = Text(f" {title} ")
+        if title != self._title:  # a new title repaints every row
+            self._title = title
+            self.border_title = Text(f" {title} ")
         if page != self._page:
             self._page = page
             self._top = None
@@ -80,3 +83,9 @@ class Companion(Drawing):
         if self._top is not None:
             self._top -= event.notches * SCROLL_ROWS
             self.show(self._draw_page)
+
+
+def _import_for_repeats() -> None:
+    """Leave out the tiny edition itself, which the reader may have edited."""
+    for name in ("h11", "trio.testing"):
+        import_module(name)
