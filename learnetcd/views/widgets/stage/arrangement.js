@@ -82,6 +82,7 @@ export class Arrangement {
   }
 
   revealPane() {
+    this.#placePane(); // a page may widen a stage whose pane is open
     if (this.#stage.matches(".pane-below")) this.#pane.element.scrollIntoView({ block: "nearest" });
   }
 
