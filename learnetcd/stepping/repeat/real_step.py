@@ -16,7 +16,7 @@ from learnetcd.stepping.simulator.world import World
 
 Event = TypeVar("Event", bound=TraceEvent)
 
-READS_BY_LOG = "puts a linearizable read in its log, while etcd asks the leader instead"
+READS_BY_LOG = "puts a linearizable read in its log, which etcd avoids with ReadIndex"
 CHECK_QUORUM = "check that a leader still reaches a majority"
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.etcd.raft.election import tally_votes
-from learnetcd.etcd.raft.messages import RequestVote, TimeoutNow
+from learnetcd.etcd.raft.messages import RequestVote, RequestVoteReply, TimeoutNow
 from learnetcd.etcd.raft.quorum import VoteResult
 from learnetcd.etcd.raft.roles import Candidate
 from learnetcd.etcd.tracing import (
@@ -32,6 +32,7 @@ from learnetcd.stepping.stage.frames.meters import voters_in
 from learnetcd.stepping.stage.frames.split_vote import describe_split, split_votes
 from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd.stepping.stage.model.sentence import Noun, Sentence, compose
+from learnetcd.stepping.stage.reasons import disks
 from learnetcd.stepping.stage.reasons import elections as reasons
 from learnetcd.stepping.stage.reasons.faults import (
     describe_missing_majority,
@@ -170,12 +171,13 @@ def _has_waited_for_own_vote(member: int, span: Span) -> bool:
 
 
 def _lacks_only_own_vote(member: int, world: World) -> bool:
-    """Whether the others' votes form a majority, so that a candidate waits only for its disk."""
+    """Whether a candidate has a majority with its own vote, and so waits only for its disk."""
     if not _awaits_own_vote(member, world):
         return False
     raft = world.member(member).raft
     assert isinstance(raft.role, Candidate), "only a candidate awaits its own vote"
-    return not raft.role.pre_vote and tally_votes(raft, raft.role.votes) is VoteResult.WON
+    votes = raft.role.votes | {member: True}
+    return not raft.role.pre_vote and tally_votes(raft, votes) is VoteResult.WON
 
 
 def _awaits_own_vote(member: int, world: World) -> bool:
@@ -219,21 +221,24 @@ def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, span: Span)
 
 def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
     """The caption of a rejected vote, and of any others that have the same reason as this one."""
-    template = _rejection_template(event)
+    ending = _rejection_ending(event)
     voters = []
     candidates = set()
     log_ends: list[str] = []
     for step in span.causes:
         for voter, other in step.events:
-            if isinstance(other, elections.VoteRefused) and _rejection_template(other) == template:
+            if isinstance(other, elections.VoteRefused) and _rejection_ending(other) == ending:
                 voters.append(voter)
                 candidates.add(other.candidate)
                 facts = other.verdict.facts
                 log_ends.append(f"entry-{voter}-{facts.last_index}")
                 log_ends.append(f"entry-{other.candidate}-{facts.candidate_last_index}")
-    who = CaptionSubject(*voters)
+    replied = [voter for voter in voters if not _has_unsent_vote(span.after, voter, candidates)]
+    who = CaptionSubject(*(replied or voters))
     whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
-    rejection = compose("{who} {who:reject} {whom}, and", who=who, whom=whom)
+    rejects = "{who} {who:reject} {whom}" if replied else "{who} will reject {whom} after an fsync"
+    template = rejects + ending
+    rejection = compose(rejects + ", and", who=who, whom=whom)
     if not (event.pre_vote or is_log_behind(event)) and (split := _split_vote(rejection, span)):
         return split
     they = "they" if who.is_plural else "it"
@@ -256,15 +261,20 @@ def _split_vote(start: Sentence, span: Span) -> Caption | None:
     return Caption(sentence, reasons.SPLIT_VOTE, evidence=tallies)
 
 
-def _rejection_template(event: elections.VoteRefused) -> str:
+def _has_unsent_vote(world: World, voter: int, candidates: set[int]) -> bool:
+    replies = disks.unsent(world, voter, RequestVoteReply)
+    return any(reply.receiver in candidates for reply in replies)
+
+
+def _rejection_ending(event: elections.VoteRefused) -> str:
     facts = event.verdict.facts
     if is_log_behind(event):
-        return "{who} {who:reject} {whom}: the candidate's {log} is behind."
+        return ": the candidate's {log} is behind."
     if facts.vote:
-        return "{who} {who:reject} {whom}: {they} {who:have} already voted in term {term}."
+        return ": {they} {who:have} already voted in term {term}."
     if facts.leader:
-        return "{who} {who:reject} {whom}: {they} {who:have} a leader."
-    return "{who} {who:reject} {whom}."  # by a student's rule
+        return ": {they} {who:have} a leader."
+    return "."  # by a student's rule
 
 
 def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, span: Span) -> Caption:

@@ -10,7 +10,6 @@ import re
 
 from learnetcd.views.pages import code
 from learnetcd.views.pages.page import Code, Page
-from learnetcd.views.pages.stages import code_of_selected_stage
 from tests.paths import ROOT
 from tests.stepping.stage.claims.moment import moment_at
 
@@ -38,7 +37,7 @@ def code_page(subject):
 
 
 def check_code(subject, page, expect):
-    traced = (code_of_selected_stage(subject) or subject.code).traced_step
+    traced = code.code_of(subject).traced_step
     views = [block.code for block in page.blocks if isinstance(block, Code)]
     if traced is None or not views:
         return
@@ -61,7 +60,8 @@ def check_subject(subject, traced, view, page, expect):
     is_in_beat = beat.first <= traced.step <= beat.last
     expect("code of this moment", is_in_beat or "earlier step" in page.note, *details)
     functions = [names for words, names in FUNCTIONS.items() if re.search(words, beat.caption)]
-    if functions:
+    is_asked_for = subject.selected and subject.controller.selected_at == beat.last
+    if functions and not is_asked_for:
         function = view.function.rpartition(".")[2]
         expect("code of the caption's deed", function in " ".join(functions).split(), *details)
         is_named = re.search(rf"S{traced.member}|\d members", beat.caption)

@@ -113,19 +113,21 @@ def audit_visit(seed, folder):
             if witness.decisions[: len(followed)] != followed:  # the visitor has gone back
                 audit.record = Record(timeline.setup)
             audit.record.follow(timeline, beat.last)
-            previous, shown = shown, (beat.last, beat.caption, code_page(subject))
+            page = code_page(subject)
+            caption = re.sub("^Back to [^:]*: ", "", beat.caption)
+            previous, shown = shown, (beat.last, caption, page.heading, page.blocks)
             if visitor.key == "tab":
-                audit.expect("Tab keeps the moment", shown == previous, previous[:2], shown[:2])
+                audit.expect("Tab keeps the moment", shown == previous, previous[:3], shown[:3])
             check_inside(beat, audit.record, audit.expect)
             if shown != previous:
-                check_code(subject, shown[-1], audit.expect)
+                check_code(subject, page, audit.expect)
                 check_words(visitor, beat, witness, audit.expect)
     return audit.counts
 
 
 def check_words(visitor, beat, witness, expect):
     history = visitor.session.history
-    if beat.board or visitor.controller.boxes.lit or visitor.key == "tab":
+    if beat.board or visitor.controller.boxes.captioned:
         check_premises(history.timeline, beat, expect)  # a box has reasons of its own
     else:
         check_reasons(history, [beat], expect)
