@@ -31,8 +31,9 @@ async (json) => {
     shapes.forEach((a, index) => {
       for (const b of shapes.slice(index + 1)) {
         if (a.owner && a.owner === b.owner) continue;
+        const dip = [a, b].some(({ owner }) => owner?.matches(".arrived")) ? 6 : 1; // it lies on its receiver's rim
         const [dx, dy] = [Math.abs(a.x - b.x) - a.w - b.w, Math.abs(a.y - b.y) - a.h - b.h];
-        const touch = a.r + b.r ? Math.hypot(Math.max(0, dx), Math.max(0, dy)) < a.r + b.r - 1 : dx < -1 && dy < -1;
+        const touch = a.r + b.r ? Math.hypot(Math.max(0, dx), Math.max(0, dy)) < a.r + b.r - dip : dx < -1 && dy < -1;
         if (touch) report(a.node, b.node);
       }
     });

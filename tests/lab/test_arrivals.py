@@ -57,10 +57,16 @@ def test_a_vote_request_touches_the_voter_whose_slot_waits_for_its_fsync(page):
     (request,) = run.view().beat.after.arrived
     stage = TinyPage(page, run).stage
     expect(stage.locator(".meter .saving")).to_have_text(f"S{request.receiver}saving")
-    tip = stage.locator(f'.message[data-element="message-{request.id}"] > :is(path, polygon)')
-    ring = stage.locator(f'.member[data-element="member-{request.receiver}"] .arc')
-    radius = ring.bounding_box()["width"] / 2
-    assert math.dist(center(tip), center(ring)) < radius + tip.bounding_box()["width"]
+    message = stage.locator(f'.message[data-element="message-{request.id}"]')
+    expect(message.locator("text")).to_have_text("got “vote?”")
+    expect(message.locator(".arrow")).to_have_count(0)
+    box, voter = message.locator("rect").bounding_box(), disc(stage, request.receiver)
+    x, y = center(voter)
+    nearest = (
+        min(max(x, box["x"]), box["x"] + box["width"]),
+        min(max(y, box["y"]), box["y"] + box["height"]),
+    )
+    assert math.dist(nearest, (x, y)) < voter.bounding_box()["width"] / 2
 
 
 def test_a_vote_of_an_earlier_term_names_it(page):

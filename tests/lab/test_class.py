@@ -372,6 +372,13 @@ PLACES = """() => JSON.stringify([...document.querySelectorAll(".member .halo")]
   return [x, y, width].map(pixels => Math.round(pixels / 4));
 }))"""
 
+IS_CENTERED = """() => {
+  const middle = (element) => (({ x, width }) => x + width / 2)(element.getBoundingClientRect());
+  const members = [...document.querySelectorAll(".member .halo")].map(middle);
+  const ring = (Math.min(...members) + Math.max(...members)) / 2;
+  return Math.abs(ring - middle(document.querySelector("#stage"))) < innerWidth / 50;
+}"""
+
 PRESENTER_PARTS = "#now, #preview, .disc, .tile, .sentence, .slide, #notes, #votes, footer button"
 
 
@@ -411,9 +418,13 @@ def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypa
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     places = set()
     for presentation in projected_frames(name, page):
-        places.add(page.evaluate(PLACES))
         if presentation.is_voting:  # nothing has been overwritten yet
             expect(page.locator(".tile > .was")).to_have_count(0)
+        if presentation.is_voting and not page.locator(".logs-panel").count():
+            page.wait_for_function(IS_CENTERED)  # nothing is beside it
+        elif presentation.room.screen["kind"] != "card":
+            page.wait_for_function("!document.getAnimations().length")
+            places.add(page.evaluate(PLACES))
         if presentation.controller.stage.view().beat.caption.startswith("Both reject S2"):
             expect(page.locator(".meter .no")).to_have_text(["S1", "S3"])
     assert len(places) == 1

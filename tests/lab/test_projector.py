@@ -1,10 +1,13 @@
 """The projector page: a card's picture, and what it shows between two screens."""
 
+from io import BytesIO
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
+from pypdf import PdfReader
 
+from learnetcd_lectures.command import export_slides
 from learnetcd_lectures.parts import ActionPart, QuestionPart
 from learnetcd_lectures.room_server import projector_address, serve_room
 from tests.lab.running_lecture import running_lecture
@@ -18,6 +21,8 @@ RECORD_TEXTS = """(selector) => {
   const record = () => texts.push(document.querySelector(selector).innerText);
   new MutationObserver(record).observe(document.body, { subtree: true, childList: true });
 }"""
+
+FONT_SIZE = "(element) => parseFloat(getComputedStyle(element).fontSize)"
 
 
 @pytest.fixture(autouse=True)
@@ -46,7 +51,9 @@ def test_a_picture_fits_on_its_card_and_runs_no_script(page: Page, tmp_path: Pat
         tab.close()
 
 
-def test_the_code_follows_the_steps_until_a_vote(page: Page):
+def test_the_code_is_large_and_gives_way_to_the_next_step(page: Page):
+    page.set_viewport_size({"width": 1280, "height": 720})
+    page.emulate_media(reduced_motion="reduce")
     with running_lecture("election") as app:
         page.goto(app.window.address)
         expect(page.locator("#slide .qr-code")).to_be_visible()
@@ -58,16 +65,50 @@ def test_the_code_follows_the_steps_until_a_vote(page: Page):
         code = page.get_by_role("complementary", name="Code")
         expect(code).to_contain_text("tiny/raft.py")
         expect(code.locator(".decisive").last).to_be_in_viewport()
+        assert code.bounding_box()["width"] == 1280
+        assert code.locator(".decisive").last.evaluate(FONT_SIZE) >= 23.9
         page.keyboard.press("*")
         expect(code).to_contain_text("election.py")
         for _ in range(vote - action):
             page.keyboard.press("PageDown")
+            expect(code).to_be_hidden()
         expect(page.locator("#options")).to_be_visible()
-        expect(code).to_be_hidden()
         page.keyboard.press("PageDown")
         expect(page.locator(".sentence > p").first).to_have_text(parts[vote + 1].caption)
         page.keyboard.press("c")
         expect(code).to_contain_text("count_vote")
+
+
+def test_an_early_press_shows_the_caption_instead_of_skipping_it(page: Page):
+    page.clock.install()
+    with running_lecture("election") as app:
+        lecture = app.presentation
+        page.goto(app.window.address)
+        expect(page.locator("#slide .qr-code")).to_be_visible()
+        caption = page.locator(".sentence > p").first
+        for _ in range(2):
+            page.keyboard.press("PageDown")
+        expect(caption).to_have_text(lecture.parts[1].caption)
+        page.clock.pause_at(page.evaluate("Date.now()") / 1000 + 1)
+        page.keyboard.press("PageDown")
+        expect(caption).to_have_css("opacity", "0")
+        page.keyboard.press("PageDown")
+        expect(caption).to_have_text(lecture.parts[2].caption)
+        assert lecture.position == 2
+
+
+def test_a_clicker_pages_through_the_slides(page: Page, tmp_path: Path):
+    (tmp_path / "mine.txt").write_text("title: Mine\ncard: One\ncard: Two\ncard: Three")
+    export_slides(str(tmp_path / "mine.txt"), str(tmp_path / "slides"))
+    page.goto((tmp_path / "slides" / "index.html").as_uri())
+    presses = [("PageDown", "Two"), ("End", "Three"), ("ArrowRight", "Three"), ("PageUp", "Two")]
+    for key, title in presses:
+        page.keyboard.press(key)
+        expect(page.get_by_alt_text(title)).to_be_in_viewport(ratio=1)
+    page.reload()
+    expect(page.get_by_alt_text("Two")).to_be_in_viewport(ratio=1)
+    printed = PdfReader(BytesIO(page.pdf(prefer_css_page_size=True)))
+    assert [sheet.extract_text().strip() for sheet in printed.pages] == ["One", "Two", "Three"]
 
 
 def test_a_result_stays_until_the_next_screen(page: Page):
@@ -91,11 +132,13 @@ def test_the_lectures_caption_returns_with_its_picture(page: Page):
         page.goto(app.window.address)
         expect(page.locator("#slide .qr-code")).to_be_visible()
         steps = [at for at, part in enumerate(lecture.parts) if isinstance(part, ActionPart)]
+        page.emulate_media(reduced_motion="reduce")  # an early press would only end an animation
         for _ in range(steps[2] + 1):
             page.keyboard.press("PageDown")
         caption = page.locator(".sentence > p").first
         expected = lecture.parts[steps[2]].caption
         expect(caption).to_have_text(expected)
+        page.emulate_media(reduced_motion="no-preference")
         page.keyboard.press("w")
         page.get_by_label("Size").select_option("4")
         page.get_by_role("button", name="New cluster").click()

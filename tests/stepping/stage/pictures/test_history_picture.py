@@ -81,7 +81,7 @@ def test_read_during_a_write_is_stale_only_after_another_read_saw_the_write():
     write, new, old = (tile for tile in board.tiles if tile.row.startswith("client"))
     assert write.first <= new.first <= new.last < old.first <= write.last
     assert (new.tone, old.tone) == ("good", "bad")
-    assert [arrow.target for arrow in board.arrows] == [old.id]
+    assert [(arrow.source, arrow.target) for arrow in board.arrows] == [(new.id, old.id)]
     lines = "put S1 x=1", "settle", "put S2 x=2", "run until S1 applied x=2", "get S3 x"
     assert labels(stage_after(*lines).view().beat.board)[-2:] == ["takes effect", "from S3"]
 
