@@ -15,7 +15,7 @@ Sphinx reads), `chapter_page` (renders a chapter), `listing_runs` (beats in whic
 claims), `api_reference`, `frames` (recorded runs that a reader can step through),
 `transcript_lexer`, `conf` (the Sphinx settings), `search_page`, `redirects` (old addresses).
 
-`site` adds Python to the pages, using `scene_pages`, `playground_page`,
+`site` adds Python to the pages, using `scene_pages`, `playground_page`, `teach_page`,
 `python_runtime`, `code_editor` and `notebook_lab`. The modules `in_page`, `storyboards`,
 `exercises_in_page`, `no_sockets`, `startup` and `precompile` run in Pyodide.
 """

@@ -4,6 +4,7 @@
     scenes/index.md             all scenes, by topic
     on-call.md                  the incidents, which are scenes too
     run.md                      opens the run in a link: run.html#LE1-...
+    teach.md                    the lectures (see `teach_page`)
     lists/files.md              for the course's overview: the reader's answers as a file
 
 A scene with captions opens at the beat that shows its claim. Any other opens at its start, which
@@ -21,7 +22,7 @@ from learnetcd.stepping.simulator.language.scene_header import Incident
 from learnetcd.stepping.stage.beats.titles import next_scene, title
 from learnetcd.views.controller.start_here import START_HERE
 from learnetcd.views.figures.svg import Markup, element
-from learnetcd_book import frames, indexes
+from learnetcd_book import frames, indexes, teach_page
 from learnetcd_book.chapter_page import raw_html
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.content.markup import inline_html
@@ -53,7 +54,18 @@ that runs in your browser.</p>
 ```
 """
 
-MENU = "```{toctree}\n:hidden:\n:caption: Explore\n\nplayground\non-call\nwalk\nscenes/index\n```\n"
+MENU = """\
+```{toctree}
+:hidden:
+:caption: Explore
+
+playground
+on-call
+walk
+scenes/index
+teach
+```
+"""
 ON_CALL = """\
 # On call
 
@@ -81,6 +93,7 @@ def pages() -> dict[str, str]:
         "lists/explore.md": MENU,
         "scenes/index.md": "\n".join(scene_list()),
         "run.md": ORPHAN + RUN,
+        "teach.md": teach_page.page(),
         **incident_pages(),
         **{f"scenes/{name}.md": scene_page(load_scene(name)) for name in scene_names()},
     }

@@ -4,8 +4,8 @@
     $ python3 -m http.server -d etcd-course
 
 The site extends the book with a page for each scene, a page for shared runs, every chapter's
-notebook, and Python in the browser, which makes each stepper as capable as a notebook's. The pages
-load nothing from outside the folder.
+notebook, the lectures' slides, the PDF, and Python in the browser, which makes each stepper as
+capable as a notebook's. The pages load nothing from outside the folder.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.util.platforms import shell_command
-from learnetcd_book import code_editor, command, notebook_lab, python_runtime
+from learnetcd_book import code_editor, command, notebook_lab, python_runtime, teach_page
 from learnetcd_book.workspace import Workspace, workspace
 from learnetcd_lessons.jupyter.lab import require_optional_dependencies
 
@@ -31,6 +31,7 @@ def run(args: Namespace) -> int:
         source_url = getattr(args, "source_url", None) or ""
         base_url = getattr(args, "base_url", None) or ""
         html = command.build(work, has_python=True, source_url=source_url, base_url=base_url)
+        teach_page.add_files(work, html)
         add_python(work, html, args.pyodide)
         shutil.copytree(html, out, dirs_exist_ok=True)
     print(f"Built the site in {out}. To view it: python3 -m http.server -d {shell_command(out)}")

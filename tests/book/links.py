@@ -6,7 +6,7 @@ from urllib.parse import unquote, urljoin, urlsplit
 
 from learnetcd_book import redirects
 
-ONLY_ON_THE_SITE = ("scenes/", "lab/", "playground.html", "on-call.html", "run.html")
+ONLY_ON_THE_SITE = ("scenes/", "lab/", "playground.html", "on-call.html", "run.html", "teach")
 
 
 class Page(HTMLParser):

@@ -10,6 +10,8 @@ import pytest
 
 from learnetcd.cli.commands import COMMANDS
 from learnetcd_book.chapter_page import chapter_page
+from learnetcd_book.teach_page import PDF
+from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.glossary import GLOSSARY
@@ -45,8 +47,15 @@ def test_no_picture_or_script_is_missing(published: Path, pages: dict[str, Page]
 
 
 def test_no_internal_link_is_broken(published: Path, pages: dict[str, Page]):
-    assert {urlsplit(link).path for _, link in broken_links(pages)} == {"lab/lab/index.html"}
-    assert (published / "lab/lab/index.html").is_file()
+    unread = {"lab/lab/index.html", PDF}
+    assert {urlsplit(link).path for _, link in broken_links(pages)} == unread
+    assert all((published / name).is_file() for name in unread)
+
+
+def test_the_front_page_leads_to_every_lecture_and_the_book(pages: dict[str, Page]):
+    assert "teach.html" in pages["index.html"].links
+    decks = {f"teach/{name}/index.html" for name in lecture_names()}
+    assert {*decks, PDF} <= {*pages["teach.html"].links}
 
 
 def test_no_chapter_or_manual_page_links_to_a_page_that_the_book_lacks(pages: dict[str, Page]):
@@ -99,7 +108,7 @@ def test_each_embedded_run_has_a_script_file(published: Path):
 
 
 def test_the_site_is_small(published: Path):
-    assert size_of(published) < 100_000_000
+    assert size_of(published) - (published / PDF).stat().st_size < 100_000_000
 
 
 def test_quiz_answers_are_collapsed(published: Path):
