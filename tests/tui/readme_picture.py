@@ -46,7 +46,8 @@ STILL_FRAME = 11
 """The scene for viewers that ask for less motion."""
 
 INSIDE = [
-    AnimationFrame("Tab", "Tab opens up the leader, with a row for each part.", seconds=3),
+    AnimationFrame("Tab", "Tab opens up the leader, with a box for each part.", seconds=3),
+    AnimationFrame("→", "The HTTP server receives a write.", seconds=2),
     AnimationFrame("?", "Below the lit box is its code.", seconds=3),
     AnimationFrame("→", "Raft appends the write to the log."),
     AnimationFrame("→", "The WAL saves it on disk."),
@@ -57,7 +58,7 @@ INSIDE = [
     AnimationFrame("→", "The HTTP server responds.", seconds=3),
     AnimationFrame("→", "With --snapshot-count 1, a snapshot is now due.", seconds=5),
 ]
-INSIDE_STILL_FRAME = 7
+INSIDE_STILL_FRAME = 8
 
 WRITE = [
     AnimationFrame("", "A write reaches the tiny edition's HTTP handler."),

@@ -35,11 +35,14 @@ async def follow_tour(user):
     """Press the first key that each hint names, and return the kinds of the beats."""
     kinds = []
     while (hint := user.app.state.hint) != tour.FINISHED:
+        if (board := user.app.state.view.beat.board) and board.is_replay:
+            await user.type("right")
+            continue
         assert hint.startswith("Tour"), kinds
         assert len(kinds) < 40, hint
         assert " ".join(hint.split()) in " ".join(user.screen.split()) or user.app.state.notice
         key = hint.lower().partition("press ")[2].split()[0].removeprefix("shift-")
-        names = {"→": "right", "→.": "right", "p,": "P enter", "↑": "up enter"}
+        names = {"→": "right", "→.": "right", "p,": "P enter", "↑": "up enter", "tab": "tab"}
         await user.type(*names.get(key, key.upper()).split())
         kinds.append(user.app.state.view.beat.kind)
     return kinds
@@ -51,6 +54,7 @@ def test_the_tour_can_be_followed_by_its_own_instructions_and_comes_only_once(tm
 
     async def scenario(user):
         kinds = await follow_tour(user)
+        assert "[Inside]" in user.screen
         await user.type("right")
         return [kind for kind in kinds if kind in ("elected", "commit", "crash", "restart")]
 

@@ -28,6 +28,10 @@ class KeptCaption(NamedTuple):
     def onto(self, beat: Beat) -> Beat:
         """Another picture's beat, with these words."""
         kept = self.beat
+        board = beat.board
+        if board and board.is_map and board.tiles and kept.first < beat.first:
+            # The words cover earlier steps too, so the whole route is their subject.
+            beat = replace(beat, subjects=tuple(part.id for part in (*board.tiles, *board.arrows)))
         return replace(
             beat, caption=kept.caption, why=kept.why, citation=kept.citation, focus=kept.focus
         )

@@ -24,12 +24,12 @@ from learnetcd.util.text import count
 
 def client_rows(path: RequestPath, crowd: Crowd) -> list[BoardRow]:
     """The cards, oldest first. That of the path's request has the ID at which its route starts."""
-    ended = ended_requests(path.context, crowd)
-    records = {record.request_id: record for record in (*crowd.records, *ended)}
     rows = []
-    for id_, record in sorted(records.items()):
+    for record in _records(path, crowd):
         row = contents.client_row(path.context, record, _state(path.world, record))
-        rows.append(row if record == path.record else replace(row, id=f"request {id_}"))
+        rows.append(
+            row if record == path.record else replace(row, id=f"request {record.request_id}")
+        )
     return rows
 
 
@@ -49,10 +49,16 @@ def with_waits(parts: list[BoardRow], path: RequestPath, crowd: Crowd) -> list[B
     return list(rows.values())
 
 
+def _records(path: RequestPath, crowd: Crowd) -> list[ClientRecord]:
+    ended = ended_requests(path.context, crowd)
+    by_id = {record.request_id: record for record in (*crowd.records, *ended)}
+    return [by_id[id_] for id_ in sorted(by_id)]
+
+
 def _requests(path: RequestPath, crowd: Crowd, backlog: Backlog) -> tuple[Item, ...]:
     """Those that wait, and those that have just got their responses."""
     names = path.context.client_names
-    records = [record for record in crowd.records if contents.is_plain_request(record)]
+    records = list(filter(contents.is_plain_request, _records(path, crowd)))
     has_names = len({names.get(record.request_id) for record in records}) > 1
     items = []
     for record in records:

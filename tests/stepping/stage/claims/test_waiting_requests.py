@@ -8,6 +8,7 @@ import pytest
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.formatting import payload_text
 from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.stepping.stage.model.member_map.plan import plan_map
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.menu import menu_items
 from learnetcd.views.controller.menu.search import find_items
@@ -37,7 +38,17 @@ def world_of(controller):
 
 
 def statuses(controller):
-    return [row.card.lines[0].text for row in controller.stage.view().beat.board.rows if row.card]
+    """What the HTTP server says about each request."""
+    items = part(controller.stage.view().beat.board, "HTTP server").items
+    return [re.search("(waits|got) .*", item.text)[0] for item in items]
+
+
+def part(board, name):
+    return next(row.holds for row in board.rows if row.id == name)
+
+
+def cards(board):
+    return [row for row in board.rows if row.card and not row.member]
 
 
 @pytest.mark.parametrize("fault", ["applier S1 slow 3000", "disk S1 slow 400"])
@@ -73,7 +84,7 @@ def test_the_menu_and_next_step_through_the_two_second_read(open_player):
     controller.do("get", "x serializable")
     assert statuses(controller) == ["waits for the backend commit"]
     controller.do("next_beat")
-    assert statuses(controller) == ["got x=0 after 2 s"]
+    assert statuses(controller) == ["got x=0 in 2 s"]
 
 
 def test_memory_stops_between_a_commit_and_its_slow_apply(open_player):
@@ -105,27 +116,29 @@ def queue_puts(controller, number):
     return controller
 
 
-@pytest.mark.parametrize(("puts", "newest"), [(5, ["x=4", "x=5"]), (7, ["3 more", "x=7"])])
-def test_a_long_queue_shows_its_newest_entry_and_ends_as_one_batch(open_player, puts, newest):
+@pytest.mark.parametrize(("puts", "drawn"), [(3, "x=1 x=2 x=3"), (7, "x=1 5 more x=7")])
+def test_a_long_queue_shows_its_newest_entry_and_ends_as_one_batch(open_player, puts, drawn):
     controller = queue_puts(open_player(), puts)
     board = controller.stage.view().beat.board
-    queued = [tile.text for tile in board.tiles if tile.row == "apply queue"]
-    assert queued == ["x=1", "x=2", "x=3", *newest]
-    assert [arrow.label for arrow in board.arrows if arrow.tone == "bad"] == ["apply"]
+    words = [word for word in plan_map(board, 78, 19).words if word.font == "item"]
+    assert " ".join(word.text for word in words if word.owner == "apply queue") == drawn
+    assert [note.text for row in board.rows if row.id == "store" for note in row.notes] == [
+        "slow applier"
+    ]
     controller.do("next_beat")
     beat = controller.stage.view().beat
     assert f"one batch, and responds to {puts} requests" in beat.caption
-    assert f"{puts - len(statuses(controller))} more answered" in beat.board.description
+    assert [status.split()[1] for status in statuses(controller)] == ["OK"] * puts
 
 
 def test_a_crash_shows_what_the_waiting_clients_got(open_player):
     controller = queue_puts(open_player(), 5)
     controller.do("more", "crash S1")
-    assert "1 more: no response" in controller.stage.show("member").beat.board.description
     for _ in range(4):
         board = controller.stage.show("member").beat.board
-        assert statuses(controller) == ["got no response"] * 4
-        assert [tile.text for tile in board.tiles] == ["erased"]
+        assert [row.card.lines[1].text for row in cards(board)] == ["got no response"] * 5
+        assert part(board, "store").texts == ["erased by the crash"]
+        assert not board.tiles
         assert not list(defects(board))
         controller.do("next_beat")
 
@@ -141,23 +154,13 @@ def test_a_crash_loses_the_write_that_waits_for_an_fsync(open_player, crash):
     assert controller.stage.view().beat.caption == "S1 crashes before its fsync, and loses x=1."
 
 
-def test_the_path_in_a_crashed_member_stays_faded(open_player):
-    controller = open_player()
-    controller.do("more", "crash S1")
-    for _ in range(4):
-        beat = controller.stage.show("member").beat
-        assert beat.subjects
-        assert "Raft append" in {tile.id for tile in beat.board.tiles} - set(beat.subjects)
-        controller.do("next_beat")
-
-
 def test_the_two_second_read_keeps_its_picture_and_its_writer():
     scenes = ROOT / "lessons/learnetcd_lessons/chapters/who_waits_for_whom/scenes"
     controller = Controller(played(parse("read", (scenes / "slow-backend.txt").read_text("utf-8"))))
-    for cards in (1, 2, 3, 3):
-        rows = controller.stage.view().beat.board.rows
-        assert rows[0].label == "Ann: put x=2"
-        assert [row.id for row in rows[cards:]] == ["store", "apply queue", "Raft", "WAL"]
+    for number in (1, 2, 3, 3):
+        board = controller.stage.view().beat.board
+        assert board.is_map
+        assert [row.label for row in cards(board)] == ["Ann", "Bob", "Cy"][:number]
         controller.do("next_beat")
 
 
@@ -200,76 +203,55 @@ def act_at_random(controller, rng, number):
             stage.chosen_member = rng.choice(world_of(controller).member_ids)
 
 
-def entries_on(tile):
-    if match := re.fullmatch(r"all (\d+)|(\d+) more", tile.text):
-        return int(match[1] or match[2])
-    return 2 if tile.text == "both" else 1
-
-
-def check_counts(beat, world, before, member):
+def check_counts(beat, world, member):
     board = beat.board
-    labels = {row.id: row.label for row in board.rows}
+    own = [record for record in world.clients.values() if record.member == member.id]
+    waiting = sum(not record.answer for record in own)
+    items = [item.text for item in part(board, "HTTP server").items]
+    assert sum(row.card.lines[1].text.startswith("waiting") for row in cards(board)) == waiting
+    assert sum(" waits for " in text for text in items) == waiting
+    assert len(part(board, "apply queue").items) == len(member.apply_queue)
+    if responses := re.search(r"responds to (\d+) requests", beat.caption):
+        assert int(responses[1]) == sum(record.answered_in >= beat.first for record in own)
+        assert int(responses[1]) == len(items) - waiting
+
+
+def check_wait(text, board, world, member):
+    """Compare what a request is said to wait for with the member's log, and return that."""
+    request, _, what = text.partition(" waits for ")
     log = member.raft.log
-
-    def number(pattern, text):
-        return sum(map(int, re.findall(pattern, text)))
-
-    own = [one for one in world.clients.values() if one.member == member.id]
-    cards = sum(row.card.lines[0].text.startswith("waits") for row in board.rows if row.card)
-    assert cards + number(r"(\d+) more waiting", board.description) == sum(
-        not one.answer for one in own
-    )
-    total = 0
-    for row in ("apply queue", "Raft", "WAL"):
-        tiles = [one for one in board.tiles if one.row == row and one.id.startswith("entry ")]
-        drawn = sum(map(entries_on, tiles))
-        assert drawn == number(r"(\d+) entr", labels[row])
-        total += drawn
-    assert total == log.last_index - max(member.applied_index, log.first_index - 1)
-    assert len({tile.first for tile in board.tiles}) == len(board.tiles)
-    if responses := number(r"responds to (\d+) requests", beat.caption):
-        assert responses == sum(one.answered_in > before for one in own)
-        with_cards = sum(
-            one.answered_in > before and f"request {one.request_id}" in labels for one in own
-        )
-        assert responses == with_cards + number(r"(\d+) more answered", board.description)
-
-
-def check_card(row, board, world, member):
-    """Compare a card and its arrow with the member's log, and return the kind of its claim."""
-    record = world.clients[int(row.id.split()[1])]
-    status = row.card.lines[0].text
-    log = member.raft.log
-    assert record.member == member.id
-    assert status.startswith("waits") == (record.answer is None)
     indexes = range(log.first_index, log.last_index + 1)
     by_text = {payload_text(log.entry(index).payload, "v3"): index for index in indexes}
-    own = by_text.get(row.label.partition("put ")[2])
-    targets = [arrow.target for arrow in board.arrows if arrow.source == row.id]
-    rows = [tile.row for tile in board.tiles if tile.id in targets]
-    match what := status.removeprefix("waits for "):
+    write = request.partition("put ")[2]
+    own = by_text.get(write)
+    match what:
         case "the applier":
             assert member.applied_index < own <= log.commit_index
-            assert rows == ["apply queue"]
+            assert write in part(board, "apply queue").texts
         case "a majority" | "news of a commit":
             assert log.commit_index < own <= log.durable_index
             assert (member.raft.role.name == "leader") == (what == "a majority")
-            assert rows == ["Raft"]
         case "an fsync":
             assert world.machine(member.id).sync
-            assert rows == ["WAL"]
         case "the backend commit":
             assert world.machine(member.id).backend
-            assert rows == ["store"]
+            assert "locked by the backend commit" in board.description
         case "a log entry" | "a leader":
             assert own is None
         case "a read index":
-            assert "linearizable" in row.label
+            assert "local" not in request
         case _ if what.endswith(" to be applied"):
-            index = member.fresh_reads[record.request_id]
-            assert member.applied_index < int(targets[0].split()[1]) <= index
+            assert member.applied_index < max(member.fresh_reads.values())
             return "an entry"
     return what
+
+
+def check_route(beat):
+    """The route is that of the request that the caption names."""
+    sources = {arrow.source for arrow in beat.board.arrows}
+    followed = [row.card.lines[0].text for row in cards(beat.board) if row.id in sources]
+    if named := re.search(r"put \w=[\d.]*\d", beat.caption):
+        assert followed in ([], [named[0]]), beat.caption
 
 
 @pytest.mark.parametrize("seed", range(24 if IS_LONG else 4))
@@ -287,8 +269,10 @@ def test_claims_and_counts_are_true_in_random_runs(open_player, seed):
         assert not list(defects(beat.board))
         if any(row.id == "apply queue" for row in beat.board.rows):
             member = world.member(controller.stage.chosen_member)
-            check_counts(beat, world, beat.first - 1, member)
-            cards = (row for row in beat.board.rows if row.card)
-            claims.update(check_card(row, beat.board, world, member) for row in cards)
+            check_counts(beat, world, member)
+            check_route(beat)
+            for text in part(beat.board, "HTTP server").texts:
+                if " waits for " in text:
+                    claims.add(check_wait(text, beat.board, world, member))
     assert claims
     assert not world.judge.violations

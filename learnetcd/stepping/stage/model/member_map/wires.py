@@ -118,8 +118,7 @@ class Wiring:
         self.disk_line = raft.bottom + max(1, (heights.gap + 1) // 2)
         client = Area(0, server.top, widths.side - 1, server.bottom + (heights.gap > 1))
         if len(self.clients) > 1:
-            client = client._replace(top=0, bottom=max(server.bottom + 1, raft.top - 2))
-            client = client._replace(bottom=min(client.bottom, raft.top - 1))
+            client = client._replace(bottom=raft.top - 1 - (heights.gap > 2))
         self.frames = {row.id: client for row in self.clients} | {
             self.server.id: server,
             self.store.id: raft._replace(left=right - width + 1, right=right),
