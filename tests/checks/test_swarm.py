@@ -5,9 +5,12 @@ from functools import cache
 
 import pytest
 
+from learnetcd.checks.model.start_states import StartState, parse_commands
 from learnetcd.checks.random_runs.swarm import SwarmRun, run
 from learnetcd.checks.random_runs.swarm_plans import FEATURES, HINTS, KEYS, draw_plan
+from learnetcd.checks.random_runs.verdict import is_unrecoverable
 from learnetcd.stepping.simulator.decisions import Crash
+from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.simulator.invariants import InvariantChecker
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.stepping.simulator.setup import FILES
@@ -72,3 +75,12 @@ def test_some_runs_use_file_disks_and_torn_writes():
     decisions = run(replace(crashing[0], steps=2_000)).decisions
     torn = [decision for decision in decisions if isinstance(decision, Crash) and decision.torn]
     assert torn
+
+
+@pytest.mark.parametrize(("removed", "is_excused"), [("S1", True), ("S2", False)])
+def test_a_cluster_of_two_may_get_stuck_only_if_its_leader_removes_itself(removed, is_excused):
+    commands = ["elect S1", f"change S1 -{removed}", "run until S1 committed 2", "cut 1|2"]
+    start = StartState("two", default_setup(2), parse_commands([*commands, "run 50 ms"]))
+    world, _ = start.reach()
+    assert world.member(2).raft.configuration.voters == (1, 2), "S2 has missed the commit"
+    assert is_unrecoverable(world, world.judge) == is_excused

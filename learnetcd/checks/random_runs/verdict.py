@@ -180,10 +180,14 @@ def is_unrecoverable(world: World, checker: InvariantChecker) -> bool:
     That is no excuse if the leader that committed the change has stayed, because with
     `durable_changes` it cannot forget the commit.
     """
-    newest = _most_advanced_member(world)
-    voters = {*newest.raft.configuration.voters, *newest.raft.configuration.outgoing}
-    committer = _committer_of_last_change(checker, newest.applied_index)
-    if newest.config.durable_changes and committer in voters:
+    history = checker.history
+    assert history is not None, "members were started"
+    # The only member that knows this configuration may have exited because of it.
+    newest = history.configuration_at(history.end)
+    assert newest is not None, "the history starts with a configuration"
+    voters = {*newest.voters, *newest.outgoing}
+    committer = _leader_of(checker, history.commit_term(history.last_change_index(history.end)))
+    if committer in voters and world.config(committer).durable_changes:
         return False
     configurations = [
         world.member(member).raft.configuration for member in voters if world.alive(member)
@@ -195,11 +199,8 @@ def is_unrecoverable(world: World, checker: InvariantChecker) -> bool:
     return False
 
 
-def _committer_of_last_change(checker: InvariantChecker, index: int) -> int:
-    """The leader that committed the last membership change up to `index`, or 0."""
-    history = checker.history
-    assert history is not None, "members were started"
-    term = history.commit_term(history.last_change_index(index))
+def _leader_of(checker: InvariantChecker, term: int) -> int:
+    """The member that was elected in a term, or 0."""
     leaders_by_term = _election_safety(checker).leaders
     return leaders_by_term[term] if leaders_by_term.start <= term < leaders_by_term.end else 0
 
