@@ -15,6 +15,7 @@ from learnetcd_tui.stage.picture import draw_picture
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.timers import unled_members
 from learnetcd_tui.theme import to_ascii
+from tests.lectures.helpers import lecture_app, start_presentation
 from tests.sample_logs import stage_right_after
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
 from tests.tui.terminal_user import screen_after, use
@@ -75,10 +76,21 @@ def test_a_lesson_gets_no_shortest_timer_and_no_second_page():
     assert "shortest" in screen_after(scene_app("first-leader"), size=(240, 60))
 
 
+def test_no_panel_answers_the_first_question_of_a_lecture():
+    async def scenario(user):
+        while "When does S2 become the leader?" not in user.screen:
+            await user.type("right")
+        return user.screen
+
+    screen = use(lecture_app(start_presentation("election")), scenario, LAPTOP)
+    assert "Election timers" in screen
+    assert not re.search("shortest|needs|majority", screen)
+
+
 def test_a_lesson_gets_no_count_that_its_caption_is_not_about():
     stage = stage_right_after("elect S1", "settle", "crash S2", "crash S1")
     assert "A leader needs 2 of 3 votes" in picture(stage)
-    assert not re.search("needs|majority", picture(stage, hides_future=True))
+    assert not re.search("needs|majority", picture(stage, hides_answers=True))
 
 
 @pytest.mark.plain(reason="compiled code cannot be traced")
@@ -128,8 +140,8 @@ def test_a_one_way_cut_leaves_only_the_deaf_follower_unled():
 
 
 def test_timers_are_thin_while_a_leader_resets_them():
-    assert "█" not in picture(stage_right_after("elect S1", "settle"), hides_future=True)
-    assert "█" in picture(stage_right_after("elect S1", "settle", "crash S1"), hides_future=True)
+    assert "█" not in picture(stage_right_after("elect S1", "settle"), hides_answers=True)
+    assert "█" in picture(stage_right_after("elect S1", "settle", "crash S1"), hides_answers=True)
 
 
 def test_an_entry_reads_the_same_in_cluster_and_logs():

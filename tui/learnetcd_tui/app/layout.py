@@ -141,7 +141,7 @@ class Layout:
         """Whether the pane shows Why and Code together. The second would give answers away."""
         is_large = self.height >= LARGE_HEIGHT and self.width >= WIDE_WIDTH
         has_room = is_large and self.pane_width > 0
-        return has_room and not (self.state.shows_boxes or self.state.hides_future)
+        return has_room and not (self.state.shows_boxes or self.state.hides_answers)
 
     @property
     def is_pane_compact(self) -> bool:

@@ -140,7 +140,7 @@ def draw_quorum_panel(state: StageState, width: int, height: int) -> list[Line]:
     meters, frame = shown_tally(state)
     is_quiet = bool(state.row_caption) or not meters
     # What a leader or a commit needs, and who is there to give it, is what lessons ask about.
-    if not (meters or state.hides_future):
+    if not (meters or state.hides_answers):
         beat = state.view.beat
         meters = standing_meters(frame, 0 if lagging_member(beat) else beat.subject_index)
     size = width - PADDED_BORDER_COLUMNS, height - BORDER_ROWS
