@@ -5,6 +5,8 @@ The tour has no state. Its next step follows from the frame, so keys can be pres
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from learnetcd.stepping.stage import Frame, Member
 
 FINISHED = (
@@ -14,45 +16,75 @@ FINISHED = (
 SKIPPED = "The tour is closed. To take it later, press s and choose tour."
 
 
+class _Cluster(NamedTuple):
+    """What decides the next step."""
+
+    frame: Frame
+    leader: Member | None
+    down: list[Member]
+    has_written: bool
+
+
 def next_tour_hint(frame: Frame) -> str:
     """What the user should do next in Cluster; "" once only the last step remains."""
-    leaders = [member for member in frame.members if member.role == "leader"]
+    leader = next((member for member in frame.members if member.role == "leader"), None)
     down = [member for member in frame.members if member.status == "crashed"]
     tiles = (tile for member in frame.members for tile in member.log)
     has_written = any(tile.is_committed and not tile.is_no_op for tile in tiles)
     has_written |= any(member.snapshot_index for member in frame.members)  # it replaces the tiles
-    is_waiting = any(client.state == "waiting" for client in frame.clients)
-    is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)
-    if 2 * len(down) >= len(frame.members):
+    cluster = _Cluster(frame, leader, down, has_written)
+    if hint := _repair(cluster):
+        return hint
+    if leader is None:
+        return _elect(cluster)
+    hints = (rule(cluster, leader) for rule in (_await_response, _await_no_op, _cause_next_event))
+    return next(filter(None, hints), "")
+
+
+def _repair(cluster: _Cluster) -> str:
+    """A fault of the user's own comes before the tour's steps."""
+    if 2 * len(cluster.down) >= len(cluster.frame.members):
         return "Tour: without a majority, nothing can be decided. Press Shift-U to restart."
-    if is_cut:
+    if any(not (link.a_to_b and link.b_to_a) for link in cluster.frame.links):
         return "Tour: press Shift-H to heal the partition, or → to watch it."
-    if not leaders and has_written:
-        return "Tour 3/5: press → until a new leader is elected."
-    if not leaders:
-        return "Tour 1/5: press → until a leader is elected. Esc skips the tour."
-    is_first_leader = leaders[0].term == 1
-    if is_waiting:
-        step = " 2/5" if is_first_leader or not has_written else ""
-        return f"Tour{step}: press → to follow the request until the client has its response."
-    if _is_replicating_no_op(frame, leaders[0]):
-        if has_written and not down:
-            return "Tour 4/5: press → until every member has caught up."
-        step = "3/5" if has_written else "1/5"
-        return f"Tour {step}: a new leader first commits an empty entry, a no-op. Press →."
-    if not has_written:
-        return "Tour 2/5: press Shift-P, then Enter, to write a key."
-    if len(down) > 1:
-        return "Tour: a majority is still running. Press Shift-U to restart a member."
-    if down and is_first_leader:
-        return f"Tour 3/5: a majority works without {down[0].name}. Press Shift-U to restart it."
-    if down:
-        return (
-            f"Tour 4/5: the cluster and its data survived. Press Shift-U to restart {down[0].name}."
-        )
-    if is_first_leader:
-        return f"Tour 3/5: press Shift-K to crash the leader, {leaders[0].name}."
     return ""
+
+
+def _elect(cluster: _Cluster) -> str:
+    if cluster.has_written:
+        return "Tour 3/5: press → until a new leader is elected."
+    return "Tour 1/5: press → until a leader is elected. Esc skips the tour."
+
+
+def _await_response(cluster: _Cluster, leader: Member) -> str:
+    if all(client.state != "waiting" for client in cluster.frame.clients):
+        return ""
+    step = " 2/5" if leader.term == 1 or not cluster.has_written else ""
+    return f"Tour{step}: press → to follow the request until the client has its response."
+
+
+def _await_no_op(cluster: _Cluster, leader: Member) -> str:
+    if not _is_replicating_no_op(cluster.frame, leader):
+        return ""
+    if cluster.has_written and not cluster.down:
+        return "Tour 4/5: press → until every member has caught up."
+    step = "3/5" if cluster.has_written else "1/5"
+    return f"Tour {step}: a new leader first commits an empty entry, a no-op. Press →."
+
+
+def _cause_next_event(cluster: _Cluster, leader: Member) -> str:
+    """The cluster is at rest, so the user writes, crashes or restarts."""
+    if not cluster.has_written:
+        return "Tour 2/5: press Shift-P, then Enter, to write a key."
+    if len(cluster.down) > 1:
+        return "Tour: a majority is still running. Press Shift-U to restart a member."
+    if not cluster.down:
+        crash = f"Tour 3/5: press Shift-K to crash the leader, {leader.name}."
+        return crash if leader.term == 1 else ""
+    name = cluster.down[0].name
+    if leader.term == 1:
+        return f"Tour 3/5: a majority works without {name}. Press Shift-U to restart it."
+    return f"Tour 4/5: the cluster and its data survived. Press Shift-U to restart {name}."
 
 
 def last_tour_hint(*, is_inside: bool, offer: str) -> str:

@@ -6,6 +6,7 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Pause, Resume
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures.disk import DISK
+from learnetcd.stepping.stage.pictures.member import MEMBER
 from learnetcd.stepping.stage.steps.step import Step
 
 SHOWS_ELECTION = "The picture is now Cluster, because the members need a leader."
@@ -19,7 +20,7 @@ def is_hidden_news(step: Step, picture: str, member: int) -> bool:
     if step.cause is None:
         return False
     if step.cause.kind in ("crash", "restart"):
-        return (picture, member) != (DISK.name, step.cause.member)
+        return picture not in (DISK.name, MEMBER.name) or member != step.cause.member
     is_pause = isinstance(step.decision, Pause | Resume)
     return is_pause or step.cause.kind in ("partition", "heal", "timeout", "elected")
 
