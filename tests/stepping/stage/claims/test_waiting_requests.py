@@ -83,6 +83,7 @@ def test_the_menu_and_next_step_through_the_two_second_read(open_player):
     controller.do("more", find_items("slow backend commit", menu_items(controller))[0].command)
     controller.do("get", "x serializable")
     assert statuses(controller) == ["waits for the backend commit"]
+    assert [tile.text for tile in controller.stage.view().beat.board.tiles] == ["receive"]
     controller.do("next_beat")
     assert statuses(controller) == ["got x=0 in 2 s"]
 
