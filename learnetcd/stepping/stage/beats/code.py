@@ -293,7 +293,7 @@ def _objections(scope: _Scope, candidate: _Emitted) -> tuple[int, ...]:
         type(event) not in scope.reported,
         not is_named,
         _is_about_other_entries(event, beat),
-        STORE_EVENTS.get(type(event), len(STORE_EVENTS)) if beat.board else 0,
+        _store_rank(event) if beat.board else 0,
         KINDS.get(type(event)) != beat.kind,
         not is_cause,
         event.source in HOUSEKEEPING,
@@ -303,6 +303,11 @@ def _objections(scope: _Scope, candidate: _Emitted) -> tuple[int, ...]:
         # The picture shows the last of several commits.
         -event.last if isinstance(event, replication.EntryCommitted) else 0,
     )
+
+
+def _store_rank(event: TraceEvent) -> int:
+    is_no_op = isinstance(event, storage.EntryApplied) and event.command is None
+    return len(STORE_EVENTS) if is_no_op else STORE_EVENTS.get(type(event), len(STORE_EVENTS))
 
 
 def _is_about_other_entries(event: TraceEvent, beat: Beat) -> bool:

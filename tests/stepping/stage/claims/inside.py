@@ -1,4 +1,4 @@
-"""Checks the map of Inside against the run: its roles, and each step of its request.
+"""Checks the map of Inside against the run: its roles, its messages, and its request's steps.
 
 `expect(kind, is_true, *details)` receives each claim, as in `Audit.expect`.
 """
@@ -16,7 +16,8 @@ def check_inside(beat, record, expect):
     if not (board and board.is_map):
         return
     (member,) = {row.member for row in board.rows if row.holds and row.group}
-    check_roles(board, member, record, expect)
+    check_roles(board, record, expect)
+    check_messages(beat, record, expect)
     if board.request:
         request = record.world.clients[board.request]
         check_route(beat, member, request, record, expect)
@@ -29,11 +30,31 @@ def role_of(record, member):
     return world.member(member).raft.role.name if world.alive(member) else "down"
 
 
-def check_roles(board, member, record, expect):
+def check_roles(board, record, expect):
     for row in board.rows:
-        words = f"{row.group} {row.label} {getattr(row, 'role', '')}"
+        words = f"{row.group} {row.label} {row.role}"
         for role in re.findall(ROLES, words) if row.member else ():
             expect("a role is of this moment", role in role_of(record, row.member), words)
+        for term in re.findall(r"term (\d+)", row.holds.state) if row.holds else ():
+            saved = record.world.disk(row.member).recovered().hard_state.term
+            current = (
+                record.world.member(row.member).raft.term
+                if record.world.alive(row.member)
+                else saved
+            )
+            expect("a term is of this moment", saved <= int(term) <= current, row.holds.state)
+
+
+def check_messages(beat, record, expect):
+    """An arrow that ends at a member, and not at one of its steps, is a message in flight."""
+    board = beat.board
+    owners = {row.id: row.member for row in board.rows}
+    links = {packet.link for packet in record.world.packets()}
+    for arrow in board.arrows:
+        source = next((tile.row for tile in board.tiles if tile.id == arrow.source), arrow.source)
+        link = owners.get(source), owners.get(arrow.target)
+        if all(link) and link[0] != link[1]:
+            expect("a drawn message is in flight", link in links, arrow, beat.caption)
 
 
 def check_route(beat, member, request, record, expect):
