@@ -6,14 +6,19 @@ from dataclasses import replace
 
 import pytest
 
+from learnetcd.etcd.tracing.storage import EntryApplied
+from learnetcd.stepping.code_view.replay import code_of_event
 from learnetcd.stepping.repeat import counterparts
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
 from learnetcd.tiny import raft, store
-from learnetcd.views.pages.editions import fold, page_of_beat
-from learnetcd.views.pages.page import Clause, Code
+from learnetcd.views.pages.editions import add_code, fold, page_of_beat
+from learnetcd.views.pages.page import Clause, Code, Page
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
-from tests.lectures.helpers import start_presentation
+from tests.lectures.helpers import rehearsed_lecture, start_presentation
 
 pytestmark = [pytest.mark.plain("the compiled core cannot be traced"), pytest.mark.outside]
 
@@ -54,6 +59,32 @@ def test_a_no_op_that_the_scene_lacks_is_not_marked_as_run():
     line = line_with(first_page("first-leader", "elected"), 'self.propose("")')
     assert line.value
     assert not line.ran
+
+
+def test_a_commit_has_its_broadcast():
+    line = line_with(first_page("one-write", "commit"), "self.broadcast_append(")
+    assert line.ran
+    assert line.value.startswith("sends the commit index to S")
+
+
+def test_a_v3_put_keeps_the_create_revision():
+    session = Session(new_cluster(default_setup(3)))
+    stage = Stage(session)
+    for value in "12":
+        session.act("run 3000 ms")
+        session.put(1, "x", value)
+    session.act("run 1000 ms")
+    events = session.history.timeline.trace(1, session.view().step)
+    applied = [(world.step, *rest) for world, *rest in events if is_applied_put(rest[1])]
+    pages = [Page(), Page()]
+    for page, emission in zip(pages, (applied[0], applied[-1]), strict=True):
+        add_code(page, stage, code_of_event(session.history.timeline, *emission), stage.view().beat)
+    assert line_with(pages[0], '"set", index').ran
+    assert line_with(pages[1], '"update"').value.endswith("create revision, 2")
+
+
+def is_applied_put(event):
+    return isinstance(event, EntryApplied) and event.command is not None
 
 
 def test_a_rejection_that_skips_a_term_shows_the_full_edition():
@@ -97,6 +128,7 @@ def test_another_outcome_is_never_shown(monkeypatch, scene, owner, broken, metho
 def test_a_method_whose_rule_is_off_is_not_shown_even_if_it_agrees():
     stage = Stage(played(chapter_by_number(3).scene("yes-to-everybody")))
     assert {page.method for page in pages_of(stage, "vote")} == {""}
+    assert {page.counterpart for page in pages_of(stage, "vote")} == {"Raft.handle_vote_request"}
     assert any(page.method for page in pages_of(stage))
     history = stage.session.history
     history.origin = replace(history.origin, hides_rules=True)
@@ -116,6 +148,13 @@ def test_nine_in_ten_steps_of_the_first_lecture_are_repeated(monkeypatch, tmp_pa
     runs = start_presentation("election").rehearsed.runs
     pages = [page for run in runs for page in pages_of(Stage(run))]
     assert sum(bool(page.method) for page in pages) >= 0.9 * len(pages) > 0
+
+
+def test_a_caption_about_rejected_votes_has_the_voters_code():
+    stages = map(Stage, rehearsed_lecture("election").runs)
+    beats = [(stage, beat) for stage in stages for beat in stage.beats()]
+    pages = [page_of_beat(stage, beat) for stage, beat in beats if beat.topic == "log-behind"]
+    assert {page.method for page in pages} == {"Raft.handle_vote_request"}
 
 
 def test_raft_and_the_store_need_no_trio():
