@@ -73,6 +73,14 @@ def test_next_does_not_repeat_the_single_steps_that_were_shown():
     assert controller.view().beat.caption.startswith("S3 ")
 
 
+def test_an_election_and_a_commit_are_separate_rounds_if_the_code_sends_first(tmp_path):
+    controller = TinyController(open_run(copy_with(tmp_path, "member.py", SEND_FIRST), size=5))
+    captions_until(controller, "becomes the leader")
+    assert not any(member.commit_index for member in controller.frame.members)
+    assert controller.frame.name(controller.target_member) == controller.run.moment.leader
+    captions_until(controller, "commits the no-op")
+
+
 def test_a_round_ends_where_a_member_stops(tmp_path):
     mistake = {"granted = can_vote and up_to_date": "granted = can_vote and up_to_dat"}
     controller = TinyController(open_run(copy_with(tmp_path, "raft.py", mistake)))

@@ -68,6 +68,7 @@ def _route_of(request: Request, moments: Sequence[Moment]) -> Route | None:
         return route if is_lost else None
     route.follow(request, since)
     if route.has_roles_of(now):
+        route.omit_crashed_peers(now)
         return route
     if is_answered(request) and steps[-1] < len(moments) - 1:
         return None

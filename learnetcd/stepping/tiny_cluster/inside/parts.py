@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.etcd.raft.quorum import majority
@@ -56,6 +57,8 @@ def _part_rows(now: Moment, route: Route, request: Request | None) -> list[Board
     }
     if not state.is_up:
         holdings |= dict.fromkeys((HTTP, STORE, RAFT), Holding((), held.ERASED))
+        vote = now.id_of(state.voted_for) if state.voted_for in now.states else 0
+        holdings[WAL] = replace(holdings[WAL], state=held.describe_state(state.term, vote))
     role = _role(state)
     row = BoardRow("", "", group=f"inside {state.name} ({role})", member=now.id_of(state.name))
     notes = {RAFT: _fate(now, route)}
@@ -141,20 +144,29 @@ def _fate(now: Moment, route: Route) -> tuple[Text, ...]:
 def _peer_row(now: Moment, route: Route, name: str) -> BoardRow:
     state = now.states[name]
     label = f"{name} (leader)" if state.role == "leader" else name
-    row = BoardRow(name, label, member=now.id_of(name), role=_role(state))
+    card = Card()
     if not state.is_up:
-        return replace(row, card=Card((Text("crashed", "bad"),), "bad"))
-    keys = _keys(state)
-    parts = {
-        "log": _log(state, None).items,
-        "keys": [Item(contents.format_contents(keys, contents.TILE_LENGTH))] if keys else [],
-        "WAL": [item for item in _wal(state, None).items if item.tone != "active"],
-    }
-    last = {part: items[-1] if items else Item("none", "muted") for part, items in parts.items()}
-    lines = (Text(Label(f"{part:5}", item.text), item.tone, "code") for part, item in last.items())
-    is_cut_off = {name, route.name} in now.cut_links
-    faults = (FaultText(f"cut off from {route.name}", "bad"),) if is_cut_off else ()
-    return replace(row, card=Card(faults), summary=tuple(lines))
+        card = Card((Text("crashed", "bad"),), "bad")
+    elif {name, route.name} in now.cut_links:
+        card = Card((FaultText(f"cut off from {route.name}", "bad"),))
+    member = now.id_of(name)
+    return BoardRow(name, label, card, member=member, role=_role(state), summary=_summary(state))
+
+
+def _summary(state: State) -> tuple[Text, ...]:
+    """A peer in brief: its last entry, its keys, and the last entry on its disk."""
+    parts: dict[str, Sequence[Item]] = {}
+    if state.is_up:
+        keys = _keys(state)
+        parts["log"] = _log(state, None).items
+        text = contents.format_contents(keys, contents.TILE_LENGTH)
+        parts["keys"] = [Item(text) if keys else Item("none", "muted")]
+    parts["WAL"] = [item for item in _wal(state, None).items if item.tone != "active"]
+    none = Item("compacted" if state.durable.snapshot.index else "none", "muted")
+    last = {part: items[-1] if items else none for part, items in parts.items()}
+    return tuple(
+        Text(Label(f"{part:5}", item.text), item.tone, "code") for part, item in last.items()
+    )
 
 
 def _role(state: State) -> str:

@@ -86,6 +86,13 @@ class Route:
         leader, own = now.states[self.leader], now.states[self.name]
         return leader.role == "leader" and leader.term == own.term == self.entry.term
 
+    def omit_crashed_peers(self, now: Moment) -> None:
+        """A box on a crashed peer would seem to be at work. Its card shows what it has saved."""
+        down = [name for name in self.peers if not now.states[name].is_up]
+        gone = {id_ for id_, tile in self.tiles.items() if tile.row in down}
+        self.tiles = {id_: tile for id_, tile in self.tiles.items() if id_ not in gone}
+        self.arrows = [arrow for arrow in self.arrows if not gone & {arrow.source, arrow.target}]
+
     def keep_only_own_part(self, now: Moment) -> None:
         """Under other roles, show only that the request came in, and what became of its entry."""
         assert self.entry is not None
@@ -98,7 +105,7 @@ class Route:
                 taken, text=command_text(self.entry.command), tone="bad", style="dashed"
             )
         elif taken is not receive:
-            taken = replace(taken, text=f"{verb} in term {self.entry.term}")
+            taken = replace(taken, text=f"{verb} (term {self.entry.term})")
         self.tiles = {receive.id: receive, taken.id: taken}
         self.arrows = [arrow for arrow in self.arrows if arrow.target in self.tiles]
 
