@@ -59,7 +59,9 @@ def test_a_cast_ends_at_the_requested_step_and_matches_the_screen():
     session = played_session()
     session.seek(19)
     assert f" {session.history.timeline.world.now / 1000:.2f} s" in rows[0]
-    assert re.search(r"★ leader +term 2", screen)
+    roles, terms = screen.splitlines()[2:4]
+    assert terms[roles.index("★ leader") :].split()[:2] == ["term", "2"]
+    assert "Election timers" in screen
 
 
 def test_a_cast_is_deterministic():
