@@ -18,13 +18,13 @@ WIDTH = 600
 """Before a slide enlarges it. A board is wider if its text needs the room."""
 
 
-def draw_boards(beats: Sequence[Beat]) -> list[tuple[Markup, SvgBoardLayout]]:
+def draw_boards(beats: Sequence[Beat], width: float = WIDTH) -> list[tuple[Markup, SvgBoardLayout]]:
     """Draw the board of each beat that has one."""
     with_board = [beat for beat in beats if beat.board]
     if not with_board:
         return []
     boards = fit_boards([beat.board for beat in beats if beat.board])
-    layouts = lay_out_boards(boards, WIDTH, ON_PAPER)
+    layouts = lay_out_boards(boards, width, ON_PAPER)
     return [
         (assemble(board_sprites(board, layout, beat.after).values()), layout)
         for beat, board, layout in zip(with_board, boards, layouts, strict=True)
