@@ -155,7 +155,7 @@ def _repeat(real: RealStep, function: str) -> Excerpts:
     if function == "apply":
         return (store.repeat(real),)
     if not HAS_TRIO:
-        raise CannotRepeatError("needs trio for this step, which a browser cannot run")
+        raise CannotRepeatError("needs trio here, which a browser lacks")
     from learnetcd.stepping.repeat import member, wal  # lazy: they import trio
 
     return (member.STEPS | wal.STEPS)[function](real)

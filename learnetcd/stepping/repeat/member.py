@@ -29,7 +29,7 @@ from learnetcd.tiny.store import EtcdError, Request, Store
 
 Result = TypeVar("Result")
 
-HOLDS = "proposes a request at once"
+HOLDS = "lets such a request wait in its inbox"
 FILES = (tiny.__file__, server.__file__)
 
 
@@ -186,8 +186,7 @@ def _submit(real: RealStep) -> Excerpts:
             Note("raise EtcdError(", ""),
         ]
     elif real.after.raft.leader:
-        reasons = [event.reason for event in real.all(clients.ProposalHeld)]
-        raise CannotRepeatError(f"{HOLDS}, while etcd waits if {reasons[0]}" if reasons else HOLDS)
+        raise CannotRepeatError(HOLDS)
     else:
         notes = [
             Note("while not self.raft.leader", "", [(True, f"{real.name} knows of no leader")]),
@@ -217,7 +216,7 @@ def _whole_store(real: RealStep) -> Store:
     v2 = store.copy_of(real.after, None, is_v3=False)
     v3 = store.copy_of(real.after, None, is_v3=True)
     if v2.nodes and v3.nodes:
-        raise CannotRepeatError("has one store, while etcd has one for each API")
+        raise CannotRepeatError("has one store, and not one for each API")
     return v2 if v2.nodes else v3
 
 

@@ -13,8 +13,6 @@ from learnetcd.stepping.repeat.raft_copy import name_of
 from learnetcd.stepping.repeat.real_step import RealStep
 from learnetcd.util.text import join_with_and
 
-HELD_BACK = "etcd waits until {} {} answered its earlier messages"
-
 
 def describe_sending(real: RealStep, kind: type[messages.Message], deed: str, noun: str) -> str:
     """Say that a member does a `deed` by sending a message, unless that `noun` is still here."""
@@ -54,13 +52,13 @@ def broadcast_note(real: RealStep, peers: list[str], what: str, *, is_decisive: 
     reached = [peer for peer in peers if appends_to(real, peer)]
     missed = [peer for peer in peers if peer not in reached]
     if missed and not reached:
-        return not_run("self.broadcast_append(", f"not yet: {describe_holding(missed)}")
+        return not_run("self.broadcast_append(", describe_holding(missed))
     value = f"sends {what} to {join_with_and(reached) or 'nobody'}"
     if missed:
-        value += f"; {describe_holding(missed)}"
+        value += f", and to {join_with_and(missed)} after a reply"
     return Note("self.broadcast_append(", value, is_decisive=is_decisive)
 
 
 def describe_holding(peers: list[str]) -> str:
     """Say why a leader sends nothing to some followers."""
-    return HELD_BACK.format(join_with_and(peers), "has" if len(peers) == 1 else "have")
+    return f"not yet: etcd first awaits a reply from {join_with_and(peers)}"

@@ -29,7 +29,7 @@ from learnetcd.stepping.repeat.real_step import (
 from learnetcd.tiny import raft as tiny
 from learnetcd.util.text import join_with_and
 
-SKIPS_NO_TERMS = "looks for the matching entry one by one, while etcd skips whole terms"
+SKIPS_NO_TERMS = "never skips a whole term when it retries"
 OTHER_ENTRIES = "sends its entries in other batches"
 
 
@@ -299,7 +299,7 @@ def _handle_append_reply(step: TinyStep) -> CodeView:
     if moved != [step.raft.next_index[peer] for _ in retries]:
         if real.before.config.skip_terms:
             raise CannotRepeatError(SKIPS_NO_TERMS)
-        raise CannotRepeatError("picks another entry from which to try again")
+        raise CannotRepeatError("would retry from another entry")
     return step.show(
         "handle_append_reply",
         Note("if next_index <", is_decisive=not moved),
@@ -316,14 +316,14 @@ def _handle_success(step: TinyStep) -> CodeView:
     arguments = f"from {peer}: {step.body}"
     if isinstance(real.message, messages.HeartbeatReply):
         if sent:
-            raise CannotRepeatError("resends entries with each heartbeat, and not after its reply")
+            raise CannotRepeatError("resends entries with its next heartbeat")
         arguments = f"from {peer}: the reply to a heartbeat"
     has_moved = real.has(replication.MatchAdvanced)
     match_index = f"{peer}'s match index is {'now' if has_moved else 'still'}"
     notes = [Note("self.match_index[peer] =", f"{match_index} {step.raft.match_index[peer]}")]
     has_sent = any(message.receiver == peer for message in step.raft.outbox)
     if has_sent and not sent:
-        notes.append(not_run("self.send_append(", f"not yet: {outbox.describe_holding([peer])}"))
+        notes.append(not_run("self.send_append(", outbox.describe_holding([peer])))
     elif sent and not has_sent:
         if any(getattr(message, "entries", True) for message in sent):
             raise CannotRepeatError(OTHER_ENTRIES)

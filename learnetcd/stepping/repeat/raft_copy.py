@@ -29,8 +29,8 @@ from learnetcd.tiny import raft as tiny
 OMITTED = "…"
 """It stands for data that Raft never looks into."""
 
-KEEPS_NONE = "discards all entries that a snapshot covers, while etcd keeps some"
-OWN_FSYNC = "waits for its own fsync before it sends anything, while {}'s is still running"
+KEEPS_NONE = "discards all entries that a snapshot covers"
+OWN_FSYNC = "would have waited for {}'s own fsync first"
 
 LABELED_ENTRIES = 16
 """Decoding a command takes time, and values rarely show more than the end of a log."""
@@ -187,7 +187,7 @@ def _has_other_topic(real: RealStep) -> bool:
 def compare(real: RealStep, raft: tiny.Raft) -> None:
     """Raise an error unless the tiny Raft has ended in the real one's state, with its reply."""
     if real.has(elections.ElectionLost):
-        raise CannotRepeatError("lets a rejected candidate wait, while etcd gives up at once")
+        raise CannotRepeatError("lets a rejected candidate wait for its timer")
     if real.has(elections.QuorumChecked) and real.has(elections.LeaderSteppedDown):
         raise lacks(CHECK_QUORUM)
     log = real.after.raft.log
@@ -205,7 +205,7 @@ def compare(real: RealStep, raft: tiny.Raft) -> None:
 
 def _explain_difference(real: RealStep, what: str) -> CannotRepeatError:
     if real.has(storage.MemberStarted) and what == "commit index":
-        return CannotRepeatError("forgets its commit index in a crash, while etcd saves it")
+        return CannotRepeatError("forgets its commit index in a crash")
     raft = real.after.raft
     is_counting = isinstance(raft.role, Candidate | Leader) and what in ("role", "commit index")
     if is_counting and raft.batches:

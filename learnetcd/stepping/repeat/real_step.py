@@ -16,12 +16,15 @@ from learnetcd.stepping.simulator.world import World
 
 Event = TypeVar("Event", bound=TraceEvent)
 
-READS_BY_LOG = "puts a linearizable read in its log, which etcd avoids with ReadIndex"
-CHECK_QUORUM = "check that a leader still reaches a majority"
+READS_BY_LOG = "sends such a read through the log"
+CHECK_QUORUM = "check on a leader's majority"
 
 
 class CannotRepeatError(Exception):
-    """The tiny edition cannot stand in for a step. The text follows "the tiny edition"."""
+    """The tiny edition cannot stand in for a step.
+
+    The text follows "the tiny one". It says what that does differently, and fits on one line.
+    """
 
 
 def lacks(feature: str = "") -> CannotRepeatError:

@@ -42,7 +42,7 @@ MAX_TEXT_LENGTH = 32
 def applied_requests(real: RealStep) -> list[storage.EntryApplied]:
     """The entries that a step has applied, except for no-ops."""
     if isinstance(real.event, storage.EntryApplied) and real.event.is_skipped:
-        raise lacks("database, which already has this entry")
+        raise lacks("database")
     events = real.all(storage.EntryApplied)
     return [event for event in events if event.command is not None and not event.is_skipped]
 

@@ -54,9 +54,9 @@ def _write_and_sync(real: RealStep) -> Excerpts:
     pending, other = (real.before, real.after) if is_synced else (real.after, real.before)
     batches = [batch for batch in pending.unsaved if batch not in other.unsaved and batch.must_sync]
     if not batches:
-        raise CannotRepeatError("never saves its commit index, while etcd does")
+        raise CannotRepeatError("never saves its commit index")
     if any(batch.snapshot for batch in batches):
-        raise CannotRepeatError("keeps a snapshot in its WAL, while etcd has a file for it")
+        raise CannotRepeatError("keeps a snapshot in its WAL")
     records: list[Record] = [
         raft_copy.entry_of(entry) for batch in batches for entry in batch.entries
     ]

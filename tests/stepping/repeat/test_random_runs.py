@@ -155,7 +155,7 @@ def check_broadcast(view, beat):
             receivers = {
                 f"S{each.receiver}" for each in messages if f"S{each.sender}" == view.member
             }
-            named, _, _ = line.value.partition(";")
+            named, _, _ = line.value.partition(", and to")
             assert set(re.findall(r"S\d", named)) <= receivers, beat.caption
 
 

@@ -181,7 +181,7 @@ DEPARTURES = {
     "rejects the request": lambda: ("AppendEntriesReply", {"rejected": True}),
     r"(yes|no), to S\d": lambda answer: ("RequestVoteReply", {"granted": answer == "yes"}),
     r"asks S(\d)": lambda peer: ("RequestVote", {"receiver": int(peer)}),
-    r"(?:^|sends it |commit index )to S(\d)(?!$)": lambda peer: (
+    r"sends (?:it|the commit index) to S(\d)": lambda peer: (
         "AppendEntries InstallSnapshot",
         {"receiver": int(peer)},
     ),
@@ -210,7 +210,7 @@ def check_notes(view, member, moments, expect, details):
         if value.startswith("done"):
             has_synced = any(moment.has("LogSynced", member) for moment in moments)
             expect("an fsync has returned", has_synced, *details)
-        for peers in re.findall(f"etcd waits until ({MEMBERS})", value):
+        for peers in re.findall(f"(?:a reply from|, and to) ({MEMBERS})", value):
             progress = moments[0].raft(member).role.progress
             are_paused = all(progress[int(peer)].paused for peer in re.findall(r"\d", peers))
             expect("a leader holds entries back", are_paused, value, *details)

@@ -58,14 +58,15 @@ def check_messages(beat, record, expect):
 
 
 def check_route(beat, member, request, record, expect):
-    """The route of a request that is over is drawn only with the roles that it had."""
-    tiles = {tile.id for tile in beat.board.tiles}
+    """The route of a request that is over is drawn with the roles that it had, or with its term."""
+    tiles = {tile.id: tile.text for tile in beat.board.tiles}
     if not (is_answered(request) and tiles):
         return
     role = role_of(record, member)
     expect("a finished route has a running member", role != "down", beat.caption)
     if "Raft append" in tiles:
-        expect("only a leader appends", role == "leader", beat.caption)
+        names_its_term = "term" in tiles["Raft append"]
+        expect("only a leader appends", role == "leader" or names_its_term, beat.caption)
     if "Raft forward" in tiles:
         is_heir = role == "leader" and any(
             entry.term == record.world.member(member).raft.term
