@@ -31,7 +31,8 @@ class KeptCaption(NamedTuple):
         board = beat.board
         if board and board.is_map and board.tiles and kept.first < beat.first:
             # The words cover earlier steps too, so the whole route is their subject.
-            beat = replace(beat, subjects=tuple(part.id for part in (*board.tiles, *board.arrows)))
+            route = [tile.id for tile in board.tiles] + [arrow.id for arrow in board.arrows]
+            beat = replace(beat, subjects=tuple(route))
         return replace(
             beat, caption=kept.caption, why=kept.why, citation=kept.citation, focus=kept.focus
         )
