@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+from contextlib import closing
 
 import pytest
 
@@ -16,7 +17,9 @@ from learnetcd.etcd.storage.recovery import recover
 from learnetcd.etcd.storage.storage import create, open_storage
 from learnetcd.etcd.store_v2 import Store
 from learnetcd.etcd.store_v2.snapshot_json import decode_store, snapshot_json
+from learnetcd.etcd.store_v3 import Mvcc
 from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
+from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from tests.processes import REAL, Process, environment
 from tests.waiting import TIMEOUT_S, elapsed, wait_until
 
@@ -124,6 +127,38 @@ def test_etcd_and_ours_resume_from_each_other_with_snapshots(our_data, start_etc
     etcd = start_etcd(our_data)
     assert etcd.value("/ours") == "again"
     assert etcd.request("PUT", "/theirs", value="more").term > term
+
+
+def install_leader_snapshot(data, index):
+    """Write a snapshot that has `/owner=leader` in both stores, as far as its marker."""
+    storage, stored = open_storage(RealFiles(), str(data), SEGMENT_BYTES)
+    store = stored.snapshot.state.fork()
+    store.set("/1/owner", "leader")
+    v3 = Mvcc()
+    v3.put(PutRequest(b"owner", b"leader"))
+    storage.install_snapshot(Snapshot(index, TERM, stored.snapshot.configuration, store, v3))
+    storage.sync()
+    return storage
+
+
+def test_etcd_finishes_our_installation_of_a_snapshot(our_data, start_etcd):
+    with closing(install_leader_snapshot(our_data, LAST + 9)) as storage:
+        storage.write([], HardState(TERM, ME.node_id, LAST + 9))
+        storage.sync()
+    etcd = start_etcd(our_data)
+    assert etcd.value("/owner") == "leader"
+    etcd.kill()
+    assert not list(our_data.glob("member/snap/*.snap.db"))
+    assert recover(RealFiles(), Directory(str(our_data))).stored.snapshot.v3.revision == 2
+
+
+def test_etcd_never_uses_a_snapshot_that_we_have_abandoned(our_data, start_etcd):
+    install_leader_snapshot(our_data, LAST + 1).close()
+    storage, _ = open_storage(RealFiles(), str(our_data), SEGMENT_BYTES)
+    with closing(storage):
+        entry = Entry(LAST + 1, TERM, Request(1, "PUT", "/1/owner", "new").encode())
+        storage.write_atomically([entry], HardState(TERM, ME.node_id, LAST + 1))
+    assert start_etcd(our_data).value("/owner") == "new"
 
 
 def test_etcd_and_ours_cannot_open_one_data_directory_at_once(our_data):

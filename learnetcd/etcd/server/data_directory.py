@@ -145,9 +145,10 @@ def remove_other_members(storage: Storage, stored: StoredState, settings: Settin
     """Append log entries that remove all other members."""
     member_id = storage.metadata.node_id
     urls = settings.initial_advertise_peer_urls
+    # Later entries are written again even if they stay, which abandons any pending marker.
+    committed = max(stored.hard_state.commit_index, stored.snapshot.index)
     stored = standalone.commit_known_entries(stored, member_id)
     alone = standalone.force_new_cluster(commit_through_v3_index(stored), member_id, urls)
-    committed = max(stored.hard_state.commit_index, stored.snapshot.index)
     # No leader wrote these entries, so a plain start must never find only some of them.
     added = [entry for entry in alone.entries if entry.index > committed]
     storage.write_atomically(added, alone.hard_state)

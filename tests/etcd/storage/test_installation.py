@@ -6,6 +6,8 @@ import pytest
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.etcd.raft.entry import Entry, HardState
+from learnetcd.etcd.server.data_directory import remove_other_members
+from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.storage import backend, v3_recovery
 from learnetcd.etcd.storage.directory import Directory, SnapshotName, segments, snapshots
 from learnetcd.etcd.storage.memory_files import MemoryFiles
@@ -127,6 +129,15 @@ def test_a_directory_opens_after_an_old_release_has_adopted_an_abandoned_snapsho
     as_etcd_reads = recover(machine.files, DIRECTORY, SEGMENT_BYTES, abandons=False)
     assert as_etcd_reads.stored.snapshot.index == index
     assert snapshots(machine.files, DIRECTORY) == [SnapshotName(2, index)]
+
+
+def test_a_cluster_is_forced_after_an_old_release_has_installed_only_the_database(machine):
+    write(machine.storage, puts(6, 9), 5)
+    machine.storage.save_snapshot(replace(snapshot_at(7), term=4))  # the database comes first
+    machine.storage.sync()
+    stored = machine.restart()
+    forced = remove_other_members(machine.storage, stored, Settings())
+    assert machine.restart().entries == forced.entries
 
 
 def test_etcds_entries_between_a_marker_and_its_hard_state_follow_the_snapshot(machine):
