@@ -14,7 +14,8 @@ from learnetcd.etcd.raft.config import SERVER_SETTINGS
 from learnetcd.etcd.server.options.raft_config import build_raft_config
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.stepping.simulator.live_recorder import changed_settings
-from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.setup import FILES, VALUES, Setup
+from learnetcd.stepping.simulator.world import World
 
 
 def first_plan_with(settings):
@@ -64,3 +65,19 @@ def test_correct_code_survives_reboots(seed):
     plan = draw_plan(seed, SHIPPED)
     assert "reboots" in plan.features
     assert run(plan).finding is None
+
+
+@pytest.mark.parametrize("seed", [8, 17, 22])
+def test_correct_code_survives_interrupted_installations(seed):
+    """With `crash_mutants` C09, C07 and C08, in this order, these runs fail."""
+    plan = draw_plan(seed, SHIPPED)
+    assert "installations" in plan.features
+    assert run(plan).finding is None
+
+
+def test_both_kinds_of_disk_agree_on_interrupted_installations():
+    on_values = run(replace(draw_plan(17, SHIPPED), disks=VALUES, steps=1500))
+    on_files = World(replace(on_values.setup, disks=FILES))
+    for decision in on_values.decisions:
+        on_files.decide(decision)
+    assert on_files.checkpoint_digest() == on_values.world.checkpoint_digest()

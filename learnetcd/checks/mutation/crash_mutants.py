@@ -1,4 +1,4 @@
-"""Crash mutants: a member acts on something that a crash can still undo, C01 to C06.
+"""Crash mutants: a member acts on something that a crash can still undo, C01 to C09.
 
 learnetcd itself has had each of these bugs. They need a slow fsync, a torn write or an immediate
 restart, and a cluster that has the settings which cure them. They therefore get no help from a
@@ -75,6 +75,35 @@ CRASH_MUTANTS = (
         module="etcd.raft.send_after_sync",
         old="        hold_commit_index(raft)\n",
         new="        pass\n",
+    ),
+    crash_mutant(
+        "C07",
+        "abandoned-marker",
+        "lets the marker of an interrupted installation take effect later",
+        LIVENESS,
+        module="etcd.storage.markers",
+        old="self._abandons = abandons",
+        new="self._abandons = False",
+        tests=("tests/etcd/storage",),
+    ),
+    crash_mutant(
+        "C08",
+        "entries-before-installation",
+        "writes the entries after the leader's snapshot before the record that decides it",
+        LOG_MATCHING,
+        module="etcd.member.persistence",
+        old="            effects.append(WriteWal((), state))\n",
+        new="            pass\n",
+    ),
+    crash_mutant(
+        "C09",
+        "old-changes-on-snapshot",
+        "applies old membership changes on top of a snapshot that arrived during an fsync",
+        LEADER_COMPLETENESS,
+        module="etcd.member.apply",
+        old="if member.config.atomic_install and member.raft.log.pending_snapshot is not None:",
+        new="if False:",
+        tests=("tests/stepping/simulator/disks",),
     ),
 )
 """Bugs that only a badly timed crash reveals."""

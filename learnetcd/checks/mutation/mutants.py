@@ -1,7 +1,7 @@
 """The complete list of mutants.
 
     B01 to B42    consensus                                       `raft_mutants`
-    C01 to C06    acting on what a crash can undo                 `crash_mutants`
+    C01 to C09    acting on what a crash can undo                 `crash_mutants`
     S01 to S10    the disk                                        `disk_mutants`
     S11 to S33    the store and client responses                  `store_mutants`, `server_mutants`
     A01 to A10    accounts                                        `access_mutants`
