@@ -206,8 +206,8 @@ function wideFace(entry, { width, height }, beat) {
   const isLong = widthOf(entry.text, "code bold") > width - 4;
   const showsLoss = entry.was && (hasTwoLines || beat.after.violation);
   const hasBand = beat.after.shows_terms !== false;
-  const isTall = height >= THREE_LINE_HEIGHT;
-  const isBandBelow = hasBand && hasTwoLines && (!isLong || isTall) && !showsLoss;
+  const hasThreeLines = height >= THREE_LINE_HEIGHT;
+  const isBandBelow = hasBand && hasTwoLines && (!isLong || hasThreeLines) && !showsLoss;
   const isFull = isBandBelow && isLong;
   const lineHeight = hasTwoLines && !isFull ? 16 : 12;
   const room = width - (hasBand && !isBandBelow ? 20 : 4);
