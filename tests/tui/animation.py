@@ -33,6 +33,7 @@ BACKGROUND = "#10151c"
 
 STYLE = """
 text { font: 16px "DejaVu Sans Mono", Menlo, Consolas, monospace; white-space: pre; }
+.film rect { shape-rendering: crispEdges; }
 .key { font-size: 28px; font-weight: bold; text-anchor: middle; }
 .caption { font: 19px "DejaVu Sans", Verdana, sans-serif; }
 """
@@ -123,6 +124,10 @@ def draw_segment(segment: Segment, column: int, row: int) -> list[str]:
         colour, background = background, colour
     x, y = MARGIN + column * CELL_WIDTH, MARGIN + row * CELL_HEIGHT
     width = segment.cell_length * CELL_WIDTH
+    if set(segment.text) in ({"█"}, {"▀"}):  # as glyphs, blocks would have seams
+        height = CELL_HEIGHT if "█" in segment.text else CELL_HEIGHT // 2
+        top, fill = (y + height, background) if style.reverse else (y, colour)
+        return [f'<rect x="{x:g}" y="{top}" width="{width:g}" height="{height}" fill="{fill}"/>']
     elements = []
     if background != BACKGROUND:
         elements.append(

@@ -188,9 +188,17 @@ class Layout:
             return heights_for(self._middle_rows - MIN_TEXT_ROWS).total
         if state.shows_boxes and self.is_pane_below and self.height >= CODE_BELOW_HEIGHT:
             return REQUEST_ROWS
+        rows = self._rows_with_panels
+        is_enlarged = self._is_code_below and self.is_pane_entered
+        is_low = self._middle_rows - rows < MIN_BORDERED_ROWS
+        return brief_height(state, self.height) if is_enlarged and is_low else rows
+
+    @property
+    def _rows_with_panels(self) -> int:
+        """Half of the rows, or more if that gives the picture its panels."""
         half = self._middle_rows // 2
         width = self.width - self.pane_width - self.page_width
-        least = rows_for_panels(len(state.view.beat.after.members), width)
+        least = rows_for_panels(len(self.state.view.beat.after.members), width)
         most = self._middle_rows - MIN_TEXT_ROWS
         return max(half, min(least + 1, most)) if least <= most else half
 

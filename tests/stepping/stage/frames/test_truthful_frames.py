@@ -41,14 +41,14 @@ def test_two_no_ops_have_different_names():
     assert "also commits an earlier term's no-op" in beat.caption
 
 
-def test_a_follower_that_catches_up_saves_above_learning_of_the_commit():
+def test_a_follower_that_catches_up_has_an_entry_above_learning_of_its_commit():
     stage = stage_right_after(
         *LEADER, "crash S3", "put S1 x=1", "settle", "restart S3", "run 300 ms"
     )
     rows = History(stage, stage.view()).diagram(60).rows
     notes = [mark for row in rows for mark in row.marks if isinstance(mark, Note)]
     kinds = [note.kind for note in notes if note.element == "entry-3-2"]
-    assert kinds == ["saved", "learned-commit"]
+    assert kinds == ["appended", "learned-commit", "saved"]
 
 
 def test_messages_that_cannot_arrive_are_not_said_to_be_on_their_way():
