@@ -91,7 +91,7 @@ def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Pag
         run.act(command)
     view = StagePage(page, run)
     view.press("Pictures ▾")
-    view.press("Inside", *["Next"] * 8, "Type etcdctl", "Why?")
+    view.press("Inside", *["Next"] * 9, "Type etcdctl", "Why?")
     view.panel.get_by_text("S1 commits entry").click()
     expect(view.stage.locator(".board [data-subject]")).to_have_text(["4 commit"])
     view.press("Show its code")
@@ -111,7 +111,7 @@ def test_next_and_play_go_by_box_beside_its_code(page: Page):
     for command in ("elect S1", "settle", "put S1 x=1"):
         run.act(command)
     view = StagePage(page, run)
-    view.press("Pictures ▾", "Inside")
+    view.press("Pictures ▾", "Inside", "Next")
     expect(view.panel).to_contain_text("async def handle_key")
     view.press("Next", "Next", "Back")
     expect(view.panel).to_contain_text("propose")
@@ -132,34 +132,21 @@ def test_the_code_opens_beside_the_boxes_in_a_laptops_notebook(page: Page):
     for command in ("elect S1", "settle", "put S1 x=1"):
         run.act(command)
     view = StagePage(page, run)
-    view.press("Type etcdctl", "Pictures ▾", "Inside")
+    view.press("Type etcdctl", "Pictures ▾", "Inside", "Next")
     expect(view.panel).to_contain_text("async def handle_key")
     view.press(*["Next"] * 7)
     expect(view.panel).to_contain_text("handle_key")
     expect(view.panel).to_be_in_viewport(ratio=0.99)
 
 
-def test_an_earlier_request_never_shows_a_shorter_wait_than_a_later_one(page: Page):
+def test_a_phone_shows_the_whole_map_of_waiting_requests(page: Page):
     scene = ROOT / "lessons/learnetcd_lessons/chapters/who_waits_for_whom/scenes/apply-queue.txt"
     page.emulate_media(reduced_motion="reduce")
-    page.clock.install(time=0)
+    page.set_viewport_size({"width": 375, "height": 720})
     view = StagePage(page, played(parse(scene.stem, scene.read_text("utf-8"))))
-    view.press("Next", "Next")
-    page.emulate_media(reduced_motion="no-preference")
-    page.clock.pause_at(3600)
-    view.press("Next")
-    page.clock.run_for(800)
-    board = view.stage.locator(".board")
-    pills = board.locator(".pill.active").all()
-
-    def middle(element):
-        box = element.bounding_box()
-        return box["y"] + box["height"] / 2
-
-    def wait_of(client):
-        row = middle(board.locator("text", has_text=f"{client}:"))
-        return min(pills, key=lambda pill: abs(middle(pill) - row)).text_content()
-
-    assert len(pills) == 2
-    assert (wait_of("Ann"), wait_of("Cy")) == ("2.6 s", "2.5 s")
+    view.press("Next", "Next", "Next")
+    for words in ("Ann: put x=2 waits for the applier", "Cy: get x waits", "queue", "snapshot"):
+        text = view.stage.locator(".board text", has_text=words).first
+        expect(text).to_be_in_viewport(ratio=1)
+        assert text.bounding_box()["height"] >= 12
     assert PAGE_ERRORS == []

@@ -48,7 +48,7 @@ def part(board, name):
 
 
 def cards(board):
-    return [row for row in board.rows if row.card and not row.member]
+    return [row for row in board.rows if len(row.texts) > 1 and not row.member]
 
 
 @pytest.mark.parametrize("fault", ["applier S1 slow 3000", "disk S1 slow 400"])
