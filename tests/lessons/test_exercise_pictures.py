@@ -25,7 +25,7 @@ ROUNDS = [
 ]
 BOARD_ROUNDS = [round_ for round_ in ROUNDS if round_.picture != "raft"]
 AXES = {
-    "member": "apply queue",
+    "member": ">queue<",
     "store": ">revision<",
     "kubernetes": ">resourceVersion<",
     "disk": ">log index<",

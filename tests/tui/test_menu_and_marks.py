@@ -141,12 +141,13 @@ def test_your_own_run_has_the_pictures_that_scenes_have():
     async def scenario(user):
         await user.type(*["right"] * 6, "P\r", *["right"] * 4, "K", *["right"] * 6, "U")
         await user.type("shift+tab")
-        assert "S2's memory" in user.screen
-        await user.type("right")
+        assert "inside S2" in user.screen
+        await user.type("right", "right")
         assert "reads its WAL" in user.screen
         await user.type("3")
-        assert "S3's memory" in user.screen
+        assert "inside S3" in user.screen
         await user.type("escape", "p", *["right"] * 4, "/send snapshot S1\r", "right", "shift+tab")
+        await user.type("right")
         assert "so it gets a snapshot" in user.screen
         await user.type("right")
         assert "S1 saves the snapshot, and replaces its store" in user.screen

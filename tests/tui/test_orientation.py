@@ -34,7 +34,7 @@ def picture(app):
 
 def test_keys_and_clicks_move_between_the_named_pictures():
     async def scenario(user):
-        await user.click("Inside")
+        await user.click("Data")
         assert "needs a request" in user.screen
         await user.type("P\r", "shift+tab")
         assert user.screen.startswith("  Cluster  Inside  Logs [Data]")
@@ -43,9 +43,8 @@ def test_keys_and_clicks_move_between_the_named_pictures():
         await user.type("escape")
         assert user.screen.startswith(" [Cluster] Inside  Logs  Data")
         await user.type("K", "U")
-        assert "Memory" not in user.screen.splitlines()[0]
         await user.type("shift+tab")
-        assert user.screen.startswith("  Cluster  Inside  Logs  Data [Memory]")
+        assert user.screen.startswith("  Cluster [Inside] Logs  Data")
 
     use(app_after(), scenario, SMALL)
 

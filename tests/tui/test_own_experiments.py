@@ -22,7 +22,7 @@ def tiny_app():
 def test_a_restart_says_how_etcd_differs_and_still_offers_the_recovery():
     screen = screen_after(new_app(), *WRITTEN, "K", "U", size=SMALL)
     assert restarts.SAVED_BOTH in screen
-    assert "shift+tab Memory" in screen
+    assert "tab Inside" in screen
 
 
 def test_why_is_wrapped_again_when_its_border_returns():
@@ -60,13 +60,11 @@ def test_a_restart_undoes_the_last_crash(make_app, first, last):
     assert f"S{last} restarts" in screen
 
 
-@pytest.mark.parametrize(
-    ("keys", "instruction"), [((), "Shift-K to crash"), (("tab", *["right"] * 8), "/take snapshot")]
-)
-def test_an_idle_cluster_suggests_nothing_beside_an_instruction(keys, instruction):
+@pytest.mark.parametrize("keys", [(), ("tab", *["right"] * 9)])
+def test_an_idle_cluster_suggests_nothing_beside_an_instruction(keys):
     screen = screen_after(new_app(is_new=True), *WRITTEN, *keys, *["right"] * 3, size=SMALL)
     assert "Nothing more will happen" in screen
-    assert instruction in screen
+    assert "Shift-K to crash" in screen
     assert "Try" not in screen
 
 
