@@ -108,6 +108,16 @@ def test_play_goes_by_rounds_and_hides_the_winner_of_a_race(animates):
     assert list(captions) == captions_until(TinyController(open_run()), "becomes the leader")
 
 
+def test_a_save_during_a_race_ends_at_a_whole_round():
+    player = TinyPlayer(open_run())
+    player.toggle_play()
+    assert player.state().is_racing
+    replayed = open_run()
+    play_until(replayed, "queues it")
+    player.reopen(replayed)
+    assert "becomes the leader" in player.state().view.beat.caption
+
+
 def test_another_picture_keeps_the_caption_and_the_code():
     controller = after_write(idle())
     controller.next()

@@ -28,9 +28,10 @@ class TinyPlayer(RunPlayer):
     def reopen(self, run: Run) -> None:
         """Show the same run on other code, in the same picture, and by rounds if it was."""
         old = self.controller
+        was_between_rounds = self._race or (old.round and old.run.moment.ends_round)
         self.open(run)
         self.controller.picture = old.picture
-        if old.round and old.run.moment.ends_round:
+        if was_between_rounds:
             self.attempt(self.controller.finish_round)
 
     def state(self) -> StageState:
