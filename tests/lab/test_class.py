@@ -421,9 +421,8 @@ def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypa
         if presentation.is_voting:  # nothing has been overwritten yet
             expect(page.locator(".tile > .was")).to_have_count(0)
         if presentation.is_voting and not page.locator(".logs-panel").count():
-            page.wait_for_function(IS_CENTERED)  # nothing is beside it
+            assert page.evaluate(IS_CENTERED)  # nothing is beside it
         elif presentation.room.screen["kind"] != "card":
-            page.wait_for_function("!document.getAnimations().length")
             places.add(page.evaluate(PLACES))
         if presentation.controller.stage.view().beat.caption.startswith("Both reject S2"):
             expect(page.locator(".meter .no")).to_have_text(["S1", "S3"])
