@@ -45,6 +45,8 @@ class RecordedMember:
         self.files = RecordingFiles(MemoryFiles())
         self.promises = []
         """A position in the files' log, and the index and term of an entry acknowledged by then."""
+        self.is_deaf = lambda: False
+        """Whether messages no longer reach it."""
         self.server = None
         self.scope = trio.CancelScope()
 
@@ -103,6 +105,8 @@ class RecordedCluster:
                 member.promise(message.index)
             send(message)
 
+        deliver = member.server.peers.on_message
+        member.server.peers.on_message = lambda message: member.is_deaf() or deliver(message)
         driver.observer = before_input
         driver.send = before_message
 
@@ -138,6 +142,7 @@ class RecordedCluster:
         await eventually(lambda: all(member.member.applied_index >= last for member in running))
 
     async def add(self):
+        """Add a member to the cluster, but do not start it."""
         joining = RecordedMember(f"m{len(self.members)}", **self._overrides)
         urls = joining.address.peer_urls
         new = members.ClusterMember(identity.member_id(urls, "joining"), peer_urls=urls)
@@ -149,7 +154,6 @@ class RecordedCluster:
             initial_cluster=tuple(member.address for member in self.members),
             initial_cluster_state="existing",
         )
-        await self.start(joining)
         return joining
 
 

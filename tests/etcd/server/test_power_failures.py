@@ -94,6 +94,7 @@ def recorded(variant):
             await cluster.start(follower)
             await cluster.write(2)
             joining = await cluster.add()
+            await cluster.start(joining)
             await cluster.write(7)
             for member in cluster.members:
                 await trio.to_thread.run_sync(member.server.data.storage.purge, 1, 1)
@@ -288,7 +289,7 @@ def test_a_server_with_the_papers_profile_takes_snapshots_under_load():
     trio.run(main)
 
 
-def test_a_member_that_joins_a_restored_cluster_is_never_taken_for_a_backup(monkeypatch):
+def test_a_member_that_joins_a_restored_cluster_restarts_after_its_first_batch(monkeypatch):
     monkeypatch.setitem(SERVER_SETTINGS, "max_append_bytes", 1)
     put = Command(0, KeyRequest(Method.PUT, "/a", "1")).encode()
     entries = tuple(Entry(index, 2, put) for index in range(1, 4))
@@ -304,17 +305,18 @@ def test_a_member_that_joins_a_restored_cluster_is_never_taken_for_a_backup(monk
             await cluster.start(first)
             await eventually(lambda: len(cluster.committed) > 6)  # it has published its name
             joining = await cluster.add()
+            joining.is_deaf = lambda: joining.member.raft.log.last_index > 0
+            await cluster.start(joining)
+            await eventually(lambda: joining.member.applied_index)
+            await cluster.kill(joining)
+            killed = recovery.recover(joining.files, Directory("data"), SEGMENT_BYTES).stored
+            assert data_directory.lacks_members(killed)
+            joining.is_deaf = lambda: False
+            await cluster.start(joining)
             await cluster.write(1)
-            return joining
+            assert value_of(joining.member.store, "/1/a") == "1"
 
-    joining = trio.run(main)
-    images = (files.after_power_cut(lambda: True) for _, files in replay(joining.files.log))
-    opened = [
-        data_directory.open_data(image, joining.settings).stored
-        for image in images
-        if not data_directory.is_first_start(image, joining.settings)
-    ]
-    assert any(map(data_directory.lacks_members, opened))
+    trio.run(main)
 
 
 # --- a restore ----------------------------------------------------------------------------------
