@@ -29,7 +29,7 @@ from learnetcd.tiny.store import EtcdError, Request, Store
 
 Result = TypeVar("Result")
 
-HOLDS = "lets such a request wait in its inbox"
+HOLDS = "holds a request only while it has no leader"
 FILES = (tiny.__file__, server.__file__)
 
 
@@ -186,7 +186,8 @@ def _submit(real: RealStep) -> Excerpts:
             Note("raise EtcdError(", ""),
         ]
     elif real.after.raft.leader:
-        raise CannotRepeatError(HOLDS)
+        is_busy = bool(real.after.unsaved)
+        raise CannotRepeatError("lets such a request wait in its inbox" if is_busy else HOLDS)
     else:
         notes = [
             Note("while not self.raft.leader", "", [(True, f"{real.name} knows of no leader")]),

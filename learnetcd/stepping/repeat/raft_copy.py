@@ -51,14 +51,7 @@ def copy_of(real: Raft) -> tiny.Raft:
     if log.last_index - log.first_index > MAX_ENTRIES:
         raise CannotRepeatError("never has so long a log")
     peers = [voter for voter in configuration.voters if voter != real.id]
-    saved: list[tiny.Record] = [
-        tiny.Snapshot(log.snapshot_index, log.snapshot_term, OMITTED),
-        tiny.HardState(real.term, name_of(real.vote)),
-    ]
-    for entry in log.entries(log.first_index, log.last_index):
-        is_old = entry.payload and entry.index <= log.last_index - LABELED_ENTRIES
-        saved.append(tiny.Entry(entry.index, entry.term, OMITTED) if is_old else entry_of(entry))
-    raft = start(name_of(real.id), [*map(name_of, peers)], saved)
+    raft = start(name_of(real.id), [*map(name_of, peers)], _saved_by(real))
     raft.leader = name_of(real.leader)
     raft.commit_index = log.commit_index
     raft.election_elapsed = real.election_elapsed
@@ -74,6 +67,18 @@ def copy_of(real: Raft) -> tiny.Raft:
             raft.next_index = {name_of(peer): progress[peer].next_index for peer in peers}
             raft.match_index = {name_of(peer): progress[peer].match_index for peer in peers}
     return raft
+
+
+def _saved_by(real: Raft) -> list[tiny.Record]:
+    log = real.log
+    saved: list[tiny.Record] = [
+        tiny.Snapshot(log.snapshot_index, log.snapshot_term, OMITTED),
+        tiny.HardState(real.term, name_of(real.vote)),
+    ]
+    for entry in log.entries(log.first_index, log.last_index):
+        is_old = entry.payload and entry.index <= log.last_index - LABELED_ENTRIES
+        saved.append(tiny.Entry(entry.index, entry.term, OMITTED) if is_old else entry_of(entry))
+    return saved
 
 
 def start(name: str, peers: list[str], saved: list[tiny.Record]) -> tiny.Raft:

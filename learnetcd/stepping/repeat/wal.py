@@ -53,17 +53,8 @@ def _write_and_sync(real: RealStep) -> Excerpts:
     is_synced = not isinstance(real.event, storage.LogWritten)
     pending, other = (real.before, real.after) if is_synced else (real.after, real.before)
     batches = [batch for batch in pending.unsaved if batch not in other.unsaved and batch.must_sync]
-    if not batches:
-        raise CannotRepeatError("never saves its commit index")
-    if any(batch.snapshot for batch in batches):
-        raise CannotRepeatError("keeps a snapshot in its WAL")
-    records: list[Record] = [
-        raft_copy.entry_of(entry) for batch in batches for entry in batch.entries
-    ]
-    if not records:
-        states = [batch.hard_state for batch in batches if batch.hard_state]
-        records = [HardState(state.term, raft_copy.name_of(state.vote)) for state in states]
-    save, write = _traced_save(tuple(records))
+    records = _records_in(batches)
+    save, write = _traced_save(records)
     state = f"done: it is on {real.name}'s disk"
     if not is_synced and _is_still_syncing(real, batches):
         state = "this has not returned yet"
@@ -72,6 +63,18 @@ def _write_and_sync(real: RealStep) -> Excerpts:
     notes = Note("file.write(", listed(records)), Note("os.fsync(", state)
     thread = Note("await trio.to_thread", "runs write_and_sync, above", is_decisive=False)
     return excerpt(write, real.name, *notes), excerpt(save, real.name, thread)
+
+
+def _records_in(batches: list[Save]) -> tuple[Record, ...]:
+    """Their entries, or else their terms and votes."""
+    if not batches:
+        raise CannotRepeatError("never saves its commit index")
+    if any(batch.snapshot for batch in batches):
+        raise CannotRepeatError("keeps a snapshot in its WAL")
+    if entries := [entry for batch in batches for entry in batch.entries]:
+        return tuple(map(raft_copy.entry_of, entries))
+    states = [batch.hard_state for batch in batches if batch.hard_state]
+    return tuple(HardState(state.term, raft_copy.name_of(state.vote)) for state in states)
 
 
 def _is_still_syncing(real: RealStep, batches: list[Save]) -> bool:
