@@ -88,6 +88,14 @@ def test_the_menu_and_next_step_through_the_two_second_read(open_player):
     assert statuses(controller) == ["got x=0 in 2 s"]
 
 
+@pytest.mark.plain("the compiled core cannot be traced")
+def test_the_code_of_a_queued_write_is_not_that_of_a_peer_that_applies_it(open_player):
+    controller = queue_puts(open_player(picture="member"), 2)
+    beat = controller.stage.view().beat
+    assert "S1 queues the committed x=2" in beat.caption
+    assert controller.stage.code(beat).member == "S1"
+
+
 def test_memory_stops_between_a_commit_and_its_slow_apply(open_player):
     controller = open_player("link S1 S2 300 300; apply 200 200", "disk S2")
     controller.do("put", "y=2")
