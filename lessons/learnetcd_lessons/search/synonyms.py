@@ -6,7 +6,7 @@ phrase only if the text itself cannot lead there. Scenes and the glossary have t
 
 PHRASES = {
     # First questions
-    "etcd in one hour": "what is etcd, overview, introduction, intro, basics, quickstart, beginner",
+    "etcd in one hour": "overview, introduction, intro, basics, quickstart, beginner",
     "everyday commands": "cheat sheet, cheatsheet",
     "deploying a cluster": "install etcd, etcd installation, set up etcd, setup etcd",
     # Single words
