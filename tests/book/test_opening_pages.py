@@ -1,0 +1,19 @@
+"""The site's versions of "etcd in one hour" and "Run it yourself"."""
+
+import pytest
+
+from learnetcd_book.chapter_page import unnumbered_page
+from learnetcd_lessons.content.unnumbered import HOUR, OPENING_PAGES
+
+
+@pytest.mark.parametrize("page", OPENING_PAGES, ids=lambda page: page.name)
+def test_the_site_has_no_instruction_for_a_notebook(page):
+    text = unnumbered_page(page)
+    for words in ("Shift+Enter", "In a notebook", "lesson.terminal", "book --open"):
+        assert words not in text
+
+
+def test_the_hour_links_to_the_evening_and_saves_no_answer():
+    text = unnumbered_page(HOUR)
+    assert "(evening.md)" in text
+    assert "data-answers" not in text
