@@ -1,5 +1,6 @@
 """Real servers on real sockets, whose file operations and acknowledgments are recorded."""
 
+import itertools
 from contextlib import ExitStack, asynccontextmanager
 from dataclasses import replace
 
@@ -119,7 +120,7 @@ class RecordedCluster:
 
     async def execute(self, request):
         """Repeat a request until it has an outcome, in case a busy machine causes an election."""
-        while True:
+        for attempt in itertools.count():
             leader = await self.leader()
             if not isinstance(request, KeyRequest | MembershipRequest):
                 accounts = leader.member.v3.store.accounts
@@ -128,8 +129,9 @@ class RecordedCluster:
                 sent = request
             response = await leader.server.driver.execute(sent)
             if response.outcome is not Outcome.UNKNOWN:
-                assert response.outcome is Outcome.DONE, response
-                return response
+                # A repeated request is rejected if the first one has taken effect.
+                assert response.outcome is Outcome.DONE or attempt, response
+                return
 
     async def write(self, count):
         """Write to both stores, and wait until every running member has applied that."""

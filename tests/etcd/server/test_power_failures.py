@@ -12,6 +12,7 @@ The threads of a run differ each time. The seed selects the positions and the su
 
 from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
+from fnmatch import fnmatch
 from functools import cache, partial
 from random import Random
 from unittest.mock import patch
@@ -251,13 +252,13 @@ def test_a_member_recovers_at_every_position(variant, role):
 
 
 @pytest.mark.parametrize(
-    ("name", "ending"),
-    [("sync", ".tmp"), ("sync", ".snap"), ("sync", ".snap.db"), ("sync_folder", "/snap")],
+    ("name", "pattern"),
+    [("sync", "disk/wal*"), ("sync", "*.snap"), ("sync", "*.snap.db"), ("sync_folder", "*/snap")],
     ids=["WAL", "snapshot", "leader's database", "directory"],
 )
-def test_the_images_reveal_an_omitted_fsync(name, ending):
+def test_the_images_reveal_an_omitted_fsync(name, pattern):
     def is_omitted(call):
-        return call.name == name and call.path.endswith(ending)
+        return call.name == name and fnmatch(call.path, pattern)
 
     positions = during_installation("auth, --wal-dir", "follower")[-4:] * 10
     with pytest.raises((AssertionError, UserError)):
