@@ -225,6 +225,13 @@ def test_a_read_asks_the_others_with_an_arrow_to_each():
     assert {arrow.target for arrow in arrows if arrow.source == "Raft ask"} == {"S1", "S3"}
 
 
+def test_a_read_asks_nobody_without_a_leader():
+    controller = Controller(Session(new_cluster()))
+    controller.do("more", "v3 get S1 x")
+    board = controller.stage.show("member").beat.board
+    assert [tile.text for tile in board.tiles] == ["receive", "wait"]
+
+
 def test_back_retraces_the_same_pictures():
     controller = walking()
     views = [controller.boxes.view().beat for _ in boxes(controller)]
