@@ -1,4 +1,4 @@
 """The model checker, which explores every run within given bounds.
 
-Modules, in reading order: `start_states`, `moves`, `state_key`, `model_checker`.
+Modules, in reading order: `start_states`, `moves`, `state_key`, `unlucky`, `model_checker`.
 """
