@@ -144,7 +144,7 @@ def _handle_vote_request(step: TinyStep) -> CodeView:
         "handle_vote_request",
         Note("can_vote =", "", [(can_vote, about_vote)], can_vote == granted),
         Note("up_to_date =", None, [(up_to_date, about_log)], up_to_date == granted),
-        Note("self.save(", f"votes for {step.sender}"),
+        Note("self.save(", f"votes for {step.sender}", is_decisive=not step.real.box),
         Note("self.send(", reply, is_decisive=False),
         arguments=f"from {step.sender}: {step.body}",
     )

@@ -343,6 +343,8 @@ def _code_of_emitted(scope: _Scope, emitted: _Emitted) -> CodeView:
     match event:
         case storage.LogSynced():  # what the fsync allows, and not how it is reported
             return code_of_call(*place, *AFTER_FSYNC)
+        case elections.VoteGranted() if scope.beat.board:  # below it, only the conditions fit
+            return code_of_event(*place, event).at_box("vote")
         case storage.MemberStarted():
             return code_of_call(*place, RECOVER, *RECOVER_WORK["read"])
         case _ if _is_rejection_by_learner(event):  # the server does that, and not the member
