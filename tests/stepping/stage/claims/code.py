@@ -59,7 +59,8 @@ def check_subject(subject, traced, view, page, expect):
     details = beat.caption, page.heading
     is_in_beat = beat.first <= traced.step <= beat.last
     expect("code of this moment", is_in_beat or "earlier step" in page.note, *details)
-    functions = [names for words, names in FUNCTIONS.items() if re.search(words, beat.caption)]
+    deed = re.sub(r"\. Meanwhile, .*", "", beat.caption)  # that is not the step's subject
+    functions = [names for words, names in FUNCTIONS.items() if re.search(words, deed)]
     is_asked_for = subject.selected and subject.controller.selected_at == beat.last
     if functions and not is_asked_for:
         function = view.function.rpartition(".")[2]
