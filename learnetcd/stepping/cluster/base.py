@@ -438,9 +438,10 @@ class BaseCluster(ClientMethods):
     def is_linearizable(self, key: str | None = None) -> bool:
         """Whether a single store could have given all responses, or all that involve a key.
 
-        Serializable reads count too, as does a failed write that was applied. Watches, TTLs and
-        rejected requests are left out. With a key, the writes on which its requests depend are
-        included. If an operation cannot be judged, raise `UserError`.
+        Serializable reads count too, as does a failed write that was applied. A write that was
+        applied twice, because the network duplicated it, counts as two. Watches, TTLs and rejected
+        requests are left out. With a key, the writes on which its requests depend are included. If
+        an operation cannot be judged, raise `UserError`.
         """
         if key is not None:
             key = arguments.text("A key", key)
