@@ -22,6 +22,7 @@ from learnetcd.checks.raft_lab.runner import Failure, replay
 from learnetcd.stepping import code_view, stage
 from learnetcd.stepping.stage.beats.tiny.drawing import NOUNS, Animation, arrival, departure
 from learnetcd.stepping.stage.beats.tiny.journal import Journal, Status
+from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.tiny.raft import Entry, Record
 from learnetcd.util.text import join_with_and
 
@@ -57,7 +58,7 @@ class Film:
 class Shot:
     """One beat, before it is known which of its messages will arrive."""
 
-    kind: str
+    kind: BeatKind
     caption: str
     frame: stage.Frame
     why: str = ""
@@ -201,7 +202,7 @@ class Camera:
         self.forgotten_votes[voter] = len(self.cluster.properties.votes[voter])
 
     def _shot(self, member: Member, step: Step, caption: str) -> Shot:
-        kind = "timeout" if step.event.kind == "tick" else step.event.kind
+        kind: BeatKind = "timeout" if step.event.kind == "tick" else step.event.kind
         has_won = member.role == "leader" and step.before.role != "leader"
         label = f"{member.name} leads" if has_won else ""
         calls = calls_of_last_input(self.calls)

@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.tiny import raft
 
 MEMBERS = ("m1", "m2", "m3")
@@ -39,7 +40,7 @@ class Call(NamedTuple):
 class Step:
     """One beat of the film. A quiet one is shown only if it fails."""
 
-    kind: str
+    kind: BeatKind
     member: str
     caption: str
     is_quiet: bool = False

@@ -29,6 +29,7 @@ from learnetcd.checks.raft_lab.retries.model import KEYS, MEMBERS, Append, Call,
 from learnetcd.checks.raft_lab.retries.network import ANY_KIND, Network, new_raft
 from learnetcd.checks.raft_lab.retries.oracle import Oracle, check_request, check_response
 from learnetcd.checks.raft_lab.rules import PropertyError
+from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.tiny import raft
 
 NOBODY = ""
@@ -294,7 +295,7 @@ class Service:
         return self.program.call(lambda: getattr(owner, method)(*arguments))
 
     @contextmanager
-    def _step(self, kind: str, member: str, caption: str) -> Iterator[Step]:
+    def _step(self, kind: BeatKind, member: str, caption: str) -> Iterator[Step]:
         """Yield a new step to fill in, and then pass it to `on_step`, even if it has failed."""
         self.step = Step(kind, member, caption)
         try:

@@ -14,6 +14,7 @@ from collections.abc import Sequence
 
 from learnetcd.stepping.simulator.language.storyboard import Caption
 from learnetcd.stepping.stage.captions.text import BeatText
+from learnetcd.stepping.stage.model.kinds import Topic
 
 _READS = r"read|asks\b|returns|gets|checks|lists?\b"
 _REJECTS = r"reject|refus|loses|split|voted for itself"
@@ -140,7 +141,7 @@ def _is_instant(event: BeatText, text: str) -> bool:
     return event.topic in INSTANTS
 
 
-def names_topic(caption: str, topic: str) -> bool:
+def names_topic(caption: str, topic: Topic) -> bool:
     """Whether an author's caption has one of the words for a topic."""
     return bool(re.search(rf"\b({WORDS[topic]})", caption, re.IGNORECASE))
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import cast
 
 from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.etcd.raft.entry import Entry
@@ -15,6 +16,7 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.session.views import EntryView, Mark, MemberView
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.model import NOT_STARTED, Copies, EntryState, Member, Progress, Tile
+from learnetcd.stepping.stage.model.kinds import MemberRole
 
 OWN_CODE = "your code"
 """The note of a member that runs a student's functions."""
@@ -38,7 +40,7 @@ def build_member(
     if diverges_at:
         # Add the last common entry and the first different one, if they come before `first`.
         entries = view.entries(diverges_at - 1, min(diverges_at, first - 1)) + entries
-    role = view.role
+    role = cast(MemberRole, view.role)  # a real server reports it as text
     if view.learner and role == "follower":
         role = "learner"
     member = Member(

@@ -1,7 +1,7 @@
 """The model: what a view receives. Its words are decided here, once for all renderers.
 
-Modules, in reading order: `sentence`, `palette`, `message_labels`, `occurrences`, `stores`,
-`needs`, `log_grid`, `board`, `member_map`, `beat`, `badges`.
+Modules, in reading order: `kinds`, `sentence`, `palette`, `message_labels`, `occurrences`,
+`stores`, `needs`, `log_grid`, `board`, `member_map`, `beat`, `badges`.
 """
 
 from learnetcd.stepping.stage.model.beat import (

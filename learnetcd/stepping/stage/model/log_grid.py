@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from learnetcd.stepping.stage.model.board import Tone
+from learnetcd.stepping.stage.model.kinds import MemberRole
 
 UNDERLINE = "━"
 """The underline's symbol in a legend."""
@@ -44,7 +45,7 @@ class LogRow:
 
     member: int
     name: str
-    role: str
+    role: MemberRole
     cells: tuple[LogCell, ...]
     status: str = ""
     tone: Tone = "plain"

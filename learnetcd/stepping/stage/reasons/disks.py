@@ -11,6 +11,7 @@ from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.simulator.disks.disk_faults import FLIPPED, FULL, LYING, SOUND
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import read_wal
+from learnetcd.stepping.stage.model.kinds import Topic
 from learnetcd.stepping.stage.reasons.reason import Reason
 from learnetcd.stepping.stage.steps.spans import lost_indexes
 
@@ -115,7 +116,7 @@ def is_saved(world: World, member: int, index: int) -> bool:
     return index <= read_wal(world, member).synced_index
 
 
-def lying_disk(member: int, topic: str = "lying-disk") -> Reason:
+def lying_disk(member: int, topic: Topic = "lying-disk") -> Reason:
     """Why data that a member has synced is not safe."""
     name = member_name(member)
     rule = (

@@ -9,6 +9,7 @@ from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.etcd.tracing.membership import ChangeRefused
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
+from learnetcd.stepping.stage.model.kinds import Topic
 from learnetcd.stepping.stage.reasons.reason import Reason
 
 CHANGE = Reason(
@@ -44,7 +45,7 @@ def change_refused(event: ChangeRefused) -> Reason:
     return Reason("membership", rule, "Thesis §4.1").given(facts)
 
 
-def joint(topic: str, world: World, member: int) -> Reason:
+def joint(topic: Topic, world: World, member: int) -> Reason:
     """Why one majority is not enough."""
     rule = "During joint consensus, neither group may decide alone."
     return Reason(topic, rule, "Raft §6").given(describe_voters(world, member))

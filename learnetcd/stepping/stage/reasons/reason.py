@@ -13,6 +13,7 @@ from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.etcd.tracing import join_member_names
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.model.kinds import Topic
 
 V3_SERVER = "etcd 3.4 etcdserver/v3_server.go"
 
@@ -20,7 +21,7 @@ V3_SERVER = "etcd 3.4 etcdserver/v3_server.go"
 class Reason(NamedTuple):
     """Why something happened. Any part may be empty."""
 
-    topic: str
+    topic: Topic
     """What it explains, such as "commit" or "two-leaders"."""
     rule: str = ""
     citation: str = ""

@@ -21,6 +21,7 @@ from learnetcd.stepping.simulator.decisions import StartMember
 from learnetcd.stepping.simulator.invariants.checker import PANIC, catalogue
 from learnetcd.stepping.simulator.invariants.invariant import Violation
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.model.kinds import Topic
 from learnetcd.stepping.stage.reasons.disks import EMPTY_DISK
 from learnetcd.stepping.stage.reasons.reason import Reason, describe_disabled_rule, join_sentences
 from learnetcd.stepping.stage.steps.spans import Span
@@ -38,7 +39,7 @@ class Guarded(NamedTuple):
     noun: str
 
 
-GUARDED = {
+GUARDED: dict[Topic, Guarded] = {
     "vote": Guarded(elections.VoteGranted, "grant_vote", "vote"),
     "commit": Guarded(replication.EntryCommitted, "commit", "commit"),
     "overwrite": Guarded(replication.EntriesRemoved, "truncate", "truncation"),
@@ -53,7 +54,7 @@ STUDENT_ERROR = Reason(
 )
 
 
-def bypassed_rule(topic: str, steps: Iterable[Step], world: World) -> Reason | None:
+def bypassed_rule(topic: Topic, steps: Iterable[Step], world: World) -> Reason | None:
     """The reason for a decision in these steps that a disabled rule would have stopped."""
     if not GroundTruth(world).disabled_rules:
         return None
@@ -64,7 +65,7 @@ def bypassed_rule(topic: str, steps: Iterable[Step], world: World) -> Reason | N
     return None
 
 
-def _bypass(topic: str, member: int, event: TraceEvent, world: World) -> Reason | None:
+def _bypass(topic: Topic, member: int, event: TraceEvent, world: World) -> Reason | None:
     guarded = GUARDED[topic]
     verdict = getattr(event, "verdict", None)
     if not isinstance(event, guarded.event) or not isinstance(verdict, Verdict):

@@ -21,6 +21,7 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Campaign, Decision, FireTimer
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.stepping.stage.steps.step import ACTIONS, MINOR_KINDS, Step, Tracer
 from learnetcd.util.fast_dataclass import fast_dataclass
 
@@ -201,7 +202,7 @@ def _is_repetition(first: Step, step: Step) -> bool:
     return (cause.kind, cause.subject) == (other.kind, other.subject)
 
 
-def _is_busy(world: World, kind: str, members: list[int]) -> bool:
+def _is_busy(world: World, kind: BeatKind, members: list[int]) -> bool:
     """Whether these members have work left that belongs to a beat of this kind."""
     if kind in CLOSING_KINDS and any(packet.sender in members for packet in world.packets()):
         return True

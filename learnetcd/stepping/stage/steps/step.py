@@ -30,9 +30,10 @@ from learnetcd.stepping.simulator.disks.disk_faults import MemberStopped
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.sentences import intervention_sentence
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.util.fast_dataclass import fast_dataclass
 
-ACTIONS: dict[type[Decision], str] = {
+ACTIONS: dict[type[Decision], BeatKind] = {
     decisions.Submit: "request",
     decisions.Crash: "crash",
     decisions.Restart: "restart",
@@ -67,7 +68,7 @@ ACTIONS: dict[type[Decision], str] = {
 }
 """The kind of beat for each thing that a user or a script can do to the cluster."""
 
-KINDS: dict[type[TraceEvent], str] = {
+KINDS: dict[type[TraceEvent], BeatKind] = {
     storage.MemberPanicked: "event",
     MemberStopped: "crash",
     elections.BecameLeader: "elected",
@@ -130,7 +131,7 @@ VOTING = (RequestVote, RequestVoteReply, RequestPreVote, RequestPreVoteReply)
 class Cause:
     """The reason why a step deserves a beat."""
 
-    kind: str
+    kind: BeatKind
     member: int
     event: TraceEvent | None = None
     subject: Hashable = None

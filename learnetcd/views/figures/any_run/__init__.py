@@ -6,5 +6,5 @@ A scene has an author, who chooses what to show. For any other run, `passes` mak
 They start from a *draft* of each beat, because most beats of a long run are never drawn.
 
 Modules, in reading order: `draft`, `excerpt`, `replay`, `skimming`, `captions` (reading the run);
-the package `passes`; `drawing`, `wording`, `state` (filling the sheet, with `sequence`).
+the package `passes`; `drawing`, `wording`, `state` (filling the sheet).
 """

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from learnetcd.stepping.stage import Beat, Frame, Stage
+from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.views.figures.stage import stage_sprites as sprites
 from learnetcd.views.figures.stage.board_labels import MAX_DISPLAYED_WIDTH, fit_boards
 from learnetcd.views.figures.stage.board_layout import SvgBoardLayout, lay_out_boards
@@ -154,7 +155,7 @@ def select_key_beats(stage: Stage, count: int) -> list[Beat]:
     return [stage.beats(number, number)[0] for number in sorted(numbers)]
 
 
-def kind_rank(kind: str) -> int:
+def kind_rank(kind: BeatKind) -> int:
     """Return the position of a kind of beat in `KIND_PRIORITY`; other kinds come last."""
     return KIND_PRIORITY.index(kind) if kind in KIND_PRIORITY else len(KIND_PRIORITY)
 

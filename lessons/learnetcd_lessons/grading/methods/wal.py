@@ -17,6 +17,7 @@ from learnetcd.stepping import code_view
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.beats.tiny.drawing import Animation
 from learnetcd.stepping.stage.beats.tiny.journal import Journal, Status
+from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.tiny.raft import Log
 from learnetcd.util.text import count
 from learnetcd_lessons.checks.breakpoints import muted
@@ -137,7 +138,7 @@ class _Restarts:
         with code_view.record([path], only="recover") as calls:
             found = self._recover()
         before = self.entries[: case.acknowledged]
-        shots = [
+        shots: list[tuple[BeatKind, str, str, list[Any]]] = [
             ("start", f"S1 has acknowledged {count(len(before), 'write')}.", "follower", before),
             ("crash", case.story, "down", before),
         ]

@@ -15,7 +15,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from dataclasses import replace
 from functools import lru_cache
 from itertools import combinations
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from learnetcd.stepping.labels import Label, key_label, option, pair_label
 from learnetcd.stepping.labels.entries import NO_OP
@@ -24,6 +24,7 @@ from learnetcd.stepping.stage.focus.order import TINY_RULES, with_focus
 from learnetcd.stepping.stage.focus.subjects import Focus, moved_messages
 from learnetcd.stepping.stage.frames.meters import vote_meters, with_commit_meters
 from learnetcd.stepping.stage.model import EntryState, Fate, Waypoint
+from learnetcd.stepping.stage.model.kinds import BeatKind, MemberRole
 from learnetcd.stepping.stage.model.message_labels import Gist
 from learnetcd.stepping.stage.model.occurrences import MessageKind
 
@@ -71,7 +72,7 @@ class Animation:
 
     def add(
         self,
-        kind: str,
+        kind: BeatKind,
         caption: str,
         frame: model.Frame,
         *flights: model.Flight,
@@ -221,7 +222,7 @@ class Animation:
         return model.Member(
             id=self.ids[name],
             name=name,
-            role=role,
+            role=cast(MemberRole, role),  # a student's copy may have added a role
             term=term,
             up=role != "down",
             paused=False,

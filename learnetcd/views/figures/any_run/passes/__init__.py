@@ -1,7 +1,8 @@
-"""The passes that choose what the figure of a run shows. `order` applies them.
+"""The passes that choose what the figure of a run shows.
 
-| pass | it decides | for example |
+| module, in reading order | it decides | for example |
 |---|---|---|
+| `order` | which pass comes when | |
 | `repetition`, `summary` | which beats are only counted | "48 more writes succeed." |
 | `joining` | which beats keep their captions | a request and its commit, but not its fsyncs |
 | `restarts` | what those captions add | "It then learns of term 2." |
