@@ -96,6 +96,27 @@ def test_the_readmes_edit_splits_every_vote_until_it_is_undone(clone, start):
     assert_quits_normally(terminal)
 
 
+def test_the_full_edition_says_how_to_run_an_edit_that_is_saved_meanwhile(clone, start):
+    terminal = start("tui --no-animation")
+    terminal.wait_for(b"Tour")
+    save(clone, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = 1"})
+    terminal.wait_for(b"To run your edit")
+    assert_quits_normally(terminal)
+
+
+def test_f_opens_a_disk_that_an_edit_has_changed(clone, start):
+    save(clone, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = 1"})
+    terminal = start("tui --no-animation")
+    terminal.wait_for(b"Your edit of raft.py")
+    os.write(terminal.master_fd, RIGHT + b"F")
+    terminal.wait_for(b"there is none")
+    save(clone, "wal.py", {'"ab", data)': '"ab", data + data)'})
+    terminal.wait_for(b"disk first differs")
+    os.write(terminal.master_fd, b"F")
+    terminal.wait_for(b"HardState: term 1")
+    assert_quits_normally(terminal)
+
+
 @pytest.mark.parametrize(
     ("file", "change", "problem"),
     [

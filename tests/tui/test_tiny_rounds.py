@@ -4,6 +4,7 @@ from random import Random
 
 import pytest
 
+from learnetcd.stepping.stage.diagram.stories import in_context
 from learnetcd.stepping.stage.pictures.catalog import LOGS, RAFT
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller.keys import KEYS_BY_NAME
@@ -48,6 +49,16 @@ def route(controller):
 
 def roles(controller):
     return {row.member: row.role for row in controller.view().beat.board.rows if row.member}
+
+
+def test_a_round_does_not_speak_of_a_message_that_its_caption_leaves_out():
+    controller = TinyController(open_run())
+    captions_until(controller, "S2 applies the no-op")
+    act(controller.run, "Crash S3")
+    act(controller.run, "Write to S1")
+    captions_until(controller, "proposes")
+    earlier = controller.run.beats(last=controller.round.start - 1)
+    assert "that message" not in in_context(controller.view().beat, earlier).aside
 
 
 def test_three_presses_elect_a_leader_and_back_retraces_them():

@@ -58,7 +58,7 @@ class Replay:
             yield count
             if _find_last_move(moves, played) and _is_ready(run.moment, moves[-1], action):
                 return
-            if len(played) > len(moves) and run.moment.beat.kind == "idle":
+            if _is_search_over(moves, played):
                 break
         run.seek(start + _nearest_position(moves, played, action))
 
@@ -76,15 +76,40 @@ class Replay:
 def first_difference(old: Sequence[Moment], new: Sequence[Moment]) -> int | None:
     """The number of the first step that looks different in the new run."""
     for number, (before, after) in enumerate(zip(old, new, strict=False)):
-        if _appearance(before) != _appearance(after):
+        if before.beat.caption != after.beat.caption or changed_part(before, after):
             return number
     return None if len(old) == len(new) else min(len(old), len(new) - 1)
 
 
-def _appearance(moment: Moment) -> object:
+def changed_part(old: Moment, new: Moment) -> str:
+    """The first thing other than the caption that differs, such as "S1's disk", or ""."""
+    before, after = _parts(old), _parts(new)
+    return next((part for part in before if before[part] != after[part]), "")
+
+
+def _parts(moment: Moment) -> dict[str, object]:
     frame = moment.beat.after
-    stores = [state.store for state in moment.states.values()]
-    return moment.beat.caption, frame.members, frame.violation, stores
+    parts: dict[str, object] = {}
+    for member in frame.members:
+        state = moment.states[member.name]
+        parts[f"{member.name}'s timer"] = state.timer
+        parts[f"{member.name}'s store"] = state.store
+        parts[f"{member.name}'s disk"] = moment.details[member.name]["disk"]
+        parts[f"{member.name}'s state"] = member
+    return parts | {"the safety check": frame.violation}
+
+
+def _is_search_over(moves: Sequence[Moment], played: Sequence[Moment]) -> bool:
+    """Whether the new run has come to rest, and has waited for longer than the user did."""
+    now = played[-1]
+    if now.beat.kind != "idle":
+        return False
+    is_settled = bool(now.lasting_leader) and not _waiting_clients(now)
+    return len(played) > len(moves) or (is_settled and _waits(played[1:]) > _waits(moves))
+
+
+def _waits(moments: Sequence[Moment]) -> int:
+    return sum(moment.beat.kind == "idle" for moment in moments)
 
 
 def _find_last_move(moves: Sequence[Moment], played: Sequence[Moment]) -> int:

@@ -4,6 +4,8 @@ from random import Random
 
 import pytest
 
+from learnetcd.stepping.tiny_cluster.replay import Replay
+from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from tests.checks.raft_lab.designs import edit
 from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
@@ -70,6 +72,35 @@ def test_a_harmless_edit_repeats_any_run_and_keeps_the_place(tmp_path):
     save(folder, "raft.py", {"# Inputs": "# The inputs"})
     assert replay(watcher) == "Replayed with the new raft.py: the run is the same."
     assert (captions(watcher), watcher.run.number) == (old, 7)
+
+
+@pytest.mark.parametrize(
+    ("file", "change", "part"),
+    [
+        ("wal.py", {'"ab", data)': '"ab", data + data)'}, "S1's disk"),
+        ("raft.py", {"ELECTION_TICKS = 10": "ELECTION_TICKS = 20"}, "S1's timer"),
+    ],
+)
+def test_a_difference_that_no_caption_shows_is_named(file, change, part, tmp_path):
+    folder = copy_with(tmp_path, file, {})
+    watcher = Watcher(folder)
+    play_until(watcher.run, "becomes the leader")
+    save(folder, file, change)
+    assert f"{part} first differs at" in replay(watcher)
+    assert part in watcher.run.beats()[watcher.difference].why
+
+
+def test_a_replay_stops_looking_for_a_split_vote_once_the_cluster_is_at_rest(tmp_path):
+    timeout = "self.random.randrange(ELECTION_TICKS, 2 * ELECTION_TICKS)"
+    folder = copy_with(tmp_path, "raft.py", {timeout: "int(ELECTION_TICKS)"})
+    watcher = Watcher(folder)
+    for _ in range(45):
+        watcher.run.next()
+    save(folder, "raft.py", {"int(ELECTION_TICKS)": timeout})
+    run = open_run(folder)
+    steps = sum(1 for _ in Replay(watcher.run.moments, run).play())
+    assert run.moment.leader
+    assert steps < 25
 
 
 def test_a_deleted_module_is_not_called_new(tmp_path):
