@@ -51,13 +51,15 @@ def roles(controller):
     return {row.member: row.role for row in controller.view().beat.board.rows if row.member}
 
 
-def test_a_round_does_not_speak_of_a_message_that_its_caption_leaves_out():
-    controller = TinyController(open_run())
+def test_a_round_does_not_speak_of_a_message_that_its_caption_leaves_out(tmp_path):
+    unanimous = {"(len(peers) + 1) // 2 + 1": "len(peers) + 1"}
+    controller = TinyController(open_run(copy_with(tmp_path, "raft.py", unanimous)))
     captions_until(controller, "S2 applies the no-op")
     act(controller.run, "Crash S3")
     act(controller.run, "Write to S1")
     captions_until(controller, "proposes")
     earlier = controller.run.beats(last=controller.round.start - 1)
+    assert any(getattr(item, "sender", 0) == 3 for item in controller.view().beat.occurrences)
     assert "that message" not in in_context(controller.view().beat, earlier).aside
 
 

@@ -52,9 +52,11 @@ def draw(moments: Sequence[Moment], member: str = "") -> Board:
     if route is None:
         request = None
         route = Route(member or now.leader or next(iter(now.states)), now)
-    parts = [*rows(now, route, request), *route.tiles.values(), *route.arrows]
     columns = ("",) * max(len(COLUMNS), len(route.tiles))
-    return replace(build_board("", columns, parts), request=request.id if request else 0)
+    board = build_board(
+        "", columns, [*rows(now, route, request), *route.tiles.values(), *route.arrows]
+    )
+    return replace(board, request=request.id if request else 0)
 
 
 def _route_of(request: Request, moments: Sequence[Moment]) -> Route | None:
