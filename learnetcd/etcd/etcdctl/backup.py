@@ -13,7 +13,8 @@ Two members with the same identity would violate Raft's guarantees, so a member 
 backup is a new member of a new cluster (see `restore`).
 
 The backup's database contains the v3 store as of the last committed entry, so v3 requests can be
-omitted from its log.
+omitted from its log. The entries about members, however, also advance the v2 store's index. If a
+request depends on that index, the backup starts with a new snapshot of everything committed.
 
 A backup can be taken while the member is running, although it may miss a write in progress. A
 member responds to its client shortly before it persists the new commit index, so the backup waits
@@ -22,6 +23,9 @@ for the commit index to catch up. Otherwise, `set` followed by `backup` could lo
 Source: etcd 3.4 etcdctl/ctlv2/command/backup_command.go.
 
 Differs: a backup always has the v3 keys. `etcdctl` leaves them out, unless `--with-v3` is given.
+
+Differs: a backup keeps the results of v2 requests with `prevIndex`, and the names of in-order keys.
+`etcdctl`'s backup replays these requests at other indexes, which can undo acknowledged writes.
 """
 
 from __future__ import annotations
@@ -33,18 +37,18 @@ import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
-from time import sleep
+from time import sleep, time_ns
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.failures import BAD_USAGE, CommandEnded
 from learnetcd.etcd.etcdctl.files.staging import staged
 from learnetcd.etcd.member.command import is_v2
-from learnetcd.etcd.member.standalone import commit_known_entries
+from learnetcd.etcd.member.standalone import commit_known_entries, compact_log
 from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.raft.entry import Entry, StoredState
 from learnetcd.etcd.storage import v3_recovery
-from learnetcd.etcd.storage.backend import DatabaseCopy
+from learnetcd.etcd.storage.backend import DatabaseCopy, empty_database
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.errors import V3DataLostError
 from learnetcd.etcd.storage.files import Files
@@ -84,7 +88,8 @@ def read(files: Files, source: Directory) -> tuple[StoredState, bytes]:
     try:
         # Read the log first, because the database is allowed to be ahead of it.
         recovered = read_when_committed(files, source, with_v3=True)
-        return recovered.stored, v3_recovery.copy(files, source, recovered.v3)
+        # Without a database, the log may still have v3 requests, which `write` applies.
+        return recovered.stored, v3_recovery.copy(files, source, recovered.v3) or empty_database(0)
     except V3DataLostError:
         log("saving only the v2 keys, because some v3 changes are missing")
         return read_when_committed(files, source, with_v3=False).stored, b""
@@ -127,6 +132,9 @@ def require_empty_target(files: Files, target: Directory) -> None:
 
 def write(files: Files, target: Directory, stored: StoredState, database: bytes) -> None:
     """Write the data of a member under new ids."""
+    original_entries = stored.entries
+    if any(map(depends_on_v2_index, stored.entries)):
+        stored = compact_log(stored, time_ns() // 1_000_000)
     # Setting the lowest bit rules out the ID 0, which means "none".
     new_identity = Metadata(secrets.randbits(63) | 1, secrets.randbits(63) | 1)
     storage = create(files, target.root, new_identity, wal_dir=target.wal_dir)
@@ -147,11 +155,19 @@ def write(files: Files, target: Directory, stored: StoredState, database: bytes)
         if database:  # bring it up to date, because the new log has no v3 requests
             copy = DatabaseCopy.load(database)
             v3 = copy.store.fork()
-            v3_recovery.apply(v3, committed)
+            v3_recovery.apply(v3, (entry for entry in original_entries if entry.index <= commit))
             v3.consistent_index = state.commit_index
             storage.backend.replace(copy, replace(stored.snapshot, index=state.commit_index, v3=v3))
     finally:
         storage.close()
+
+
+def depends_on_v2_index(entry: Entry) -> bool:
+    """Whether the entry compares a key's index, or creates a key that is named after its index."""
+    if not isinstance(entry.payload, bytes) or not entry.payload or not is_v2(entry.payload):
+        return False
+    request = Request.decode(entry.payload)
+    return request.method == "POST" or bool(request.prev_index)
 
 
 def entries_without_membership(entries: Sequence[Entry]) -> Iterator[Entry]:

@@ -35,10 +35,12 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 
+from learnetcd.etcd.member import cluster, namespace
 from learnetcd.etcd.member.cluster import ClusterMember, encode_context, legacy_change
 from learnetcd.etcd.member.effects import Apply
 from learnetcd.etcd.member.inputs import ApplyDue, WallClockRead
 from learnetcd.etcd.member.member import Member
+from learnetcd.etcd.member.snapshots import capture_snapshot
 from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.etcd.raft.configuration import (
     ChangeKind,
@@ -48,6 +50,7 @@ from learnetcd.etcd.raft.configuration import (
     apply_config_change,
 )
 from learnetcd.etcd.raft.entry import NO_MEMBER, Entry, StoredState
+from learnetcd.etcd.store_v2.store import Store
 from learnetcd.etcd.store_v3.mvcc import Mvcc
 
 
@@ -71,9 +74,10 @@ def commit_known_entries(stored: StoredState, member_id: int) -> StoredState:
     """Raise a stored commit index, which is synced late, as far as the rest of the data proves."""
     state = stored.hard_state
     v3 = stored.snapshot.v3
-    if stored.entries and isinstance(v3, Mvcc):  # only committed entries reach the database
-        applied_index = min(v3.consistent_index, stored.entries[-1].index)
-        state = replace(state, commit_index=max(state.commit_index, applied_index))
+    # Only committed entries reach the database. But one that is ahead of the log may have come from
+    # the leader, and then says nothing about the entries of this log.
+    if stored.entries and isinstance(v3, Mvcc) and v3.consistent_index <= stored.entries[-1].index:
+        state = replace(state, commit_index=max(state.commit_index, v3.consistent_index))
     if stored.entries and stored.entries[-1].term > state.term:  # a torn write lost their term
         state = replace(state, term=stored.entries[-1].term, vote=NO_MEMBER)
     return commit_sole_voter_entries(replace(stored, hard_state=state), member_id)
@@ -87,12 +91,19 @@ def commit_sole_voter_entries(stored: StoredState, member_id: int) -> StoredStat
     """
     configuration = stored.snapshot.configuration
     commit_index = stored.hard_state.commit_index
+    saved = stored.snapshot.state
+    store = saved.fork() if isinstance(saved, Store) else Store(namespace.NAMES)
     for entry in stored.entries:
         if entry.index > commit_index:
             if configuration.voters != (member_id,):
                 break
             commit_index = entry.index
-        configuration = configuration_after(configuration, [entry])
+        change = entry.payload
+        # A rejected change, such as a second member with the same URL, is in the log too.
+        if isinstance(change, ConfigChange) and not cluster.validate_change(store, change):
+            with suppress(ConfigChangeError):
+                configuration = apply_config_change(configuration, change)
+                cluster.write_change(store, change)
     return replace(stored, hard_state=replace(stored.hard_state, commit_index=commit_index))
 
 
@@ -137,6 +148,19 @@ def replay_log(stored: StoredState, wall_ms: int = 0) -> Member:
         effects = member.step(ApplyDue(member.now_ms, due[-1].through))
     assert member.applied_index >= stored.hard_state.commit_index, "all is applied"
     return member
+
+
+def compact_log(stored: StoredState, wall_ms: int) -> StoredState:
+    """Replace the committed entries with a snapshot of their result."""
+    member = replay_log(stored, wall_ms)
+    index = member.applied_index
+    term = member.raft.log.term_at(index)
+    assert term is not None, f"entry {index} was applied but is not in the log"
+    return StoredState(
+        capture_snapshot(member, index, term),
+        replace(stored.hard_state, commit_index=index),
+        tuple(entry for entry in stored.entries if entry.index > index),
+    )
 
 
 def bump_revision(store: Mvcc, amount: int) -> None:

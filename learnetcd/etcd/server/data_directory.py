@@ -12,6 +12,7 @@ Source: etcd 3.4 etcdserver/server.go, NewServer.
 
 from __future__ import annotations
 
+import time
 from dataclasses import replace
 from pathlib import Path
 
@@ -134,11 +135,14 @@ def commit_through_v3_index(stored: StoredState) -> StoredState:
     state = stored.hard_state
     if not isinstance(v3, Mvcc) or v3.consistent_index <= state.commit_index:
         return stored
-    last_index = stored.snapshot.index + len(stored.entries)
-    missing_indexes = range(last_index + 1, v3.consistent_index + 1)
+    entries = stored.entries
+    if v3.consistent_index > stored.snapshot.index + len(entries):
+        # The database may be the leader's, whose log has replaced our uncommitted entries.
+        entries = tuple(entry for entry in entries if entry.index <= state.commit_index)
+    missing_indexes = range(stored.snapshot.index + len(entries) + 1, v3.consistent_index + 1)
     empty = tuple(Entry(index, state.term) for index in missing_indexes)
     committed = replace(state, commit_index=v3.consistent_index)
-    return StoredState(stored.snapshot, committed, stored.entries + empty)
+    return StoredState(stored.snapshot, committed, entries + empty)
 
 
 def remove_other_members(storage: Storage, stored: StoredState, settings: Settings) -> StoredState:
@@ -151,7 +155,14 @@ def remove_other_members(storage: Storage, stored: StoredState, settings: Settin
     alone = standalone.force_new_cluster(commit_through_v3_index(stored), member_id, urls)
     # No leader wrote these entries, so a plain start must never find only some of them.
     added = [entry for entry in alone.entries if entry.index > committed]
-    storage.write_atomically(added, alone.hard_state)
+    snapshot = None
+    v3 = alone.snapshot.v3
+    if alone.snapshot.index == 0 and isinstance(v3, Mvcc) and not v3.is_new:
+        # The log may lack v3 requests that the database has, as a backup's does. A member that
+        # joins must therefore receive a snapshot, instead of the log from its first entry.
+        alone = standalone.compact_log(alone, time.time_ns() // 1_000_000)
+        snapshot = alone.snapshot
+    storage.write_atomically(added, alone.hard_state, snapshot)
     server_log.warn("forced a new single-member cluster", member_id=f"{member_id:x}")
     return alone
 

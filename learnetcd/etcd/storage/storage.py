@@ -110,10 +110,23 @@ class Storage:
         state = None if hard_state is None else mapping.to_hard_state(hard_state)
         self.wal.append(list(map(mapping.to_entry, entries)), state)
 
-    def write_atomically(self, entries: Sequence[Entry], hard_state: HardState) -> None:
-        """Write and sync records of which a crash must keep all or none. This is slow."""
+    def write_atomically(
+        self, entries: Sequence[Entry], hard_state: HardState, snapshot: Snapshot | None = None
+    ) -> None:
+        """Write and sync records of which a crash must keep all or none. This is slow.
+
+        A `snapshot` of the resulting log takes effect together with them.
+        """
         records = list(map(mapping.to_entry, entries))
-        self.wal.append_atomically(Window(None, records, mapping.to_hard_state(hard_state)))
+        window = Window(None, records, mapping.to_hard_state(hard_state))
+        if snapshot is not None:
+            with self.wal.fail_permanently():
+                snapshots.write(self._files, self.directory, mapping.to_snapshot(snapshot))
+            window.marker = SnapshotName(snapshot.term, snapshot.index)
+        self.wal.append_atomically(window)
+        if snapshot is not None:
+            # Last, or the database could be ahead of the log. Recovery catches up from the entries.
+            self.save_v3(snapshot)
 
     def sync(self) -> None:
         """Make everything written so far durable."""

@@ -12,6 +12,8 @@ from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.etcd.member.cluster import ClusterMember
 from learnetcd.etcd.raft.configuration import Configuration
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot
+from learnetcd.etcd.server.data_directory import remove_other_members
+from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.errors import V3DataLostError
 from learnetcd.etcd.storage.real_files import RealFiles
@@ -126,6 +128,62 @@ def test_backup_saves_v2_keys_when_v3_data_is_lost(folder):
     assert restored.code == 0
     node = find(read(new).stored.snapshot.state.root, "/1/x")
     assert node_of(node).value == "kept"
+
+
+def commit(data, *payloads):
+    """Append entries, and commit the whole log."""
+    storage, stored = open_storage(RealFiles(), str(data))
+    first = stored.entries[-1].index + 1
+    entries = [Entry(index, TERM, payload) for index, payload in enumerate(payloads, first)]
+    with closing(storage):
+        storage.write(entries, HardState(TERM, ME.id, entries[-1].index))
+        storage.sync()
+
+
+V3_PUT = V3Command(1, V3Request(PutRequest(b"a", b"1"))).encode()
+
+
+def client_keys(member):
+    nodes = member.store.nodes()
+    return {node.key: node.value for node in nodes if node.key.startswith("/1/")}
+
+
+@pytest.mark.parametrize("method", ["PUT", "POST"])
+def test_a_backup_keeps_writes_that_depend_on_the_v2_index(data, folder, method):
+    index = node_of(find(replay_log(read(data).stored).store.root, "/1/0")).modified_index
+    swap = Request(20, "PUT", "/1/0", "new", prev_index=index)
+    request = swap if method == "PUT" else Request(20, "POST", "/1/queue", "new")
+    commit(data, V3_PUT, request.encode())
+    assert run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}").code == 0
+    source, saved = (replay_log(read(path).stored) for path in (data, folder / "backup"))
+    assert "new" in client_keys(source).values()
+    assert client_keys(saved) == client_keys(source)
+    assert saved.v3.store.revision == 2
+
+
+def test_a_backup_of_a_member_without_a_database_has_the_v3_writes_of_its_log(data, folder):
+    commit(data, V3_PUT)
+    (data / "member" / "snap" / "db").unlink()
+    assert run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}").code == 0
+    assert read(folder / "backup").v3.store.revision == 2
+
+
+@pytest.mark.parametrize("saves_database", [True, False], ids=["whole", "crash before the db"])
+def test_a_cluster_forced_from_a_backup_has_no_log_that_lacks_its_v3_keys(
+    data, folder, saves_database, monkeypatch
+):
+    """A member that joins would receive that log, and never the database."""
+    commit(data, V3_PUT)
+    run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    storage, stored = open_storage(RealFiles(), str(folder / "backup"))
+    if not saves_database:
+        monkeypatch.setattr(storage, "save_v3", lambda snapshot: None)
+    with closing(storage):
+        forced = remove_other_members(storage, stored, Settings())
+    for state in (forced, read(folder / "backup").stored):
+        assert (state.snapshot.index, state.entries) == (state.hard_state.commit_index, ())
+        assert state.snapshot.configuration.voters == (storage.metadata.node_id,)
+        assert state.snapshot.v3.revision == 2
 
 
 def test_a_backup_has_no_members_and_no_gaps(data, folder):

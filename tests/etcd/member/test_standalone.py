@@ -95,3 +95,9 @@ def test_whole_log_of_a_single_voter_counts_as_committed(
         initial_stored_state(THREE_MEMBERS[:voters]).entries, commit_index=saved_commit
     )
     assert commit_sole_voter_entries(stored, member_id).hard_state == HardState(2, 3, committed)
+
+
+def test_a_rejected_addition_leaves_a_single_voter_alone():
+    same_url = ClusterMember(2, "twin", THREE_MEMBERS[0].peer_urls)
+    stored = stored_log(initial_stored_state([THREE_MEMBERS[0], same_url]).entries, commit_index=2)
+    assert commit_sole_voter_entries(stored, 1).hard_state.commit_index == 4

@@ -1,5 +1,8 @@
 """The data of a member that goes on alone: what its v3 store has counts as decided."""
 
+import pytest
+
+from learnetcd.etcd.member.standalone import commit_known_entries
 from learnetcd.etcd.raft.configuration import Configuration
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
 from learnetcd.etcd.server.data_directory import commit_through_v3_index
@@ -29,4 +32,11 @@ def test_log_that_ends_before_the_database_is_padded():
     """Else new writes would get indexes that the database takes for done."""
     stored = commit_through_v3_index(stored_with_database_at(9))
     assert stored.hard_state.commit_index == 9
-    assert stored.entries == (*stored_with_database_at(9).entries, Entry(8, 2), Entry(9, 2))
+    committed = stored_with_database_at(9).entries[:2]  # 6 and 7 may be a deposed leader's
+    assert stored.entries == (*committed, *(Entry(index, 2) for index in range(6, 10)))
+
+
+@pytest.mark.parametrize(("database", "committed"), [(4, 5), (6, 6), (7, 7), (9, 5)])
+def test_only_a_database_within_the_log_proves_that_entries_are_committed(database, committed):
+    stored = commit_known_entries(stored_with_database_at(database), member_id=2)
+    assert stored.hard_state.commit_index == committed
