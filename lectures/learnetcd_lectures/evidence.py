@@ -10,10 +10,12 @@ A scene can also list the messages that a caption is about. A lecture has only t
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import combinations
 
 from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.focus.key_messages import arrivals, with_labeled_subjects
 from learnetcd.stepping.stage.model import map_frames
+from learnetcd.stepping.stage.model.beat import Link
 from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.stage.model.sentence import Sentence
 
@@ -24,6 +26,7 @@ def with_evidence(beat: Beat) -> Beat:
         return beat
     if _has_old_success(beat):
         beat = map_frames(beat, lambda frame: replace(frame, shows_client=False))
+    beat = map_frames(beat, _with_links_of_membership)
     return _with_named_messages(map_frames(beat, _with_waiting_request))
 
 
@@ -40,6 +43,16 @@ def _with_named_messages(beat: Beat) -> Beat:
     arrived = (one for one in arrivals(beat, elements) if f"message-{one.id}" in elements)
     after = replace(beat.after, arrived=beat.after.arrived or tuple(arrived))
     return with_labeled_subjects(replace(beat, after=after, subjects=(*beat.subjects, *elements)))
+
+
+def _with_links_of_membership(frame: Frame) -> Frame:
+    """Link a member from the moment that it is added until it is removed, as long as it counts."""
+    gone = {member.id for member in frame.members if member.status == "removed" and not member.up}
+    unstarted = {member.id for member in frame.members if not member.has_started}
+    pairs = combinations(sorted(member.id for member in frame.members), 2)
+    added = (Link(a, b, a_to_b=True, b_to_a=True) for a, b in pairs if {a, b} & unstarted)
+    links = (link for link in (*frame.links, *added) if not {link.a, link.b} & gone)
+    return replace(frame, links=tuple(links))
 
 
 def _has_old_success(beat: Beat) -> bool:

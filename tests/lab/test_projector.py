@@ -79,6 +79,19 @@ def test_the_code_is_large_and_gives_way_to_the_next_step(page: Page):
         expect(code).to_contain_text("count_vote")
 
 
+def test_a_vote_on_an_election_shows_the_votes_instead_of_the_timers(page: Page):
+    with running_lecture("election") as app:
+        parts = app.presentation.parts
+        page.emulate_media(reduced_motion="reduce")
+        page.goto(app.window.address)
+        expect(page.locator("#slide .qr-code")).to_be_visible()
+        vote = next(at for at, part in enumerate(parts) if isinstance(part, QuestionPart))
+        for _ in range(vote + 1):
+            page.keyboard.press("PageDown")
+        expect(page.locator("body.asks .tag.own-vote")).to_be_visible()
+        expect(page.locator(".milliseconds:visible")).to_have_count(0)
+
+
 def test_an_early_press_shows_the_caption_instead_of_skipping_it(page: Page):
     page.clock.install()
     with running_lecture("election") as app:

@@ -1,5 +1,7 @@
 """A lecture's picture shows what its caption is about, and nothing that is over."""
 
+from itertools import combinations
+
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.page_commands import PageCommand
@@ -35,6 +37,19 @@ def test_each_step_of_read_index_is_in_the_picture():
     assert [message.label for message in frame.arrived] == ["read index 2"]
     assert frame.need_of(frame.client).read_index == 2
     assert [row.cells for row in frame.stores.rows] == [("x=2",), ("x=2",), ("x=1",)]
+    assert "x=2" in [message.label for message in go_to_caption(lecture, "x=2 again").messages]
+
+
+def test_a_member_has_links_while_it_counts():
+    lecture = start_presentation("raft-to-etcd")
+    for words, members in [("now has four", {1, 2, 3, 4}), ("we promote it", {1, 2, 4})]:
+        links = go_to_caption(lecture, words).links
+        assert sorted((link.a, link.b) for link in links) == [*combinations(sorted(members), 2)]
+
+
+def test_no_heartbeat_is_about_to_break_the_tie_of_the_timers():
+    frame = go_to_caption(start_presentation("election"), "the heartbeats stop")
+    assert "heartbeat" not in [message.kind for message in frame.messages]
 
 
 def test_a_waiting_request_stays_in_a_what_if():

@@ -77,16 +77,12 @@ def _mark_read_index(beat: Beat, layout: RingLayout) -> Iterator[Markup]:
     if frame.client is None or need is None:
         return
     row = layout.log_row(frame.client.member)
-    (member,) = (member for member in frame.members if member.id == frame.client.member)
     left = row.x - row.width / 2
     for column in choose_columns(frame, named_indexes(frame, (), beat.subject_index), row):
         slot = PixelBox(left + column.width / 2, row.y, column.width - 2, row.height - 2)
         left += column.width
         if column.first == column.last == need.read_index:
             yield draw_rectangle(slot, 7, "none", ENTRY, at=slot)
-            if column.kind == "text" and not member.tile_at(need.read_index):
-                yield text(slot.x, slot.y - 7, "read", ENTRY, font_weight=BOLD)
-                yield text(slot.x, slot.y + 7, "index", ENTRY, font_weight=BOLD)
 
 
 def _draw_timer_bars(frame: Frame, area: PixelBox) -> Iterator[Markup]:

@@ -12,6 +12,8 @@ from learnetcd.views.figures.stage.colors import SIDES
 from learnetcd.views.figures.stage.stage_animation import AnimationBuilder
 from learnetcd.views.figures.stage.stage_layout import lay_out
 from learnetcd.views.figures.stage.stage_still import NARROW, WIDE, draw_beat
+from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.slides.deck import draw_slides
 from tests.lectures.helpers import rehearsed_lecture
 from tests.renderers import still_words
@@ -65,7 +67,13 @@ def test_timers_keep_their_scale_as_members_draw_new_timeouts(name):
 
 
 def test_a_last_heartbeat_says_that_it_was_sent_before_the_crash():
-    assert ">sent before<" in slide("election", "the heartbeats stop")
+    text = 'title: Mine\nscene: first-leader\nrun until leader\ncrash S2\n" S2 crashes.'
+    *_, last = draw_slides(rehearse(parse("mine", text)), Path())
+    assert ">sent before<" in last.svg
+
+
+def test_a_read_index_is_not_drawn_as_an_entry():
+    assert ">index<" not in slide("raft-to-etcd", "Cy keeps waiting")
 
 
 def test_a_delivered_message_gives_way_to_its_acknowledgment():

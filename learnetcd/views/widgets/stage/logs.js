@@ -80,6 +80,7 @@ function entries(moment, id, columns, y) {
 }
 
 /** A mark on the entry that a member must apply before it responds to the read on the client's card.
+ * It has no words, or the read would seem to be an entry.
  * @type {(moment: Moment, id: number, columns: Column[], y: number) => Shape[]} */
 function readIndex(moment, id, columns, y) {
   const frame = frameOf(moment);
@@ -87,13 +88,10 @@ function readIndex(moment, id, columns, y) {
   const index = frame.needs?.find(({ client }) => client === read?.id)?.read_index;
   const column = columns.find(({ first, last }) => first === index && last === index);
   if (!column || read?.member !== id || !moment.layout.showsClient(frame)) return [];
-  const isEmpty = !find(frame, id)?.log.some((entry) => entry.index === index);
-  const words = isEmpty && column.kind === "text" ? ["read", "index"] : [];
   return [
     group({ x: column.x, y }, "read-index", [
       shape("title", {}, `read index ${index}`),
       rectangle(column.width - 2, moment.layout.logs.row - 2, 7),
-      ...words.map((word, line) => text(0, 13 * line - 7, word, "strong")),
     ]),
   ];
 }
