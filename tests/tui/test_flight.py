@@ -9,7 +9,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.flight import hold_back
 from learnetcd_tui.stage.keys import TOUR_KEYS, fit_keys
-from learnetcd_tui.stage.picture import draw_picture
+from learnetcd_tui.stage.picture import LINES, draw_picture
 from learnetcd_tui.stage.timeline import draw_timeline
 from learnetcd_tui.stage.title import draw_title
 from learnetcd_tui.theme import to_ascii
@@ -77,7 +77,7 @@ def test_play_names_the_vote_that_was_not_needed():
     states = list(states_of_play(new_app(animates=True).player, 16))
     elected = [state for state in states if "has 2 of 3 votes" in words(state)]
     assert elected
-    assert all("S2   S1 ┃ S3 (not needed)   2 of 3" in picture(state) for state in elected)
+    assert all("S2   S1 ┃ S3 (also voted)   2 of 3" in picture(state) for state in elected)
 
 
 def test_the_copies_stay_for_as_long_as_the_caption_of_the_commit():
@@ -228,7 +228,8 @@ def test_the_racers_are_the_only_bright_part_of_the_picture():
     state = next(state for state in states_of_play(app.player, 5) if state.is_racing)
     lines = draw_picture(state, 80, 18)
     assert [span.style for span in lines[2].spans if "█" in span.text] == ["strong"] * 2
-    assert {span.style for line in lines[4:] for span in line.spans} <= {"faint", "faint-wall"}
+    styles = {span.style for line in lines[4:] for span in line.spans}
+    assert styles <= {"faint", "faint-wall", *LINES}
     assert "T" in [key.name for key in app.screen_state().keys]
 
 

@@ -106,6 +106,7 @@ def test_a_folded_method_stays_folded_where_there_is_room_for_all_of_it():
     [
         (["crash S3", "put S1 x=1"], {"S2": "no copy yet", "S3": "down"}),
         (["cut 12|3", "pause S2", "put S1 x=1"], {"S2": "paused", "S3": "cut off"}),
+        (["cut 1|23", "put S1 x=1"], {"S2": "out of reach", "S3": "out of reach"}),
         (["cut 2>1 3>1", "put S1 x=1"], {"S2": "replies cut off", "S3": "replies cut off"}),
     ],
 )
@@ -123,7 +124,7 @@ def test_a_count_takes_its_quorum_from_the_frame():
     assert [meter.text for meter in standing_meters(frame)] == ["A leader needs 1 of 3 votes"]
 
 
-def test_a_repair_shows_the_missing_entries_and_no_old_count():
+def test_a_repair_shows_the_missing_entries_and_who_has_no_copy():
     writes = ("put S1 x=1", "settle", "put S1 x=2", "settle")
     stage = stage_right_after("elect S1", "settle", "crash S3", *writes, "restart S3")
     assert stage.view().beat.caption.startswith("S3 restarts. Entries 1 to 3 are committed")
@@ -131,7 +132,25 @@ def test_a_repair_shows_the_missing_entries_and_no_old_count():
         pass
     text = picture(stage)
     assert re.search(r"S3 .*no-op ✓.* missing .* missing ", text)
-    assert "counts copies" not in text
+    assert remarks(stage) == {"S3": "no copy yet"}
+
+
+def test_the_boxes_of_a_quiet_cluster_stay_full():
+    stage = stage_right_after("elect S1", "settle", "put S1 x=1", "settle", "crash S3")
+    (meter,) = standing_meters(stage.view().beat.after)
+    assert (meter.heading, meter.text) == ("S1 counts copies of x=1", "3 of 3: committed")
+
+
+def test_a_timer_has_run_out_only_in_the_step_of_its_timeout():
+    assert "was reset" in screen_after(new_app(), "right", size=LAPTOP)
+    assert "was reset" not in screen_after(new_app(), "right", "right", size=LAPTOP)
+
+
+def test_a_laptop_shows_a_whole_election_and_the_color_of_its_term():
+    screen = screen_after(new_app(), *ELECTION, "K", *["right"] * 6, size=LAPTOP)
+    assert "times out: term 2" in screen
+    assert "learns ✓ no-op" in screen
+    assert "t2: term 2" in screen
 
 
 def test_a_one_way_cut_leaves_only_the_deaf_follower_unled():

@@ -61,7 +61,7 @@ def test_a_retry_is_not_taken_for_the_lost_write():
 
 def test_a_repeated_acknowledgment_appears_only_for_a_user_who_selects_a_row():
     keys = (*ELECTION, *PUT, *COMMIT, "right")
-    repeat = r"learns ✓ x=1 *\n.* ack (2|x=1) "
+    repeat = r"learns ✓ x=1 .*\n.* ack (2|x=1) "
     assert not re.search(repeat, screen_after(new_app(), *keys, size=(120, 40)))
     assert re.search(repeat, screen_after(new_app(), *keys, "up", size=(120, 40)))
 

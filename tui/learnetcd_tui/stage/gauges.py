@@ -17,7 +17,6 @@ from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
 from learnetcd.stepping.stage import Frame, Meter
-from learnetcd.stepping.stage.focus.indexes import lagging_member
 from learnetcd.stepping.stage.frames.quorum import standing_meters
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.diagram.cards import CARD_ROWS
@@ -31,6 +30,11 @@ SIDE_WIDTHS = range(38, 61)
 QUORUM_ROWS = 7
 MIN_QUORUM_ROWS = 6
 SPACIOUS_ROWS = 12
+
+STORY_ROWS = 16
+"""In a shorter diagram, a step's cause is soon out of sight, so the panels rather go beside it."""
+LANE_WIDTH = 18
+"""They do so only if that leaves the client and each member this many columns."""
 
 STACKS = ((11, 2, 22), (9, 2, 16), (QUORUM_ROWS, 2, 10), (QUORUM_ROWS, 1, 9))
 """The rows of the timers and the quorum, of each log, and the least of the diagram. Best first."""
@@ -53,11 +57,18 @@ def plan_panels(state: StageState, width: int, height: int) -> Plan | None:
     if width < MIN_DIAGRAM_WIDTH or not has_timers(frame):
         return None
     members = len(frame.members)
-    plan = _plan_stack(members, height) or _plan_side(members, width, height)
+    stack, side = _plan_stack(members, height), _plan_side(members, width, height)
     has_room = height >= CARD_ROWS + members + BORDER_ROWS + QUORUM_ROWS
-    if has_room and not (plan and plan.side_width) and _is_opening(state):
+    if has_room and (stack or not side) and _is_opening(state):
         return Plan("opening")
-    return plan
+    if stack and side and width - side.side_width >= LANE_WIDTH * (members + 1):
+        return side if diagram_rows(stack, members, height) < STORY_ROWS else stack
+    return stack or side
+
+
+def diagram_rows(plan: Plan, members: int, height: int) -> int:
+    """The rows that the cards and the panels leave to the diagram."""
+    return max(0, height - CARD_ROWS - plan.dial_rows - log_rows(members, plan.rows_per_log))
 
 
 def rows_for_panels(members: int, width: int) -> int:
@@ -141,8 +152,7 @@ def draw_quorum_panel(state: StageState, width: int, height: int) -> list[Line]:
     is_quiet = bool(state.row_caption) or not meters
     # What a leader or a commit needs, and who is there to give it, is what lessons ask about.
     if not (meters or state.hides_answers):
-        beat = state.view.beat
-        meters = standing_meters(frame, 0 if lagging_member(beat) else beat.subject_index)
+        meters = standing_meters(frame)
     size = width - PADDED_BORDER_COLUMNS, height - BORDER_ROWS
     result = Line()
     if len(meters) == 1:

@@ -67,9 +67,9 @@ def missing_text(width: int) -> str:
     return center_text(MISSING if width >= len(MISSING) else "", width, "╌")
 
 
-def draw_legend(states: Collection[TileState]) -> Line:
-    """What the tags and the feet mean."""
-    line = Line("t1: term 1", "dim")
+def draw_legend(states: Collection[TileState], term: int) -> Line:
+    """What the feet mean, and the tags and colors, by the example of the latest term."""
+    line = Line(f"t{term}", term_color(term)).add(f": term {term}", "dim")
     meanings: dict[TileState, str] = {
         "memory": "(in memory)",
         "disk": "on disk",

@@ -51,8 +51,10 @@ def _empty_slot(voter: Member, meter: Meter, frame: Frame) -> Slot:
         return Slot(voter.name, "unavailable", remarks)
     if not meter.owner:
         return Slot(voter.name, "open")
-    if meter.reached:
-        return Slot(voter.name, "open", ("not needed", "extra"))
+    if meter.kind == "votes" and meter.reached:  # a leader counts no more votes
+        has_voted = (voter.term, voter.voted_for) == (meter.term, meter.owner)
+        remarks = ("also voted", "voted") if has_voted else ("not needed", "spare")
+        return Slot(voter.name, "open", remarks)
     if meter.kind == "commit" and not _holds_entry(voter, meter, frame):
         return Slot(voter.name, "open", ("no copy yet", "no copy"))
     reply = "ack" if meter.kind == "commit" else "reply"
@@ -81,9 +83,9 @@ def _obstacle(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:
     if voter.paused:
         return ("paused",)
     if meter.owner and not frame.is_linked(meter.owner, voter.id):
-        return ("cut off",)
+        return ("cut off",) if _is_cut_off(voter, frame) else ("out of reach", "no link")
     if meter.owner and not frame.is_linked(voter.id, meter.owner):
-        return "replies cut off", "cut off"
+        return "replies cut off", "no link"
     if not meter.owner and (voter.id,) in frame.groups:
         return ("cut off",)
     has_voted = meter.kind == "votes" and voter.term == meter.term and voter.voted_for
@@ -93,6 +95,12 @@ def _obstacle(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:
     return ()
 
 
+def _is_cut_off(voter: Member, frame: Frame) -> bool:
+    """As on its card, the larger side of a partition is not the one that is cut off."""
+    total = sum(map(len, frame.groups))
+    return any(voter.id in side and 2 * len(side) <= total for side in frame.groups)
+
+
 def _holds_entry(voter: Member, meter: Meter, frame: Frame) -> bool:
     """Whether a voter has the entry that is counted, and not just one with its index."""
     counted = (member.tile_at(meter.index) for member in frame.members if member.id == meter.owner)
@@ -100,18 +108,17 @@ def _holds_entry(voter: Member, meter: Meter, frame: Frame) -> bool:
     return any(tile and copy and tile.term == copy.term for tile in counted)
 
 
-def standing_meters(frame: Frame, index: int = 0) -> list[Meter]:
-    """For a caption that counts nothing: the count that is open, or what the next one needs.
+def standing_meters(frame: Frame) -> list[Meter]:
+    """For a caption that counts nothing: the leader's latest count, or what the next one needs.
 
-    A finished count remains only while the caption is about its entry, which has this `index`.
+    A finished count remains, because empty boxes would say that nobody has a copy.
     """
     leaders = [one for one in frame.members if one.status == "leader" and not one.outdated]
     if not leaders:
         return _needs(frame, "A leader needs {needed} of {voters} votes")
     owner = max(leaders, key=lambda leader: leader.term).id
     meters = with_commit_meters(replace(frame, meters=())).meters
-    current = [meter for meter in meters if not meter.reached or meter.index == index]
-    own = [meter for meter in current if meter.owner == owner]
+    own = [meter for meter in meters if meter.owner == owner]
     return own or _needs(frame, "A commit needs {needed} of {voters} copies")
 
 

@@ -49,7 +49,7 @@ UNKNOWN_LEADER = Need(
     remark="is held until {member} hears from {peer}",
 )
 MAJORITY = Need(
-    ("for a majority", "for majority", "majority"),
+    ("for a majority", "for majority", "for acks"),
     "{peer} commits its entry once it knows that a majority has it on disk.",
 )
 ACKS = Need(
@@ -127,7 +127,7 @@ LOST_IN_TRANSIT = _lost(
     "The network lost it on its way to {peer}, and nobody resends it.",
 )
 RULED_OUT = _lost(
-    "lost its place in the log to a later term",
+    "can never commit, because a later term has won",
     "A later leader's log has won over its entry, which can now never commit.",
 )
 DROPPED = _lost(
