@@ -50,6 +50,11 @@ class Plan(NamedTuple):
     side_width: int = 0
     """If they are beside the diagram, their width."""
 
+    @property
+    def is_roomy(self) -> bool:
+        """Whether the diagram may have blank rows. The panels are beside it for lack of rows."""
+        return self.arrangement == "stacked"
+
 
 def plan_panels(state: StageState, width: int, height: int) -> Plan | None:
     """The best arrangement for a picture of this size; None if it needs the compact drawing."""
