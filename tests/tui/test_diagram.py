@@ -176,7 +176,8 @@ def test_lanes_stay_in_place_if_they_can(cut):
 def test_an_earlier_partition_that_does_not_fit_the_order_has_no_wall():
     rows = rows_of(played(7, "cut 2|13", 1, "heal", "cut 1|23"), (80, 40))
     latest, healed = positions(rows, "partition: ", "healed")
-    assert "╏" in rows[latest + 2]  # below the title of the pending messages
+    wall = rows[1].index("╏")
+    assert [rows[latest][wall], rows[latest + 2][wall]] == ["╏", "✕"]  # a title is between them
     earlier = "".join(rows[CARD_ROWS:healed])
     assert "✕" in earlier
     assert "╏" not in earlier
