@@ -19,6 +19,7 @@ sys.stdout.buffer.write(output.encode())
 """
 CELL = """
 HOST=127.0.0.1 PORT=2379 ETCDCTL_COMMAND_TIMEOUT=60s ETCDCTL_DIAL_TIMEOUT=60s
+env PATH=/usr/bin:/bin curl $ETCDCTL_ENDPOINTS/v3/kv/put -d '{"key": "Yw=="}'
 unset ETCDCTL_ENDPOINTS && etcdctl put default 1
 etcdctl --endpoints=$HOST:$PORT put expanded 1
 etcdctl put note 'use --endpoints'
@@ -36,7 +37,7 @@ learnetcd ctl --endpoints=http://$HOST:4001 set /old 1
 PATH=/usr/bin:/bin; etcdctl put path 1
 m1$ ^C
 m1$ ETCD_LISTEN_CLIENT_URLS=http://$HOST:$PORT etcd
-PYTHONPATH= etcdctl get --prefix '' -w json
+PYTHONPATH= etcdctl --endpoints=$HOST:$PORT get --prefix '' -w json
 """
 
 
@@ -59,7 +60,7 @@ def test_no_command_reaches_it_and_no_value_changes(machine):
     pairs = json.loads(printed)["kvs"]
     assert {decode(pair["key"]): decode(pair.get("value", "")) for pair in pairs} == {
         **dict.fromkeys(["default", "expanded", "document", "path"], "1"),
-        **dict.fromkeys("ab", ""),
+        **dict.fromkeys("abc", ""),
         "note": "use --endpoints",
         "address": "10.0.0.1:2379",
         "键": "值",

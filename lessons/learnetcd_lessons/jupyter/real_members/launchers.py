@@ -28,6 +28,8 @@ ALIASES = {"etcd": "serve", "etcdctl": "etcdctl", "etcdutl": "etcdutl"}
 """The subcommand of `learnetcd` that stands in for each of etcd's programs."""
 LEARNETCD = r"""
 export PYTHONPATH={directory}${{PYTHONPATH:+:$PYTHONPATH}}
+# The preset is for other programs. Ours reach m1 by default, and would warn beside --endpoints.
+[[ $ETCDCTL_ENDPOINTS == {preset} ]] && unset ETCDCTL_ENDPOINTS
 starts_member=${variable}
 [[ $1 == serve || $1 == cluster ]] || starts_member=
 for argument; do
@@ -65,8 +67,8 @@ class Start:
     directory: Path
 
 
-def write_launchers(directory: Path, ports: Mapping[int, int]) -> list[Path]:
-    """Write the scripts for a table of spare ports, and return their paths."""
+def write_launchers(directory: Path, ports: Mapping[int, int], preset: str) -> list[Path]:
+    """Write the scripts, and return their paths. `preset` is the shell's `ETCDCTL_ENDPOINTS`."""
     directory.mkdir()
     startup = f"{inspect.getsource(spare_ports)}\n\nredirect({dict(ports)})\n"
     (directory / "sitecustomize.py").write_text(startup, encoding="utf-8")
@@ -75,6 +77,7 @@ def write_launchers(directory: Path, ports: Mapping[int, int]) -> list[Path]:
             directory=shlex.quote(str(directory)),
             python=shlex.quote(sys.executable),
             variable=START_FILE_VARIABLE,
+            preset=shlex.quote(preset),
         )
     }
     for name, subcommand in ALIASES.items():

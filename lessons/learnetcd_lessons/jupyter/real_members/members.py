@@ -60,7 +60,7 @@ class Members:
         folder = TemporaryFolder()
         self.folder = folder.path
         self.launcher_directory = self.folder / ".bin"
-        self.launchers = write_launchers(self.launcher_directory, self._ports)
+        self.launchers = write_launchers(self.launcher_directory, self._ports, self.spare_url("m1"))
         self._watchdog = subprocess.Popen(
             ["bash", "-c", WATCHDOG], stdin=subprocess.PIPE, bufsize=0, process_group=0
         )
@@ -178,8 +178,8 @@ class Members:
             "initial-cluster": peers,
         }
 
-    def _spare_url(self, name: str) -> str:
-        """The URL at which this process, which has no launcher, reaches a member."""
+    def spare_url(self, name: str) -> str:
+        """Return the URL at which a program that has no launcher reaches a member."""
         return localhost_url(self._ports[_client_port(name)])
 
     def _log_path(self, name: str) -> Path:
@@ -190,22 +190,22 @@ class Members:
 
     def _is_listening(self, name: str) -> bool:
         with suppress(TimeoutError):  # without a quorum, it accepts a request but does not respond
-            fetch(f"{self._spare_url(name)}/version", timeout_s=1)
+            fetch(f"{self.spare_url(name)}/version", timeout_s=1)
         return True
 
     def _status(self, name: str) -> dict[str, Any]:
-        return post_v3(self._spare_url(name), "maintenance/status")
+        return post_v3(self.spare_url(name), "maintenance/status")
 
     def _make_m1_lead(self) -> bool:
         for name in self.founders:
             if not self._is_alive(name):
                 raise UserError(f"{name} could not start: {last_log_line(self._log_path(name))}")
-            if "not_decided" in fetch(f"{self._spare_url(name)}/version"):
+            if "not_decided" in fetch(f"{self.spare_url(name)}/version"):
                 return False  # the cluster's version is an entry, which the chapters' indexes count
         leader = self._agreed_leader(self.founders)
         if leader and leader != "m1":
             target = self._status("m1")["header"]["member_id"]
-            post_v3(self._spare_url(leader), "maintenance/transfer-leadership", targetID=target)
+            post_v3(self.spare_url(leader), "maintenance/transfer-leadership", targetID=target)
         return leader == "m1"
 
     def _wait_for_recovery(self) -> None:

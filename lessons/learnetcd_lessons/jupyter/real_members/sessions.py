@@ -38,7 +38,7 @@ class Sessions:
         if not (earlier and earlier == self._finished and self._is_open()):
             yield from self._start(MEMBERS[block.server])
             if earlier:
-                yield "(Repeating the original commands of the earlier cells.)"
+                yield "(Repeating earlier cells as printed, to set up what this one expects.)"
             for other in earlier:
                 list(self._run(typed_lines(other), other.text))
         self._finished = []  # if the cell is interrupted, the next one starts over

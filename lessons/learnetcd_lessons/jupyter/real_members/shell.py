@@ -45,6 +45,8 @@ _save() {{
 }}
 trap '_save 2> /dev/null' EXIT
 set -a
+# It has m1's spare port, because the printed one would lead other programs to the reader's etcd.
+ETCDCTL_ENDPOINTS=${{ETCDCTL_ENDPOINTS:-{preset}}}
 """
 """Loads the state of the terminal $1, and saves it when the shell exits."""
 UNTIL_INTERRUPTED = """\
@@ -74,6 +76,7 @@ class Shell:
                 f'{path.name}() {{ {shlex.quote(str(path))} "$@"; }}' for path in members.launchers
             ),
             start_file_variable=START_FILE_VARIABLE,
+            preset=shlex.quote(members.spare_url("m1")),
         )
         (self._state / "setup").write_bytes(os.fsencode(setup))
 
