@@ -81,6 +81,9 @@ def test_one_member_prints_what_the_page_says(machine, version):
     reader = Reader(machine, version)
     reader.type_for_member(reader.members["m1"], "etcd")
     reader.type_blocks("alone")
+    # The repair must leave room for the reader's own commands. defrag writes out what is pending.
+    status = reader.client.run("etcdctl defrag; etcdctl endpoint status -w fields")
+    assert round(int(re.search(r'"DBSize" : (\d+)', status)[1]) / 1e6) == 1
 
 
 def test_three_members_print_what_the_page_says(machine, version):
