@@ -34,8 +34,12 @@ COMMON_KEYS = (
 async def follow_tour(user):
     """Press the first key that each hint names, and return the kinds of the beats."""
     kinds = []
+    boxes = 0
     while (hint := user.app.state.hint) != tour.FINISHED:
-        if (board := user.app.state.view.beat.board) and board.is_replay:
+        board = user.app.state.view.beat.board
+        if board and board.request and (board.is_replay or not hint.startswith("Tour")):
+            boxes += 1  # each has its own line below the caption
+            assert boxes < 20, kinds
             await user.type("right")
             continue
         assert hint.startswith("Tour"), kinds

@@ -67,9 +67,12 @@ def repeat(real: RealStep) -> CodeView:
     update = (
         f"a put keeps the key's create revision, {_created_index(store, request)}" if is_v3 else ""
     )
+    exists = "True: v3 treats any put on an existing key as an update"
+    cases = [Note("elif request.previous_exists:", exists, is_decisive=False)]
     return excerpt(
         call,
         real.name,
+        *(cases if is_v3 and request.previous_exists else ()),
         Note("key, index =", f"the store's next {counter}: {store.index}", is_decisive=False),
         Note('action, created_index = "update"', update, is_decisive=False),
         Note("self.nodes[key] =", f"the store now has {contents}, at {counter} {store.index}"),

@@ -9,6 +9,7 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.captions.nouns import names_on_board
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.target import Target
 from learnetcd.views.pages import Subject, catalog
 from learnetcd.views.pages.page import Code
 from learnetcd.views.widgets.stage_bridge import StageBridge
@@ -461,3 +462,80 @@ def test_the_code_of_an_idle_picture_is_that_of_its_heartbeats():
     controller = walking()
     press_next(controller, len(WRITE) + 3)
     assert function(controller) == "Raft.follow"
+
+
+def row_of(board, id_):
+    return next(row for row in board.rows if row.id == id_)
+
+
+def test_a_slow_disk_is_not_called_a_missing_majority():
+    controller = walking(before=["disk S2 slow 400"])
+    asides = [controller.boxes.aside for _ in boxes(controller)]
+    assert len(asides) == len(WRITE)
+    assert not any("cannot" in aside for aside in asides)
+
+
+def test_an_entry_stays_in_the_wal_while_its_fsync_is_animated():
+    controller = walking()
+    press_next(controller, 2)
+    assert lit(controller) == "WAL fsync"
+    wal = row_of(controller.boxes.view().beat.board_before, "WAL").holds
+    assert (wal.items[-1].text, wal.remark.text) == ("2: x=1", "not synced yet")
+
+
+def test_a_slow_fsync_that_commits_has_the_time_and_the_acks_of_its_own_step():
+    controller = walking(before=["disk S2 slow 400", "disk S3 slow 400", "delay S2>S1 50 80"])
+    assert "WAL fsync" in boxes(controller)
+    assert {text for text in texts(controller) if "waiting " in text} == {"waiting 400 ms"}
+    assert "0 copies, needs 2" not in texts(controller)
+    assert "S1 ack" in {tile.id for tile in controller.boxes.view().beat.board.tiles}
+
+
+def test_an_entry_is_not_drawn_on_its_way_through_a_partition():
+    controller = walking(before=["partition 2|13"])
+    assert "Raft append" in boxes(controller)
+    assert not {"S1", "S3"} & {arrow.target for arrow in controller.boxes.view().beat.board.arrows}
+
+
+def test_a_crash_leaves_no_note_in_raft():
+    controller = walking()
+    assert "WAL fsync" in boxes(controller)
+    controller.do("crash")
+    assert not row_of(controller.boxes.view().beat.board, "Raft").notes
+
+
+def test_a_second_write_at_another_member_reports_no_branch():
+    controller = walking()
+    press_next(controller)
+    controller.select(Target("member", member=1))
+    controller.stage.chosen_member = 1
+    controller.do("put", "y=2")
+    assert "branch" not in controller.notice
+
+
+def test_an_overlapping_write_says_that_it_is_applied_when_code_shows_the_store():
+    controller = walking()
+    controller.do("put", "y=2")
+    functions = {}
+    for _ in range(8):
+        functions[controller.boxes.view().beat.caption] = function(controller)
+        press_next(controller)
+    assert functions["S2 applies put x=1 and responds: OK."].endswith("put")
+
+
+def test_a_followers_late_apply_is_not_captioned_as_the_leaders_commit():
+    controller = walking(before=["disk S2 slow 400", "disk S3 slow 400", "delay S2>S1 50 80"])
+    assert "Raft commit" in boxes(controller)
+    controller.do("put", "x=2")
+    press_next(controller)
+    controller.do("crash")
+    for command in ("run 500 ms", "time out S1", "restart S2", "run until S1 leads"):
+        controller.session.act(command)
+    key_defaults.show_picture(controller, "member")
+    shown = {}
+    for _ in range(7):
+        press_next(controller)
+        applied = controller.session.history.timeline.world.member(2).applied_index
+        caption = controller.boxes.view().beat.caption
+        shown.setdefault(applied, (caption, Subject.of(controller).code.member))
+    assert shown[4] == ("S2 learns of the leader's commit, and applies entries 3 to 4.", "S2")

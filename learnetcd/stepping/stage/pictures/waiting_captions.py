@@ -10,6 +10,7 @@ from learnetcd.stepping.stage.captions.requests import describe_request, describ
 from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.stepping.stage.pictures.request_path import find_entry
 from learnetcd.stepping.stage.pictures.waiting import Crowd, ended_requests, moved_requests
 from learnetcd.stepping.stage.pictures.waits import (
     APPLIER,
@@ -48,6 +49,9 @@ def _describe_responses(context: BeatContext, ended: list[ClientRecord]) -> Capt
     number = len(ended)
     request = describe_request(first, context.world)
     sentence = f"{name} responds to {request}: {describe_response(first)}."
+    is_read = request_kind(first.request) in ("read", "local-read")
+    if not is_read and first.outcome == "done" and find_entry(context.world, first):
+        sentence = f"{name} applies {request} and responds: {describe_response(first)}."
     if number > 1:
         sentence = f"{name} responds to {number:,} requests that have waited."
     if FinishBackendCommit(first.member) in (step.decision for step in context.steps):
