@@ -96,6 +96,11 @@ def _parts(moment: Moment) -> dict[str, object]:
         parts[f"{member.name}'s store"] = state.store
         parts[f"{member.name}'s disk"] = moment.details[member.name]["disk"]
         parts[f"{member.name}'s state"] = member
+        parts[f"what {member.name} sends"] = [
+            (message.receiver, message.detail)
+            for message in frame.messages
+            if message.sender == member.id
+        ]
     return parts | {"the safety check": frame.violation}
 
 

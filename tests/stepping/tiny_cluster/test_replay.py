@@ -55,7 +55,8 @@ def test_an_edit_decides_whether_the_write_survives(file, right, wrong, is_fix, 
     assert watcher.run.moment.responses[-1].value == ("1" if is_fix else None)
     assert ("violation is gone" in notice) == is_fix
     assert old[: watcher.difference] == captions(watcher)[: watcher.difference]
-    assert old[watcher.difference] in watcher.run.beats()[watcher.difference].why
+    # The requests for votes are the first messages that leave before their fsync.
+    assert (watcher.difference, watcher.changed_part) == (1, "what S1 sends")
 
 
 def test_a_harmless_edit_repeats_any_run_and_keeps_the_place(tmp_path):
@@ -88,6 +89,26 @@ def test_a_difference_that_no_caption_shows_is_named(file, change, part, tmp_pat
     save(folder, file, change)
     assert f"{part} first differs at" in replay(watcher)
     assert part in watcher.run.beats()[watcher.difference].why
+
+
+def test_an_edit_and_its_undo_differ_where_a_message_is_no_longer_sent(tmp_path):
+    silent = "self.commit_index = index  # and tell nobody"
+    telling = "self.commit_index = index\n            self.broadcast_append()"
+    folder = copy_with(tmp_path, "raft.py", {})
+    watcher = Watcher(folder)
+    play_until(watcher.run, "Only heartbeats")
+    for change in ({telling: silent}, {silent: telling}):
+        save(folder, "raft.py", change)
+        assert "what S1 sends first differs at 1.70 s" in replay(watcher)
+        beat = watcher.run.beats()[watcher.difference]
+        assert "S1 commits" in beat.caption
+        assert "your edit" not in beat.why.lower()
+
+
+def test_the_fsync_before_a_rename_names_the_snapshot(tmp_path):
+    watcher = Watcher(copy_with(tmp_path, "wal.py", {}), snapshot_count=1)
+    play_until(watcher.run, "makes its snapshot durable")
+    assert "S1's fsync makes a snapshot file durable." in captions(watcher)
 
 
 def test_a_replay_stops_looking_for_a_split_vote_once_the_cluster_is_at_rest(tmp_path):

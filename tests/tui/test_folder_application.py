@@ -1,0 +1,22 @@
+"""Keys that are pressed while a saved edit is being replayed."""
+
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd_tui.app.folder_application import FolderApplication
+from tests.stepping.tiny_cluster.copies import copy_with, play_until
+from tests.stepping.tiny_cluster.test_replay import replay, save
+
+
+def test_f_does_not_go_to_the_difference_of_the_save_before(tmp_path):
+    folder = copy_with(tmp_path, "raft.py", {})
+    watcher = Watcher(folder)
+    play_until(watcher.run, "becomes the leader")
+    save(folder, "raft.py", {"self.term + 1": "self.term + 77"})
+    replay(watcher)
+    application = FolderApplication(watcher.run, watcher)
+    save(folder, "raft.py", {"self.term + 77": "self.term + 1"})
+    watcher.poll()
+    watcher.poll()
+    assert watcher.is_replaying
+    step = watcher.run.number
+    application.press("F")
+    assert watcher.run.number == step != watcher.difference
