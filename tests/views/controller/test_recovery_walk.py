@@ -165,7 +165,11 @@ def test_a_member_that_never_voted_restarts_without_a_vote():
 def test_the_asides_explain_the_wait_for_an_fsync():
     controller = after("crash S2", "run 3000 ms", "put S1 y=2", "settle", "restart S2")
     told = " ".join(caption(controller) for _ in boxes(controller))
-    for text in ("waiting for its fsync", "first be synced", "fsync has finished"):
+    for text in (
+        "Entries 3 to 4 are still waiting for their fsync",
+        "first be synced",
+        "fsync has finished",
+    ):
         assert text in told
 
 
