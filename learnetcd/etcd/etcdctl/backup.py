@@ -14,7 +14,8 @@ backup is a new member of a new cluster (see `restore`).
 
 The backup's database contains the v3 store as of the last committed entry, so v3 requests can be
 omitted from its log. The entries about members, however, also advance the v2 store's index. If a
-request depends on that index, the backup starts with a new snapshot of everything committed.
+request depends on that index, the backup starts with a new snapshot of everything committed. So
+does one with v3 keys and no snapshot, because a member that joins later would receive only the log.
 
 A backup can be taken while the member is running, although it may miss a write in progress. A
 member responds to its client shortly before it persists the new commit index, so the backup waits
@@ -43,9 +44,10 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.failures import BAD_USAGE, CommandEnded
 from learnetcd.etcd.etcdctl.files.staging import staged
-from learnetcd.etcd.member.command import is_v2
-from learnetcd.etcd.member.standalone import commit_known_entries, compact_log
-from learnetcd.etcd.raft.configuration import ConfigChange
+from learnetcd.etcd.etcdctl.restore import committed_state, replace_members
+from learnetcd.etcd.member.command import is_v2, is_v3
+from learnetcd.etcd.member.standalone import compact_log
+from learnetcd.etcd.raft.configuration import ConfigChange, Configuration
 from learnetcd.etcd.raft.entry import Entry, StoredState
 from learnetcd.etcd.storage import v3_recovery
 from learnetcd.etcd.storage.backend import DatabaseCopy, empty_database
@@ -55,6 +57,8 @@ from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.real_files import ReadOnlyFiles, RealFiles
 from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover, require_finished
 from learnetcd.etcd.storage.storage import create
+from learnetcd.etcd.store_v2.store import Store
+from learnetcd.etcd.store_v3.mvcc import Mvcc
 from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
 
 ATTRIBUTES = re.compile(r"/0/members/[0-9a-f]{1,16}/attributes")
@@ -100,8 +104,7 @@ def read_when_committed(files: Files, source: Directory, *, with_v3: bool) -> Re
 
     def read_disk() -> RecoveredState:
         recovered = recover(files, source, with_v3=with_v3)
-        stored = commit_known_entries(recovered.stored, recovered.metadata.node_id)
-        return replace(recovered, stored=stored)
+        return replace(recovered, stored=committed_state(recovered))
 
     recovered = read_disk()
     last = recovered.stored.snapshot.index + len(recovered.stored.entries)
@@ -133,8 +136,8 @@ def require_empty_target(files: Files, target: Directory) -> None:
 def write(files: Files, target: Directory, stored: StoredState, database: bytes) -> None:
     """Write the data of a member under new ids."""
     original_entries = stored.entries
-    if any(map(depends_on_v2_index, stored.entries)):
-        stored = compact_log(stored, time_ns() // 1_000_000)
+    if needs_new_snapshot(stored):
+        stored = compact_without_members(stored)
     # Setting the lowest bit rules out the ID 0, which means "none".
     new_identity = Metadata(secrets.randbits(63) | 1, secrets.randbits(63) | 1)
     storage = create(files, target.root, new_identity, wal_dir=target.wal_dir)
@@ -160,6 +163,28 @@ def write(files: Files, target: Directory, stored: StoredState, database: bytes)
             storage.backend.replace(copy, replace(stored.snapshot, index=state.commit_index, v3=v3))
     finally:
         storage.close()
+
+
+def needs_new_snapshot(stored: StoredState) -> bool:
+    """Whether replaying the backup's shortened log would give another result than the original."""
+    if any(map(depends_on_v2_index, stored.entries)):
+        return True
+    v3 = stored.snapshot.v3
+    has_v3_data = isinstance(v3, Mvcc) and not v3.is_new
+    has_v3_requests = any(is_v3(entry.payload) for entry in stored.entries)
+    return stored.snapshot.index == 0 and (has_v3_data or has_v3_requests)
+
+
+def compact_without_members(stored: StoredState) -> StoredState:
+    """Replace the committed entries with a snapshot that lists no members.
+
+    etcd panics with `--force-new-cluster` if an old member has the default peer URL.
+    """
+    stored = compact_log(stored, time_ns() // 1_000_000)
+    store = stored.snapshot.state
+    assert isinstance(store, Store), f"not a store: {store!r}"
+    replace_members(store, ())
+    return replace(stored, snapshot=replace(stored.snapshot, configuration=Configuration(())))
 
 
 def depends_on_v2_index(entry: Entry) -> bool:

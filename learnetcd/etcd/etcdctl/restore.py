@@ -45,7 +45,7 @@ from learnetcd.etcd.storage.backend import DatabaseCopy
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.real_files import ReadOnlyFiles, RealFiles
-from learnetcd.etcd.storage.recovery import is_new, recover
+from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover
 from learnetcd.etcd.storage.storage import create
 from learnetcd.etcd.store_v2.store import Store
 from learnetcd.etcd.store_v2.tree import find
@@ -94,8 +94,14 @@ def _print_start_command(
 def read(files: Files, source: Directory) -> tuple[StoredState, bytes]:
     """Read the log and the database of a backup, or of a member's own directory."""
     recovered = recover(files, source)
-    stored = commit_known_entries(recovered.stored, recovered.metadata.node_id)
-    return stored, v3_recovery.copy(files, source, recovered.v3)
+    return committed_state(recovered), v3_recovery.copy(files, source, recovered.v3)
+
+
+def committed_state(recovered: RecoveredState) -> StoredState:
+    """The recovered state, with the highest commit index that the directory proves."""
+    return commit_known_entries(
+        recovered.stored, recovered.metadata.node_id, is_log_superseded=recovered.is_log_superseded
+    )
 
 
 def write(

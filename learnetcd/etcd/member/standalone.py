@@ -70,9 +70,17 @@ def force_new_cluster(
     return StoredState(stored.snapshot, hard_state, committed + added)
 
 
-def commit_known_entries(stored: StoredState, member_id: int) -> StoredState:
-    """Raise a stored commit index, which is synced late, as far as the rest of the data proves."""
+def commit_known_entries(
+    stored: StoredState, member_id: int, *, is_log_superseded: bool = False
+) -> StoredState:
+    """Raise a stored commit index, which is synced late, as far as the rest of the data proves.
+
+    If a leader's database has superseded the log, the log's uncommitted entries are dropped.
+    """
     state = stored.hard_state
+    if is_log_superseded:
+        committed = tuple(entry for entry in stored.entries if entry.index <= state.commit_index)
+        stored = replace(stored, entries=committed)
     v3 = stored.snapshot.v3
     # Only committed entries reach the database. But one that is ahead of the log may have come from
     # the leader, and then says nothing about the entries of this log.
@@ -83,11 +91,13 @@ def commit_known_entries(stored: StoredState, member_id: int) -> StoredState:
     return commit_sole_voter_entries(replace(stored, hard_state=state), member_id)
 
 
-def commit_sole_voter_entries(stored: StoredState, member_id: int) -> StoredState:
+def commit_sole_voter_entries(
+    stored: StoredState, member_id: int, *, validates: bool = True
+) -> StoredState:
     """Mark as committed the entries that a member saved while it was the only voter.
 
     Its own disk formed the quorum, and it may have responded to a client before saving the commit
-    index.
+    index. Without `validates`, rejected membership changes count too, as old simulated runs expect.
     """
     configuration = stored.snapshot.configuration
     commit_index = stored.hard_state.commit_index
@@ -99,8 +109,10 @@ def commit_sole_voter_entries(stored: StoredState, member_id: int) -> StoredStat
                 break
             commit_index = entry.index
         change = entry.payload
+        if not validates:
+            configuration = configuration_after(configuration, [entry])
         # A rejected change, such as a second member with the same URL, is in the log too.
-        if isinstance(change, ConfigChange) and not cluster.validate_change(store, change):
+        elif isinstance(change, ConfigChange) and not cluster.validate_change(store, change):
             with suppress(ConfigChangeError):
                 configuration = apply_config_change(configuration, change)
                 cluster.write_change(store, change)
@@ -138,10 +150,11 @@ def single_member_changes(
         yield legacy_change(ChangeKind.UPDATE, member.id, encode_context(member))
 
 
-def replay_log(stored: StoredState, wall_ms: int = 0) -> Member:
+def replay_log(stored: StoredState, wall_ms: int = 0, *, keep_tombstones: bool = True) -> Member:
     """Return a member that has applied all committed entries, as it would on startup."""
+    config = replace(PROFILES["etcd-3.3"], keep_tombstones=keep_tombstones)
     # This member only applies entries, so its ID and seed are arbitrary.
-    member = Member(1, PROFILES["etcd-3.3"], stored, seed=0)
+    member = Member(1, config, stored, seed=0)
     # The log records when each key expires; the clock determines only the remaining TTL.
     effects = member.step(WallClockRead(0, wall_ms))
     while due := [effect for effect in effects if isinstance(effect, Apply)]:

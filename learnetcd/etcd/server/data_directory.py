@@ -106,7 +106,21 @@ def open_data(files: Files, settings: Settings) -> MemberData:
             f"ctl restore --backup-dir={shell_command(settings.data_dir)} --data-dir=...`, "
             "or start with --force-new-cluster."
         )
+    if log_lacks_v3_data(stored):
+        # A member that joins must receive a snapshot, instead of this log.
+        stored = standalone.compact_log(stored, time.time_ns() // 1_000_000)
+        storage.save_snapshot(stored.snapshot)
+        storage.sync()
     return MemberData(storage, stored)
+
+
+def log_lacks_v3_data(stored: StoredState) -> bool:
+    """Whether the cluster was forced from an older backup, which has v3 data only in its `db`."""
+    v3 = stored.snapshot.v3
+    if stored.snapshot.index or not stored.entries or not isinstance(v3, Mvcc) or v3.is_new:
+        return False
+    is_from_backup = not isinstance(stored.entries[0].payload, ConfigChange)
+    return is_from_backup and bool(standalone.committed_configuration(stored).voters)
 
 
 def check_release(files: Files, settings: Settings) -> None:
@@ -151,7 +165,9 @@ def remove_other_members(storage: Storage, stored: StoredState, settings: Settin
     urls = settings.initial_advertise_peer_urls
     # Later entries are written again even if they stay, which abandons any pending marker.
     committed = max(stored.hard_state.commit_index, stored.snapshot.index)
-    stored = standalone.commit_known_entries(stored, member_id)
+    stored = standalone.commit_known_entries(
+        stored, member_id, is_log_superseded=storage.is_log_superseded
+    )
     alone = standalone.force_new_cluster(commit_through_v3_index(stored), member_id, urls)
     # No leader wrote these entries, so a plain start must never find only some of them.
     added = [entry for entry in alone.entries if entry.index > committed]

@@ -73,6 +73,15 @@ class RecoveredState:
     """The oldest WAL segment that is still needed."""
     last_written: int
     """The index of the most recently written entry."""
+    interrupted_index: int | None
+    """The index of a leader's snapshot that did not take effect, if the log has not caught up."""
+
+    @property
+    def is_log_superseded(self) -> bool:
+        """Whether `db` came with that snapshot: learnetcd 0.15 replaced it before anything else."""
+        if self.v3.saved is None or self.interrupted_index is None:
+            return False
+        return self.v3.saved.consistent_index >= self.interrupted_index
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -115,12 +124,15 @@ def is_new(files: Files, directory: Directory) -> bool:
 
 
 def has_heard_from_leader(files: Files, directory: Directory) -> bool:
-    """Whether a hard state precedes the WAL's first entry, as it does on a member that joined.
+    """Whether a hard state precedes all entries and snapshots, as it does on a member that joined.
 
-    Such a member stores the leader's term before it asks for entries. A backup starts with entries.
+    Such a member stores the leader's term before it asks for data. A backup starts with its data.
     """
     kinds = [record.type for record in scan(files, directory).records]
-    return RecordType.STATE in takewhile(lambda kind: kind is not RecordType.ENTRY, kinds)
+    before = list(takewhile(lambda kind: kind is not RecordType.STATE, kinds))
+    # Every new WAL starts with the marker of the empty snapshot.
+    has_data = RecordType.ENTRY in before or before.count(RecordType.SNAPSHOT) > 1
+    return RecordType.STATE in kinds and not has_data
 
 
 def require_finished(files: Files, directory: Directory) -> None:
@@ -207,6 +219,7 @@ def _recover_log(
     name = SnapshotName(snapshot.term, snapshot.index)
     # A pending snapshot whose entry is in the log is the member's own, and may yet become valid.
     own = [pending for pending in markers.pending if replay.term_at(pending.index) == pending.term]
+    interrupted = [pending.index for pending in markers.pending if pending not in own]
     unused = markers.invalid - {name, *own, *broken}
     return RecoveredState(
         stored=stored,
@@ -218,6 +231,7 @@ def _recover_log(
         lacks_marker=selected is not None and name not in markers.valid.values(),
         first_segment=first_segment,
         last_written=replay.last_written,
+        interrupted_index=min(interrupted, default=None),
     )
 
 

@@ -97,6 +97,8 @@ class Storage:
         self.wal = wal
         self.repairs = repairs
         """Descriptions of the repairs made when opening, to be reported to the operator."""
+        self.is_log_superseded = False
+        """Whether it was opened with a leader's database, but without that leader's log."""
         self.databases = databases
         self._files = files
 
@@ -282,7 +284,9 @@ def open_storage(
             wal.sync()
         remove_abandoned(files, directory, recovered.abandoned)
     repairs = tuple(_describe_repairs(directory, recovered))
-    return Storage(files, directory, recovered.metadata, wal, databases, repairs), recovered.stored
+    storage = Storage(files, directory, recovered.metadata, wal, databases, repairs)
+    storage.is_log_superseded = recovered.is_log_superseded
+    return storage, recovered.stored
 
 
 def _catch_up_database(databases: Databases, recovered: RecoveredState) -> None:

@@ -6,14 +6,17 @@ from itertools import count
 
 import pytest
 
+from learnetcd.errors import UserError
 from learnetcd.etcd.etcdctl.restore import replay_log
 from learnetcd.etcd.member import bootstrap, cluster, identity
 from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.etcd.member.cluster import ClusterMember
+from learnetcd.etcd.member.standalone import force_new_cluster
 from learnetcd.etcd.raft.configuration import Configuration
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot
-from learnetcd.etcd.server.data_directory import remove_other_members
+from learnetcd.etcd.server.data_directory import open_data, remove_other_members
 from learnetcd.etcd.server.options.settings import Settings
+from learnetcd.etcd.storage.backend import empty_store_at
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.errors import V3DataLostError
 from learnetcd.etcd.storage.real_files import RealFiles
@@ -22,7 +25,7 @@ from learnetcd.etcd.storage.storage import create, open_storage
 from learnetcd.etcd.store_v2 import Store
 from learnetcd.etcd.store_v2.tree import find, node_of
 from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
-from learnetcd.etcd.wire.rpcpb.kv import PutRequest
+from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeRequest, PutRequest
 from tests.etcd.etcdctl.running import run
 from tests.paths import OLD_DB
 from tests.processes import OURS, Process
@@ -168,19 +171,99 @@ def test_a_backup_of_a_member_without_a_database_has_the_v3_writes_of_its_log(da
     assert read(folder / "backup").v3.store.revision == 2
 
 
-@pytest.mark.parametrize("saves_database", [True, False], ids=["whole", "crash before the db"])
-def test_a_cluster_forced_from_a_backup_has_no_log_that_lacks_its_v3_keys(
-    data, folder, saves_database, monkeypatch
-):
-    """A member that joins would receive that log, and never the database."""
+@pytest.mark.parametrize("payload", [V3_PUT, Request(20, "POST", "/1/queue", "new").encode()])
+def test_a_backup_with_a_new_snapshot_lists_no_members(data, folder, payload):
+    commit(data, payload)
+    run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    stored = read(folder / "backup").stored
+    assert (stored.snapshot.index, stored.entries) == (10, ())
+    assert stored.snapshot.configuration.members == cluster.members(stored.snapshot.state) == ()
+    with pytest.raises(UserError, match="so it is a backup"):
+        open_data(RealFiles(), Settings(data_dir=str(folder / "backup")))
+
+
+def test_a_joining_member_whose_own_snapshot_lists_no_members_is_not_a_backup(folder):
+    with closing(create(RealFiles(), str(folder / "data"), Metadata(ME.id, 77))) as storage:
+        storage.write([], HardState(TERM))
+        storage.write([Entry(1, TERM)], HardState(TERM, commit_index=1))
+        storage.save_snapshot(Snapshot(1, TERM, Configuration(()), Store()))
+        storage.sync()
+    opened = open_data(RealFiles(), Settings(data_dir=str(folder / "data")))
+    opened.storage.close()
+    assert opened.stored.snapshot.index == 1
+
+
+@pytest.fixture
+def old_backup(data, folder, monkeypatch):
+    """As learnetcd 0.15 wrote it: no snapshot, and a v3 key that is only in the database."""
+    monkeypatch.setattr("learnetcd.etcd.etcdctl.backup.needs_new_snapshot", lambda stored: False)
     commit(data, V3_PUT)
     run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
-    storage, stored = open_storage(RealFiles(), str(folder / "backup"))
+    return folder / "backup"
+
+
+def test_a_cluster_that_an_earlier_release_forced_from_a_backup_gets_a_snapshot(old_backup):
+    storage, stored = open_storage(RealFiles(), str(old_backup))
+    forced = force_new_cluster(stored, storage.metadata.node_id, ("http://a:1",))
+    with closing(storage):
+        storage.write(forced.entries[len(stored.entries) :], forced.hard_state)
+        storage.sync()
+    opened = open_data(RealFiles(), Settings(data_dir=str(old_backup)))
+    opened.storage.close()
+    for state in (opened.stored, read(old_backup).stored):
+        assert (state.snapshot.index, state.entries) == (forced.hard_state.commit_index, ())
+        assert state.snapshot.v3.revision == 2
+
+
+def recover_with(command, data, folder):
+    """The stores after `restore`, `backup` or `--force-new-cluster`."""
+    if command == "force":
+        storage, stored = open_storage(RealFiles(), str(data))
+        with closing(storage):
+            remove_other_members(storage, stored, Settings())
+        return replay_log(read(data).stored)
+    source, target = ("data", "backup") if command == "backup" else ("backup", "data")
+    assert run(command, f"--{source}-dir={data}", f"--{target}-dir={folder / 'new'}").code == 0
+    return replay_log(read(folder / "new").stored)
+
+
+@pytest.mark.parametrize("command", ["restore", "backup", "force"])
+@pytest.mark.parametrize("is_leaders", [False, True], ids=["own db", "leader's db"])
+def test_only_a_members_own_database_commits_its_entries(data, folder, command, is_leaders):
+    """Learnetcd 0.15 installed the leader's database first, and could then crash."""
+    storage, stored = open_storage(RealFiles(), str(data))
+    last = stored.entries[-1].index
+    snapshot = Snapshot(last, TERM + 1, Configuration((ME.id,)), Store(), empty_store_at(last))
+    with closing(storage):
+        (storage.save_snapshot if is_leaders else storage.save_v3)(snapshot)
+        storage.sync()
+    keys = client_keys(recover_with(command, data, folder))
+    assert list(keys) == [f"/1/{number}" for number in range(3 if is_leaders else 4)]
+
+
+@pytest.mark.parametrize("command", ["restore", "backup", "force"])
+def test_a_deletion_at_the_compacted_revision_stays_in_the_history(data, folder, command):
+    requests = (DeleteRangeRequest(b"a"), CompactionRequest(3))
+    commit(data, V3_PUT, *(V3Command(2, V3Request(request)).encode() for request in requests))
+    storage, stored = open_storage(RealFiles(), str(data))
+    with closing(storage):
+        store = replay_log(stored).v3.store
+        storage.save_v3(Snapshot(store.consistent_index, TERM, Configuration(()), v3=store))
+    records = recover_with(command, data, folder).v3.store.keys.records
+    assert len(records) == 1
+
+
+@pytest.mark.parametrize("saves_database", [True, False], ids=["whole", "crash before the db"])
+def test_a_cluster_forced_from_a_backup_has_no_log_that_lacks_its_v3_keys(
+    old_backup, saves_database, monkeypatch
+):
+    """A member that joins would receive that log, and never the database."""
+    storage, stored = open_storage(RealFiles(), str(old_backup))
     if not saves_database:
         monkeypatch.setattr(storage, "save_v3", lambda snapshot: None)
     with closing(storage):
         forced = remove_other_members(storage, stored, Settings())
-    for state in (forced, read(folder / "backup").stored):
+    for state in (forced, read(old_backup).stored):
         assert (state.snapshot.index, state.entries) == (state.hard_state.commit_index, ())
         assert state.snapshot.configuration.voters == (storage.metadata.node_id,)
         assert state.snapshot.v3.revision == 2

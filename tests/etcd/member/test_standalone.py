@@ -101,3 +101,4 @@ def test_a_rejected_addition_leaves_a_single_voter_alone():
     same_url = ClusterMember(2, "twin", THREE_MEMBERS[0].peer_urls)
     stored = stored_log(initial_stored_state([THREE_MEMBERS[0], same_url]).entries, commit_index=2)
     assert commit_sole_voter_entries(stored, 1).hard_state.commit_index == 4
+    assert commit_sole_voter_entries(stored, 1, validates=False).hard_state.commit_index == 2

@@ -105,7 +105,7 @@ def find(world: World, path: str) -> File | None:
         if isinstance(directory, DataDirectory):
             stored = _commit_through_database(directory.stored, directory.database)
             saved = backend_commits.latest(directory.database.saved, stored.snapshot)
-            store = saved.store if saved else standalone.replay_log(stored).v3.store
+            store = (saved or standalone.replay_log(stored, keep_tombstones=False).v3).store
             is_in_use = user_of(world, data_dir) in world.alive_ids
             return Backup(store, has_checksum=False, is_live_copy=is_in_use)
     return world.files.get(path)
@@ -269,7 +269,8 @@ def _force_new_cluster(world: World, member: int) -> None:
     """Make a stopped member the only member of its cluster, keeping its data."""
     machine = _stopped_machine(world, member)
     stored = _commit_through_database(readable_part(machine), machine.database)
-    stored = standalone.commit_sole_voter_entries(stored, member)
+    validates = machine.config.atomic_install  # a later correction, so old recordings lack it
+    stored = standalone.commit_sole_voter_entries(stored, member, validates=validates)
     term = max(stored.hard_state.term, 1)  # a founding member starts in term 1
     stored = replace(stored, hard_state=replace(stored.hard_state, term=term))
     origin = replace(machine.origin, forced_in=world.step + 1)  # this step has not begun yet
