@@ -41,7 +41,9 @@ def connection_settings(args: Namespace) -> tuple[list[str], Credentials]:
     suggests_tls = _skips_verification(args) or _value(args, "cacert") or _value(args, "cert")
     is_downgraded = bool(suggests_tls) and not demands_tls and tls_probe.are_plain(addresses)
     scheme = "https" if (demands_tls or suggests_tls) and not is_downgraded else "http"
-    urls = [f"{scheme}://{one}" if one in addresses else one for one in endpoints]
+    urls = [
+        f"{scheme}://{endpoint}" if endpoint in addresses else endpoint for endpoint in endpoints
+    ]
     secure_urls = [url for url in urls if url.lower().startswith("https:")]
 
     certificates = _choose_certificates(args, secure_urls)

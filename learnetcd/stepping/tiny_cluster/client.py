@@ -141,7 +141,11 @@ async def serve_request(machine: Machine, request: Request) -> None:
 
 
 def _writes(machine: Machine, path: str) -> list[Request]:
-    return [one for one in machine.world.requests if one.method != "GET" and one.path == path]
+    return [
+        request
+        for request in machine.world.requests
+        if request.method != "GET" and request.path == path
+    ]
 
 
 async def _exchange(

@@ -57,7 +57,7 @@ def apply_folds(view: CodeView, folds: Sequence[Fold]) -> CodeView:
 
 
 def _methods(text: str) -> dict[str, Function]:
-    classes = [each for each in ast.parse(text).body if isinstance(each, ast.ClassDef)]
+    classes = [node for node in ast.parse(text).body if isinstance(node, ast.ClassDef)]
     return {
         f"{class_.name}.{member.name}": member
         for class_ in classes

@@ -61,11 +61,15 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
             return None
         label = Label(command_text(item))
         requests = self._machine.world.requests
-        own = [one for one in requests if one.name == self._machine.name and not one.command]
+        own = [
+            request
+            for request in requests
+            if request.name == self._machine.name and not request.command
+        ]
         # A new request can overtake one that waited for a leader, and a command stays in the inbox
         # after its request has timed out. The order decides only if the command names no request.
         named = [request for request in own if _is_command_of(request, label)]
-        waiting = [one for one in named or own if one.response.state == "waiting"]
+        waiting = [request for request in named or own if request.response.state == "waiting"]
         # A read that skips the log keeps waiting without a command, while writes pass it.
         is_write = bool(label.key) and label.verb != "get"
         for request in waiting:

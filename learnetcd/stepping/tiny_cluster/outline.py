@@ -65,7 +65,11 @@ def outline_of(
         item = OutlineItem(task, words.label, words.sentence, view)
         if event is not events[-1]:
             past = chosen[: chosen.index(event) + 1]
-            unsent = [one for one in step.sent if machine.activity.sent.get(one.number) not in past]
+            unsent = [
+                packet
+                for packet in step.sent
+                if machine.activity.sent.get(packet.number) not in past
+            ]
             has_changed = main in past or len(unsent) < len(step.sent)
             ids = frozenset(message_ids[packet] for packet in unsent)
             item = replace(item, has_changed=has_changed, unsent=ids)
@@ -142,7 +146,7 @@ def _events_of_task(
     if waits_for_worker(task):
         if task is machine.loop_task:
             wait = stack[:1]  # the outermost call shows what has to wait for the disk
-        events = [one for one in events if not one.is_in_worker or one.call is code.call]
+        events = [event for event in events if not event.is_in_worker or event.call is code.call]
     starts = {event.call: event for event in events if event.verb == "runs"}
     resumptions = [
         TaskEvent(task, call, "resumes", call.resumed_at) for call in starts if call.resumed_at

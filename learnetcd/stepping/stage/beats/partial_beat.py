@@ -25,7 +25,7 @@ def _without_messages(beat: Beat, ids: frozenset[str]) -> Beat:
         beat,
         after=replace(beat.after, messages=messages, lost=lost),
         flights=tuple(flight for flight in beat.flights if flight.message.id not in ids),
-        occurrences=tuple(one for one in beat.occurrences if one.id not in ids),
+        occurrences=tuple(item for item in beat.occurrences if item.id not in ids),
     )
 
 
@@ -34,9 +34,9 @@ def _without_changes(beat: Beat) -> Beat:
     after = _unchanged_frame(beat)
     arrived = replace(after, messages=())
     occurrences = (
-        one
-        for one in beat.occurrences
-        if not (isinstance(one, Change) or (isinstance(one, Transit) and one.kind == "response"))
+        item
+        for item in beat.occurrences
+        if not (isinstance(item, Change) or (isinstance(item, Transit) and item.kind == "response"))
     )
     return replace(
         beat,

@@ -196,7 +196,9 @@ class Passage:
 
     def _recent_requests(self) -> list[Client]:
         world = self.context.world
-        clients = (annotate_client(client_from_record(one), world) for one in client_records(world))
+        clients = (
+            annotate_client(client_from_record(record), world) for record in client_records(world)
+        )
         return [self._with_name(client) for client in clients]
 
     def _with_board(self, beat: Beat, board: Board) -> Beat:
@@ -212,7 +214,9 @@ class Passage:
         # The arrow of a recovery belongs to whatever it has filled.
         filled = {tile.id for tile in board.tiles if {tile.id, tile.row} & set(listed)}
         listed += [
-            one.id for one in board.arrows if one.target in filled and one.id in board.subjects
+            arrow.id
+            for arrow in board.arrows
+            if arrow.target in filled and arrow.id in board.subjects
         ]
         return replace(beat, subjects=with_context(board, listed) or beat.subjects)
 

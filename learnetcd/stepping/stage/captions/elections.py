@@ -120,7 +120,7 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
             reason = reasons.TRANSFER
     elif who.is_plural:
         template = "{who} time out together, and each votes for itself."
-        if len({world_queries.term(span.after, one) for one in who.members}) == 1:
+        if len({world_queries.term(span.after, member) for member in who.members}) == 1:
             template = "{who} time out together, and each votes for itself in term {term}."
     elif isinstance(step.decision, decisions.Campaign) and _is_early(member, span.before):
         template = "{who} is forced to time out and requests votes for term {term}."

@@ -105,7 +105,9 @@ def _timers_set(span: Span) -> Caption | None:
     steps = takewhile(lambda step: isinstance(step.decision, decisions.SetTimer), span.steps[::-1])
     named = {world_queries.member_of(step.decision) for step in steps}
     members = frame_from_world(span.after).members if named else ()
-    timers = {one.id: one.timer_ms for one in members if one.id in named and one.timer_ms}
+    timers = {
+        member.id: member.timer_ms for member in members if member.id in named and member.timer_ms
+    }
     if not timers:
         return None
     who = CaptionSubject(*timers)

@@ -46,7 +46,9 @@ def belongs_to_no_op(span: Span) -> bool:
         case "stored":
             return all(_stores_only(span, member, index) for member in members)
         case "commit" | "commit-learned":
-            return all(world_queries.commit_index(span.after, one) == index for one in members)
+            return all(
+                world_queries.commit_index(span.after, member) == index for member in members
+            )
         case "late-vote" | "follow" | "ack" | "append":
             leader = world_queries.leader_of_latest_term(span.before)
             return world_queries.commit_index(span.before, leader) < index

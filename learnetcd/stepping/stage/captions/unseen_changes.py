@@ -33,7 +33,9 @@ def with_forgotten_commits(text: BeatText, part: BeatPart) -> BeatText:
     has_other_news = (
         "vote-memory" in raft.config.rules.broken or part.span.before.machine(member).has_torn_write
     )
-    known = max((one.log_index for one in part.memory.committed if one.member == member), default=0)
+    known = max(
+        (commit.log_index for commit in part.memory.committed if commit.member == member), default=0
+    )
     forgotten = range(raft.log.commit_index + 1, min(known, raft.log.last_index) + 1)
     if has_other_news or not forgotten or not GroundTruth(world).is_intact:
         return text

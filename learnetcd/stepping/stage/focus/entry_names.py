@@ -19,8 +19,12 @@ def with_entry_names(beat: Beat, kept: Iterable[Message] = ()) -> Beat:
     if not beat.after.follows_requests:
         return beat
     messages = [flight.message for flight in beat.flights] + list(beat.after.drawn_messages)
-    labels = {one.id: label for one in messages if (label := _label_with_entry(one, beat.after))}
-    labels |= {one.id: one.label for one in kept if one.kind == "ack"}
+    labels = {
+        message.id: label
+        for message in messages
+        if (label := _label_with_entry(message, beat.after))
+    }
+    labels |= {message.id: message.label for message in kept if message.kind == "ack"}
     heartbeats = _heartbeat_labels(beat)
 
     def label_of(message: Message | Transit) -> str:

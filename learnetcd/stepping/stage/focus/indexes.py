@@ -9,7 +9,7 @@ from learnetcd.stepping.stage.model.occurrences import Transit
 def indexes_of(member: Member, frame: Frame) -> dict[str, int]:
     """A member's commit index, and what the leader tracks for it, by name."""
     indexes = {"commit": member.commit_index} if member.up else {}
-    leader = max(frame.members, key=lambda one: (bool(one.progress), one.term))
+    leader = max(frame.members, key=lambda other: (bool(other.progress), other.term))
     for peer in leader.progress:
         # An outdated leader's indexes would contradict the logs.
         if peer.member == member.id and not leader.outdated:

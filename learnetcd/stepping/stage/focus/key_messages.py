@@ -32,11 +32,13 @@ def at_receiver(message: Message) -> Message:
 
 def arrivals(beat: Beat, preferred: Collection[str]) -> tuple[Message, ...]:
     """One message that each member has received from each other: a preferred one, or the last."""
-    deposed = {one.id: one.term for one in beat.after.members if one.was_leader and one.up}
+    deposed = {
+        member.id: member.term for member in beat.after.members if member.was_leader and member.up
+    }
     delivered = [flight.message for flight in beat.flights if flight.fate == "arrives"]
     # In `all-crash`, S1's vote would give way to its next message to S3.
     delivered.sort(key=lambda message: _is_among(message, preferred))
-    last = {(one.sender, one.receiver): one for one in delivered}
+    last = {(message.sender, message.receiver): message for message in delivered}
     messages = []
     for link, message in last.items():
         message = _labeled(message, beat)
@@ -53,26 +55,30 @@ def deciding_arrivals(
     beat: Beat, arrived: Sequence[Message], subjects: Collection[str]
 ) -> tuple[Message, ...]:
     """The delivered messages among the subjects, unless the ring already shows their effect."""
-    causes = [one for one in arrived if _is_among(one, subjects)]
+    causes = [message for message in arrived if _is_among(message, subjects)]
     # Show all of a kind or none. If three members time out at once, the subjects name only three of
     # the six rejections.
-    causes = [one for one in arrived if any(_is_same_news(one, cause) for cause in causes)]
+    causes = [
+        message for message in arrived if any(_is_same_news(message, cause) for cause in causes)
+    ]
     # In `grow-from-one`, S2 rejects a request and then catches up within one beat.
-    causes = [one for one in causes if not _is_resolved_rejection(one, beat)]
-    traveling = [one for one in beat.after.messages if _is_among(one, subjects)]
+    causes = [cause for cause in causes if not _is_resolved_rejection(cause, beat)]
+    traveling = [message for message in beat.after.messages if _is_among(message, subjects)]
     sent = {flight.message.id for flight in beat.flights if flight.start == 0}
     # In `one-write`, S2 sends x=3 to S1 again.
     if beat.topic == "resend":  # the caption is about the entry, so keep it despite its response
         sent.clear()
-    responders = {one.sender for one in traveling if one.id in sent}
-    replies = [one for one in causes if one.kind in ("ballot", "ack", *REJECTIONS)]
+    responders = {message.sender for message in traveling if message.id in sent}
+    replies = [cause for cause in causes if cause.kind in ("ballot", "ack", *REJECTIONS)]
     # In `fig8-own-entry`, S2's rejection stands for the request that it rejects.
     covered = {(reply.receiver, reply.sender) for reply in replies}
-    covered |= {(one.sender, one.receiver) for one in traveling if not one.label}
+    covered |= {(message.sender, message.receiver) for message in traveling if not message.label}
     # In `fig8`, S2's acknowledgment of c stands for c.
-    acks = (one for one in beat.after.messages if one.kind == "ack" and one.id in sent)
+    acks = (
+        message for message in beat.after.messages if message.kind == "ack" and message.id in sent
+    )
     covered |= {(ack.receiver, ack.sender) for ack in acks}
-    busy = {(one.sender, one.receiver) for one in beat.after.messages if one.label}
+    busy = {(message.sender, message.receiver) for message in beat.after.messages if message.label}
 
     def is_needed(message: Message) -> bool:
         is_link_busy = (message.receiver, message.sender) in busy
@@ -100,9 +106,11 @@ def with_labeled_subjects(beat: Beat) -> Beat:
     if beat.kind == "lost" and not lost:
         dropped = (labeled(flight.message) for flight in beat.flights if flight.fate == "lost")
         by_link = {
-            (one.sender, one.receiver): one for one in dropped if _is_among(one, beat.subjects)
+            (message.sender, message.receiver): message
+            for message in dropped
+            if _is_among(message, beat.subjects)
         }
-        lost = tuple(replace(one, position=LOST_POSITION) for one in by_link.values())
+        lost = tuple(replace(message, position=LOST_POSITION) for message in by_link.values())
     return replace(
         beat,
         after=replace(beat.after, messages=tuple(map(labeled, beat.after.messages)), lost=lost),
@@ -116,16 +124,16 @@ def _labeled(message: Message, beat: Beat) -> Message:
     if message.kind == "heartbeat-reply" and message.match_index:
         return replace(message, label=Gist("ack", message.match_index).on_ring)
     if message.kind == "heartbeat":
-        changes = (one for one in beat.occurrences if isinstance(one, Change))
+        changes = (item for item in beat.occurrences if isinstance(item, Change))
         commits = {change.step for change in changes if change.kind == "learned-commit"}
-        for one in reversed(beat.occurrences):
-            if isinstance(one, Transit) and one.id == message.id:
+        for item in reversed(beat.occurrences):
+            if isinstance(item, Transit) and item.id == message.id:
                 # In `read-index`, a heartbeat is sent to confirm the leader. After any first
                 # election, one brings the commit. In `transfer`, the first ones only announce the
                 # leader.
-                knows_purpose = one.phase == "sent" or one.step in commits
-                if knows_purpose and one.content.purpose:
-                    return replace(message, label=one.label, purpose=one.content.purpose)
+                knows_purpose = item.phase == "sent" or item.step in commits
+                if knows_purpose and item.content.purpose:
+                    return replace(message, label=item.label, purpose=item.content.purpose)
     return _spelled_out(message)
 
 
@@ -138,9 +146,9 @@ def _is_resolved_rejection(message: Message, beat: Beat) -> bool:
     """Whether a follower has acknowledged entries since it sent this rejection."""
     link = (message.sender, message.receiver)
     sent = (flight.message for flight in beat.flights)
-    since = dropwhile(lambda one: one.id != message.id, sent)
+    since = dropwhile(lambda other: other.id != message.id, sent)
     return message.kind == "reject" and any(
-        one.kind == "ack" and (one.sender, one.receiver) == link for one in since
+        other.kind == "ack" and (other.sender, other.receiver) == link for other in since
     )
 
 

@@ -101,17 +101,23 @@ def _votes(frame: Frame, voters: Collection[int]) -> set[tuple[int, int]]:
 
 def _has_rival(meter: Meter, frame: Frame) -> bool:
     """Whether these are the votes of one of two leaders in the same term."""
-    leaders = [one for one in frame.members if one.role == "leader" and one.term == meter.term]
+    leaders = [
+        member for member in frame.members if member.role == "leader" and member.term == meter.term
+    ]
     return meter.kind == "votes" and len(leaders) > 1
 
 
 def _is_hopeless(meter: Meter, frame: Frame) -> bool:
     """Whether no count can help: an entry is from an earlier term, or an election is over."""
     if meter.kind == "commit":
-        tiles = (one.tile_at(meter.index) for one in frame.members if one.id == meter.owner)
+        tiles = (
+            member.tile_at(meter.index) for member in frame.members if member.id == meter.owner
+        )
         return not meter.reached and any(tile and tile.term < meter.term for tile in tiles)
-    leaders = (one for one in frame.members if one.role == "leader" and one.id != meter.owner)
-    return meter.kind == "votes" and any(0 < meter.term <= one.term for one in leaders)
+    leaders = (
+        member for member in frame.members if member.role == "leader" and member.id != meter.owner
+    )
+    return meter.kind == "votes" and any(0 < meter.term <= leader.term for leader in leaders)
 
 
 def _has_any(owner: int, entries: Collection[Tile], frame: Frame) -> bool:
@@ -166,9 +172,9 @@ def with_relevant_client(beat: Beat, focus: Focus) -> Beat:
         return is_named, client.id in active, is_write, is_open
 
     def select(frame: Frame) -> Frame:
-        client = max(reversed(frame.clients), key=lambda one: rank(one, frame), default=None)
+        client = max(reversed(frame.clients), key=lambda client: rank(client, frame), default=None)
         # Until the caption's request is sent, an older one on the card would contradict it.
-        is_early = frame.follows_requests and sent - {one.id for one in frame.clients}
+        is_early = frame.follows_requests and sent - {client.id for client in frame.clients}
         if client and any(rank(client, frame)) and (client.id in active or not is_early):
             return _with_card(frame, client)
         return replace(frame, shows_client=False)
@@ -179,13 +185,18 @@ def with_relevant_client(beat: Beat, focus: Focus) -> Beat:
 def _counted_entries(frame: Frame) -> list[Tile]:
     """The entry of an open tally."""
     counted = {(meter.owner, meter.index) for meter in frame.tally if not meter.reached}
-    return [tile for one in frame.members for tile in one.log if (one.id, tile.index) in counted]
+    return [
+        tile
+        for member in frame.members
+        for tile in member.log
+        if (member.id, tile.index) in counted
+    ]
 
 
 def _is_left_behind(client: Client, frame: Frame) -> bool:
     """Whether a request is in no log, and a later one of the same client has succeeded."""
-    later = (one for one in frame.clients if one.name == client.name and one.id > client.id)
-    if not any(one.state == "ok" for one in later):
+    later = (other for other in frame.clients if other.name == client.name and other.id > client.id)
+    if not any(other.state == "ok" for other in later):
         return False
     tiles = [tile for member in frame.members for tile in member.log]
     return _entry_text(client) not in _texts(tiles)

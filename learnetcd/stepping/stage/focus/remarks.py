@@ -104,7 +104,9 @@ def _describe_other_requests(frame: Frame) -> str:
 
 def _first_entry(frame: Frame, matches: Callable[[Tile], bool]) -> tuple[str, str]:
     """The first entry with a matching copy, and all members that have such a copy; or else ""."""
-    copies = [(one.name, tile) for one in frame.members for tile in one.log if matches(tile)]
+    copies = [
+        (member.name, tile) for member in frame.members for tile in member.log if matches(tile)
+    ]
     if not copies:
         return "", ""
     _, first = copies[0]

@@ -77,7 +77,9 @@ def with_subjects(beat: Beat, focus: Focus) -> Beat:
     drawn = {*element_looks(after), *(f"message-{flight.message.id}" for flight in beat.flights)}
     focus.subjects = subjects
     focus.messages = [
-        one for one in moved_messages(beat) if focus.is_written or f"message-{one.id}" in subjects
+        message
+        for message in moved_messages(beat)
+        if focus.is_written or f"message-{message.id}" in subjects
     ]
     beat = map_frames(beat, lambda frame: replace(frame, lost=()))
     beat = replace(
@@ -91,7 +93,9 @@ def with_subjects(beat: Beat, focus: Focus) -> Beat:
 
 def moved_messages(beat: Beat) -> list[Message]:
     """The messages that leave, arrive or are lost in a beat."""
-    return [one.message for one in beat.flights if one.start == 0 or one.fate != "travels"]
+    return [
+        flight.message for flight in beat.flights if flight.start == 0 or flight.fate != "travels"
+    ]
 
 
 def with_subject_entry(beat: Beat, focus: Focus) -> Beat:
@@ -150,7 +154,10 @@ def _carried_entries(beat: Beat) -> list[Tile]:
     }
     members = beat.after.members
     return [
-        tile for one in members for tile in one.log if (one.id, tile.index, tile.term) in carried
+        tile
+        for member in members
+        for tile in member.log
+        if (member.id, tile.index, tile.term) in carried
     ]
 
 
@@ -175,7 +182,7 @@ def _conflict(frame: Frame) -> Iterator[str]:
     yield from (f"entry-{member.id}-{frame.diverges_at}" for member in frame.members)
     for member in frame.members:  # the committed entries after a conflict are lost with it
         later = (tile for tile in member.log if 0 < frame.diverges_at < tile.index)
-        yield from (f"entry-{member.id}-{one.index}" for one in later if one.is_committed)
+        yield from (f"entry-{member.id}-{tile.index}" for tile in later if tile.is_committed)
     leaders = [member.id for member in frame.members if member.role == "leader"]
     if len(leaders) > 1:
         for leader in leaders:

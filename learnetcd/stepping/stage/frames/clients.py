@@ -155,7 +155,7 @@ def _short_response(record: ClientRecord, verb: str) -> str:
 def _read_result(record: ClientRecord, response: RangeResponse, verb: str) -> str:
     revision = requested_revision(record) or (response.header.revision if response.header else 0)
     # A user can also put an ordinary value under the key of an object.
-    if verb == "get object" and any(format_object_name(one.key, one.value) for one in response.kvs):
+    if verb == "get object" and any(format_object_name(kv.key, kv.value) for kv in response.kvs):
         return f"resourceVersion {response.kvs[0].mod_revision}"
     if verb == "list":
         return f"{len(response.kvs)} found, resourceVersion {revision}"
@@ -203,7 +203,7 @@ def _outcome_of_transaction(record: ClientRecord) -> tuple[ClientState, str] | N
         return None
     write = parse_write(request)
     if write is None or response.header is None:
-        reads = (one.response_range for one in response.responses if one.response_range)
+        reads = (result.response_range for result in response.responses if result.response_range)
         found = option(
             join_labels(range_response_label(read) or NOT_FOUND for read in reads), ": {}"
         )

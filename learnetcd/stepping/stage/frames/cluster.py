@@ -71,11 +71,13 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
         members=with_membership(drawn, members, world),
         marks=marks_of(world),
         voters=_newest_voters(members, voters),
-        max_timeout_ms=max(one.longest_election_ticks * one.tick_ms for one in configs),
+        max_timeout_ms=max(config.longest_election_ticks * config.tick_ms for config in configs),
         step=world.step,
         now_ms=builder.now,
         clients=clients_from_world(world),
-        messages=tuple(message_from_packet(one, builder.now, world) for one in world.packets()),
+        messages=tuple(
+            message_from_packet(packet, builder.now, world) for packet in world.packets()
+        ),
     )
     return with_split_vote(frame)
 

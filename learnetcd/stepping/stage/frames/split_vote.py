@@ -18,16 +18,18 @@ VERDICT = "split vote"
 def split_votes(frame: Frame) -> dict[int, int]:
     """The number of votes for each candidate, if the latest term's vote is split; otherwise {}."""
     term = max((member.term for member in frame.members), default=0)
-    voters = [one for one in frame.members if one.role != "learner" and not one.membership]
-    votes = Counter(one.voted_for for one in voters if one.term == term and one.voted_for)
+    voters = [
+        member for member in frame.members if member.role != "learner" and not member.membership
+    ]
+    votes = Counter(voter.voted_for for voter in voters if voter.term == term and voter.voted_for)
     needed = frame.quorum or majority(len(voters))
     if len(votes) < 2 or max(votes.values()) >= needed or _is_undecided(frame, term):
         return {}
-    if any(one.role == "leader" and one.term == term for one in voters):
+    if any(voter.role == "leader" and voter.term == term for voter in voters):
         return {}
-    for side in frame.groups or [[one.id for one in voters]]:
-        running = [one for one in voters if one.id in side and one.up and not one.paused]
-        have_voted = all(one.term == term and one.voted_for for one in running)
+    for side in frame.groups or [[voter.id for voter in voters]]:
+        running = [voter for voter in voters if voter.id in side and voter.up and not voter.paused]
+        have_voted = all(voter.term == term and voter.voted_for for voter in running)
         if len(running) >= needed and have_voted:
             return dict(votes.most_common())
     return {}

@@ -80,7 +80,7 @@ def _recent_keys(members: Iterable[Member]) -> dict[bytes, int]:
         recent = space.changes(max(1, space.revision - RECENT_REVISIONS))
         live = (record for _, record in space.newest if not record.is_tombstone)
         changes.update(
-            (one.kv.key, one.revision.main) for one in (*recent, *islice(live, MAX_KEYS))
+            (record.kv.key, record.revision.main) for record in (*recent, *islice(live, MAX_KEYS))
         )
         changes.update((key, index) for key, _, index in _v2_keys(member))
     return dict(sorted(changes))  # each key keeps its highest revision

@@ -63,7 +63,9 @@ def shown_votes(frame: Frame) -> tuple[int, ...]:
         terms.add(tally.term)
         # A vote for the same member in another term would seem to be missing from the tally,
         # as S4's would when S3 starts term 7 in `no-majority`.
-        voters = [one for one in voters if one.voted_for != tally.owner or one.term == tally.term]
+        voters = [
+            voter for voter in voters if voter.voted_for != tally.owner or voter.term == tally.term
+        ]
     # `vote-memory` speaks of a vote in a finished election, and `vote-per-term` opens with an
     # election that has no candidate left.
     elif frame.keeps_votes or not _has_had_leader(frame, latest):
@@ -95,7 +97,9 @@ def tag_of(frame: Frame, member: Member) -> Tag | None:
         return Tag(member.id, "vote", (f"voted for {name}", f"voted {name}"))
     # Its own tally shows this vote (`split`), or the tally of a later term has replaced it
     # (`empty-log-refused`).
-    is_covered = any(one.owner == member.id or one.term != member.term for one in frame.meters)
+    is_covered = any(
+        meter.owner == member.id or meter.term != member.term for meter in frame.meters
+    )
     # In `lost-vote`, S1 already leads term 1 when S3 runs for it.
     is_redundant = is_covered or member.role == "leader"
     return Tag(member.id, "own-vote", ("voted for itself", f"voted {name}"), is_redundant)
@@ -134,7 +138,9 @@ def _uncounted_holders(frame: Frame, meter: Meter) -> list[int]:
     owner = next(member for member in frame.members if member.id == meter.owner)
     voters = dict(owner.copies.voters).get(meter.group, ()) if owner.copies else ()
     unheard = set(voters) - {owner.id, *meter.yes}
-    copies = ((one.id, one.tile_at(meter.index)) for one in frame.members if one.id in unheard)
+    copies = (
+        (member.id, member.tile_at(meter.index)) for member in frame.members if member.id in unheard
+    )
     return [id_ for id_, tile in copies if tile and (tile.term, tile.state) == (meter.term, "disk")]
 
 
@@ -146,7 +152,7 @@ def pending_slots(frame: Frame, meter: Meter) -> list[Pending]:
     # The tally of `no-majority` would name three members as coming.
     is_followed = frame.follows_requests and meter.kind == "commit"
     names_all = meter.slots <= SHORT_METER_SLOTS or is_followed
-    return [one for one in pending_in(frame, meter) if names_all or one.reason == "saving"]
+    return [slot for slot in pending_in(frame, meter) if names_all or slot.reason == "saving"]
 
 
 def extra_votes(frame: Frame, meter: Meter) -> tuple[int, ...]:
@@ -157,17 +163,23 @@ def extra_votes(frame: Frame, meter: Meter) -> tuple[int, ...]:
     # In `joint-elect`, each configuration's tally would name the other's voters too.
     if meter.kind != "votes" or not meter.reached or meter.group:
         return ()
-    voters = (one for one in frame.members if one.role != "learner" and one.id not in meter.yes)
-    return tuple(one.id for one in voters if (one.voted_for, one.term) == (meter.owner, meter.term))
+    voters = (
+        member
+        for member in frame.members
+        if member.role != "learner" and member.id not in meter.yes
+    )
+    return tuple(
+        voter.id for voter in voters if (voter.voted_for, voter.term) == (meter.owner, meter.term)
+    )
 
 
 def is_old_reply(frame: Frame, message: Message) -> bool:
     """Whether the sender or the receiver of a vote or an acknowledgment has left its term."""
-    ends = (one for one in frame.members if one.id in (message.sender, message.receiver))
+    ends = (member for member in frame.members if member.id in (message.sender, message.receiver))
     # In `match-index-reset`, S5's reply acknowledges no entry, and its label already is its term.
     is_reply = message.kind == "ballot" or (message.kind == "ack" and message.match_index > 0)
     # A scene with `terms: hidden` has no term to compare, even if S1 times out twice in a row.
-    return frame.shows_terms and is_reply and any(message.term < one.term for one in ends)
+    return frame.shows_terms and is_reply and any(message.term < member.term for member in ends)
 
 
 def text_of(frame: Frame, message: Message) -> MessageText:
@@ -179,7 +191,9 @@ def text_of(frame: Frame, message: Message) -> MessageText:
     # In `late-append`, the delayed copy would look like the one that is on its way.
     if message.held:
         label = join_labels(filter(None, ("‖", label)), " ")
-    has_crashed = any(one.id == message.sender and one.status == "crashed" for one in frame.members)
+    has_crashed = any(
+        member.id == message.sender and member.status == "crashed" for member in frame.members
+    )
     # Without a remark, a last heartbeat would contradict "its heartbeats stop" (`lease-read`).
     # A reply needs none: `elect S1; settle`, two single steps, `crash S2`.
     is_notable = bool(label) or message.kind == "heartbeat"

@@ -116,17 +116,17 @@ def compare_stores(
 
     `revisions` orders the keys by their latest change, and `subjects` come before all others.
     """
-    filled = [one for one in members.values() if one and one.size]
+    filled = [member for member in members.values() if member and member.size]
 
     def rank(key: bytes) -> tuple[bool, bool, int, bytes]:
-        is_agreed = all(one.values.get(key) == newest.values.get(key) for one in filled)
+        is_agreed = all(store.values.get(key) == newest.values.get(key) for store in filled)
         is_subject = bool(subjects) and _is_among(key_label(key), subjects)
         return not is_subject, is_agreed, -revisions.get(key, 0), key
 
     keys: list[bytes] = []
     key_count = 0
     if filled:
-        deleted = {key for one in filled for key in one.values if key not in newest.values}
+        deleted = {key for store in filled for key in store.values if key not in newest.values}
         keys = sorted([*newest.values, *deleted], key=rank)[:MAX_KEYS]
         key_count = newest.size + len(deleted)
     rows = tuple(_build_row(member, own, newest, keys) for member, own in members.items())

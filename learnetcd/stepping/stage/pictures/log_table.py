@@ -118,7 +118,9 @@ def with_row_names(beat: Beat, table: Table) -> Beat:
             parts.append(replace(part, text=table.with_names(part.text)))
         else:
             parts.append(table.with_names(part))
-    flights = [replace(one, message=_rename_ballot(one.message, table)) for one in beat.flights]
+    flights = [
+        replace(flight, message=_rename_ballot(flight.message, table)) for flight in beat.flights
+    ]
     return replace(
         map_frames(beat, lambda frame: _rename_frame(frame, table)),
         caption=Sentence(*parts),

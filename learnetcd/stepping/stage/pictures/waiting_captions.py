@@ -42,7 +42,7 @@ def describe(context: BeatContext, crowd: Crowd) -> Caption | None:
 
 
 def _describe_responses(context: BeatContext, ended: list[ClientRecord]) -> Caption | None:
-    if any(one.outcome == "unknown" or one.is_connection_refused for one in ended):
+    if any(record.outcome == "unknown" or record.is_connection_refused for record in ended):
         return None
     first = ended[0]
     name = member_name(first.member)
@@ -78,7 +78,7 @@ def _describe_wait(context: BeatContext, backlog: Backlog, moved: list[ClientRec
     wait = backlog.wait_of(record)
     name = member_name(record.member)
     request = describe_request(record, context.world)
-    alike = sum(backlog.wait_of(one).what == wait.what for one in moved)
+    alike = sum(backlog.wait_of(record).what == wait.what for record in moved)
     who = f"{request} and {count(alike - 1, 'other')} wait" if alike > 1 else f"{request} waits"
     sentence = f"At {name}, {who} for {wait.what}."
     if wait == READ_INDEX:

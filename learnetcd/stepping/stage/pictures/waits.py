@@ -109,13 +109,17 @@ def has_slow_store(world: World, member: int) -> bool:
 def pending_at(world: World, member: int) -> list[ClientRecord]:
     """The clients' requests that have been sent to a member and have no response, oldest first."""
     records = (world.clients[id_] for id_ in world.clients.pending)
-    return [one for one in records if one.member == member and contents.is_plain_request(one)]
+    return [
+        record
+        for record in records
+        if record.member == member and contents.is_plain_request(record)
+    ]
 
 
 def has_slow_apply(span: Span) -> bool:
     """Whether a slow applier finishes a batch in a span."""
     applies = (step.decision for step in span.steps if isinstance(step.decision, ApplyCommitted))
-    return any(span.after.machine(one.member).has_slow_applier for one in applies)
+    return any(span.after.machine(applied.member).has_slow_applier for applied in applies)
 
 
 def ends_beat(span: Span, picture: str, shown: int) -> bool | None:
@@ -140,7 +144,7 @@ def ends_beat(span: Span, picture: str, shown: int) -> bool | None:
         if is_slow and old.rows[QUEUE] != new.rows[QUEUE]:
             return True
         has_cards = picture == "member" and bool(pending) and (is_slow or len(pending) > 1)
-        if has_cards and any(old.wait_of(one) != new.wait_of(one) for one in pending):
+        if has_cards and any(old.wait_of(record) != new.wait_of(record) for record in pending):
             return True
         has_only_cards.append(has_cards)
     if has_only_cards and all(has_only_cards):  # a peer's fsync would show nothing new

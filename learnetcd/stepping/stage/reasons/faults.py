@@ -155,7 +155,9 @@ def describe_reach(world: World, member: int) -> str:
     configuration = world.member(member).raft.configuration
     for voters in (configuration.voters, configuration.outgoing):
         needed = majority(len(voters))
-        missing = [one for one in voters if not world_queries.are_in_contact(world, member, one)]
+        missing = [
+            voter for voter in voters if not world_queries.are_in_contact(world, member, voter)
+        ]
         if missing and len(voters) - len(missing) < needed:
             reach = (
                 f"{member_name(member)} is out of contact with {join_member_names(missing)}, "
@@ -171,7 +173,9 @@ def describe_missing_majority(world: World, member: int) -> str:
         return ""
     if reach := describe_reach(world, member):
         return reach
-    voters = [one for one in world_queries.reachable_voters(world, member) if world.alive(one)]
+    voters = [
+        voter for voter in world_queries.reachable_voters(world, member) if world.alive(voter)
+    ]
     fast = [voter for voter in voters if not describe_slow_disks(world, [voter])]
     needed = majority(len(world.member(member).raft.configuration.voters))
     if member in fast and len(fast) >= needed:

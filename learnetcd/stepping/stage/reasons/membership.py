@@ -63,7 +63,9 @@ def describe_learners(world: World, member: int) -> str:
     learners = world.member(member).raft.configuration.learners if world.alive(member) else ()
     if learners and (outdated := describe_outdated_membership(world, member)):
         return outdated
-    return " ".join(f"{member_name(one)} is a learner, so it does not count." for one in learners)
+    return " ".join(
+        f"{member_name(learner)} is a learner, so it does not count." for learner in learners
+    )
 
 
 def describe_outdated_membership(world: World, member: int) -> str:

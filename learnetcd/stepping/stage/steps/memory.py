@@ -101,7 +101,9 @@ class Memory:
         return Memory(
             victories=self._victories_after(span),
             defeats=tuple(_defeats(span)),
-            committed=frozenset(one for one in committed if not span.after.alive(one.member)),
+            committed=frozenset(
+                commit for commit in committed if not span.after.alive(commit.member)
+            ),
             forgotten=self.forgotten | committed,
             discarded=self.discarded.union(_discards(span)),
             lost=self._lost_after(span),
@@ -319,7 +321,9 @@ def with_earlier_commits(frame: Frame, earlier: Frame) -> Frame:
         if tile.is_committed
     }
     marked = {copy for copy, tile in tiles.items() if not tile.is_forgotten}
-    return replace(frame, members=tuple(_with_commits(one, marked, tiles) for one in frame.members))
+    return replace(
+        frame, members=tuple(_with_commits(member, marked, tiles) for member in frame.members)
+    )
 
 
 def _with_commits(

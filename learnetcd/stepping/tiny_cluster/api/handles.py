@@ -130,7 +130,7 @@ class TinyMessage:
         """Lose the message."""
         messages = self._cluster._run.moment.beat.after.messages
         if (self._message.id, self._message.detail) not in {
-            (one.id, one.detail) for one in messages
+            (message.id, message.detail) for message in messages
         }:
             raise UserError("That message is no longer in flight.")
         self._cluster._perform(Command("drop", message=self._message.id))

@@ -97,7 +97,7 @@ def _store(step: Step) -> Iterator[str]:
         yield f"executes {subject}, which changes no key"
     elif applied:
         yield f"applies {subject}"
-    is_explained = bool(applied) and not any(is_added_command(one.command) for one in applied)
+    is_explained = bool(applied) and not any(is_added_command(entry.command) for entry in applied)
     if step.old.store != step.new.store and not (is_explained or step.restores_store):
         yield _changed_keys(step)
 

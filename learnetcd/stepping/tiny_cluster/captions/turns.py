@@ -68,7 +68,7 @@ def describe_event(
 
 
 def _receivers(step: Step, machine: Machine, event: TaskEvent) -> str:
-    packets = (one for one in step.sent if machine.activity.sent.get(one.number) == event)
+    packets = (packet for packet in step.sent if machine.activity.sent.get(packet.number) == event)
     return listed(sorted({packet.message.receiver for packet in packets}))
 
 

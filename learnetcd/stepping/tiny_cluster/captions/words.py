@@ -117,7 +117,9 @@ def writes_text(entries: Sequence[Entry]) -> str:
 
 def first_that_fits(*captions: str) -> str:
     """The first of some wordings that is short enough for a caption, or else the last."""
-    return next((one for one in captions if len(one.split()) <= MAX_CAPTION_WORDS), captions[-1])
+    return next(
+        (caption for caption in captions if len(caption.split()) <= MAX_CAPTION_WORDS), captions[-1]
+    )
 
 
 def short(text: str) -> str:

@@ -82,7 +82,9 @@ class Driver:
         """The members that have sent a vote in the leader's term."""
         term = self.moment.states[self.moment.leader].term
         messages = [message for beat in self._run.beats() for message in beat.after.messages]
-        votes = [one for one in messages if one.kind == "ballot" and one.term == term]
+        votes = [
+            message for message in messages if message.kind == "ballot" and message.term == term
+        ]
         return {NAMES[vote.sender - 1] for vote in votes}
 
     def wait(
@@ -107,7 +109,9 @@ class Driver:
         steps = 0
         while not until():
             start_ms = self.now_ms
-            entries = [one for one in self.moment.beat.after.messages if one.kind == "entry"]
+            entries = [
+                message for message in self.moment.beat.after.messages if message.kind == "entry"
+            ]
             if drops_entries and entries:
                 yield Command("drop", message=entries[0].id)
                 continue

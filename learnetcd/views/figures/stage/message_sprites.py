@@ -65,7 +65,9 @@ def message_sprites(
         return not message.label, not has_arrived, not is_subject, round(math.dist(*ends))
 
     known = layout.positions.keys()
-    messages = [one for one in frame.drawn_messages if {one.sender, one.receiver} <= known]
+    messages = [
+        message for message in frame.drawn_messages if {message.sender, message.receiver} <= known
+    ]
     messages.sort(key=rank)
     for height, asides, clearance in ATTEMPTS:
         ring = _Ring(frame, layout, clearance)
@@ -73,7 +75,7 @@ def message_sprites(
             ring.place(message, height, asides)
         if all(message.id in ring.places for message in messages if message.label):
             break
-    return {one.id: ring.sprite(one) for one in messages if one.id in ring.places}
+    return {message.id: ring.sprite(message) for message in messages if message.id in ring.places}
 
 
 def draw_message(message: Message, label: str, box: PixelBox, layout: RingLayout) -> Markup:
@@ -220,7 +222,11 @@ class _Ring:
 def _queue_around(message: Message, frame: Frame) -> tuple[list[str], list[str]]:
     """The IDs of the labeled messages that arrive before and after one, on its link."""
     link = message.sender, message.receiver
-    ids = [one.id for one in frame.messages if one.label and (one.sender, one.receiver) == link]
+    ids = [
+        message.id
+        for message in frame.messages
+        if message.label and (message.sender, message.receiver) == link
+    ]
     if message.id not in ids:
         return [], []
     turn = ids.index(message.id)

@@ -57,7 +57,10 @@ def _join_broadcasts(rows: Sequence[DiagramRow], order: Sequence[int]) -> list[D
     """Put a member's equal messages on one line, which has a head for each receiver."""
 
     def looks(row: DiagramRow) -> set[object]:
-        return {(one.sender, one.label, one.remark, one.ending, one.origin) for one in row.arrows}
+        return {
+            (arrow.sender, arrow.label, arrow.remark, arrow.ending, arrow.origin)
+            for arrow in row.arrows
+        }
 
     def length(arrow: Arrow) -> int:
         return abs(lane_of(arrow.sender, order) - lane_of(arrow.receiver, order))
@@ -66,6 +69,6 @@ def _join_broadcasts(rows: Sequence[DiagramRow], order: Sequence[int]) -> list[D
     for _, group in groupby(rows, looks):
         equal = list(group)
         # A line has the label of its last arrow, which must fit before the first head.
-        arrows = sorted((one for row in equal for one in row.arrows), key=length, reverse=True)
+        arrows = sorted((arrow for row in equal for arrow in row.arrows), key=length, reverse=True)
         joined.append(equal[-1]._replace(marks=tuple(arrows)))
     return joined

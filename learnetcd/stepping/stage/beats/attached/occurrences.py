@@ -226,7 +226,7 @@ def _add_entries(add: _Builder, step: RemoteStep, indexes: range) -> None:
         case "EntriesDurable":
             add.note("saved", text, [f"entry-{me}-{last}"], each(f"saved-{me}"), indexes)
         case "EntryCommitted":
-            copies = [f"saved-{me}-{last}", *(f"ack-{one.id}-{last}" for one in step.members)]
+            copies = [f"saved-{me}-{last}", *(f"ack-{member.id}-{last}" for member in step.members)]
             kind: ChangeKind = "reported-commit" if is_polled else "committed"
             add.note(kind, text, copies, [*each("commit"), f"commit-at-{me}"], indexes)
         case "CommitLearned":

@@ -118,7 +118,9 @@ class Animation:
         )
         about = Focus(
             entries=_changed_entries(beat) or _acknowledged(beat),
-            subjects=[one.id for one in after.meters if one.kind == "votes" and one.reached],
+            subjects=[
+                meter.id for meter in after.meters if meter.kind == "votes" and meter.reached
+            ],
             messages=moved_messages(beat),
             keeps_response=before.client is not None,
         )

@@ -164,7 +164,8 @@ class Journal:
         """Return `to put x=1`, unless this is the latest request, and no other one is waiting."""
         self._waiting.discard(request.id)
         follows_another = any(
-            isinstance(one, Change) and one.kind == "no-response" for one in self._occurrences[-1:]
+            isinstance(item, Change) and item.kind == "no-response"
+            for item in self._occurrences[-1:]
         )
         if request.id == self._latest_request and not (self._waiting or follows_another):
             return ""

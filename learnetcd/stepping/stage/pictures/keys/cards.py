@@ -173,7 +173,9 @@ def _comparison(run: StoreRun, client: StoreClient) -> list[Text]:
     message = client.exchanges[-1].message
     known = beliefs.knowledge(client.exchanges)
     compares = message.compare[:MAX_KEYS] if isinstance(message, TxnRequest) else ()
-    return _known_versions(run, [known[each.key] for each in compares if each.key in known])
+    return _known_versions(
+        run, [known[compare.key] for compare in compares if compare.key in known]
+    )
 
 
 def _earlier_belief(run: StoreRun, client: StoreClient) -> list[Text]:
@@ -227,7 +229,10 @@ def _listing(versions: Sequence[Version]) -> list[Text]:
         directory = b""
     within = [replace(version, key=version.key.removeprefix(directory)) for version in versions]
     place = Text(Label("in ", key_text(directory)) if directory else "up to date", "muted")
-    for labels in ([one.label for one in within], [key_text(one.key) for one in within]):
+    for labels in (
+        [version.label for version in within],
+        [key_text(version.key) for version in within],
+    ):
         text = Label("has ", join_labels(labels))
         if width_in_cells(text) <= LINE_WIDTH:
             return [_code(text), place]

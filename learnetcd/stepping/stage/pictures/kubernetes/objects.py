@@ -169,7 +169,7 @@ class ObjectGrid:
         """With `counts_pods`, a Deployment says how far it is from its desired state."""
         for key, records in self.versions.items():
             notes = self._replica_status(key) if counts_pods else ()
-            shows_image = any(texts.summarize(one.kv.value).shows_image for one in records)
+            shows_image = any(texts.summarize(record.kv.value).shows_image for record in records)
             yield BoardRow(row_id(key), texts.label(key), notes=notes, shows_image=shows_image)
         known = sum(self.keys.get(key) is not None for key in (*self.versions, COMPACT_KEY))
         if others := self.keys.key_count - known:
