@@ -9,7 +9,7 @@ import pytest
 
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage.diagram.stories import news_of
+from learnetcd.stepping.stage.diagram.stories import reported_occurrences
 from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
@@ -73,8 +73,8 @@ def check_run(seed):
         visible = marks_in(viewport._past[viewport._top :])
         assert above.isdisjoint(visible), "rows have slipped down"
         above = set(marks_in(viewport._past[: viewport._top]))
-        news = {item.id for item in news_of(beat)} & {*above, *visible}
-        assert news <= set(visible), beat.caption
+        reported = {item.id for item in reported_occurrences(beat)} & {*above, *visible}
+        assert reported <= set(visible), beat.caption
 
         # Idle heartbeats fold into a count, but any other row stays in its place.
         items = state.history.diagram(DIAGRAM_ROWS).occurrences

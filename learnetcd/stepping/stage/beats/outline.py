@@ -32,7 +32,13 @@ from learnetcd.stepping.simulator.decisions import (
 from learnetcd.stepping.simulator.language.storyboard import Caption
 from learnetcd.stepping.simulator.setup import V3
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.beats.passage import FAULTS, HEADLINES, LONG_WAIT_MS, NEWS, Passage
+from learnetcd.stepping.stage.beats.passage import (
+    BEAT_ENDING_KINDS,
+    FAULTS,
+    HEADLINES,
+    LONG_WAIT_MS,
+    Passage,
+)
 from learnetcd.stepping.stage.captions.no_op import belongs_to_no_op, no_op_caption
 from learnetcd.stepping.stage.focus.background import only_closes_connections
 from learnetcd.stepping.stage.pictures import waits
@@ -52,11 +58,11 @@ from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.progress import checkpoint
 
 __all__ = [
+    "BEAT_ENDING_KINDS",
     "BRIEF_MS",
     "FAULTS",
     "HEADLINES",
     "MAX_TYPED_REQUESTS",
-    "NEWS",
     "REMEMBERED_BEATS",
     "WINDOW",
     "BeatPart",
@@ -410,7 +416,7 @@ class Outline:
     def ends_beat(self, picture: str, span: Span) -> bool:
         """Whether a span ends a computed beat of a picture. A wait does, since time has passed."""
         kinds = {step.cause.kind for step in span.steps if step.cause}
-        if picture == RAFT or not kinds or kinds & NEWS:
+        if picture == RAFT or not kinds or kinds & BEAT_ENDING_KINDS:
             return True
         if span.before.setup.beginnings:  # real clients wait while the user steps; see `live_board`
             return True
@@ -424,7 +430,7 @@ class Outline:
         return progress(span.before, self.member) != progress(span.after, self.member)
 
     def _group_parts(self, picture: str) -> Iterator[tuple[list[BeatPart], Caption | None]]:
-        """Group the parts by the author's captions, and those between captions by their news."""
+        """Group the parts by the author's captions, and those between captions by their events."""
         captions = self.storyboard.captions if picture == self.default_picture else ()
         if self.joins_no_op(picture):
             captions = (*captions, *self._no_op_captions())
@@ -439,7 +445,7 @@ class Outline:
             if caption:
                 yield list(parts), caption
             else:
-                for group in self._split_at_news(picture, parts, is_typed=bool(line)):
+                for group in self._split_at_beat_ends(picture, parts, is_typed=bool(line)):
                     yield group, None
 
     def joins_no_op(self, picture: str) -> bool:
@@ -452,7 +458,7 @@ class Outline:
             if is_no_op and (caption := no_op_caption(list(spans))):
                 yield caption
 
-    def _split_at_news(
+    def _split_at_beat_ends(
         self, picture: str, parts: Iterator[BeatPart], *, is_typed: bool
     ) -> list[list[BeatPart]]:
         """Divide consecutive parts that have no written caption into beats."""
@@ -464,7 +470,7 @@ class Outline:
         # The rest of a commit, such as the followers learning of it, needs no beat of its own.
         if len(groups) > 1 and not self._is_skipped_time(groups[-1]):
             groups[-2:] = [groups[-2] + groups[-1]]
-        # A `sleep` ends on its last news, such as an expiry, and not on the wait after it.
+        # A `sleep` ends on its last event, such as an expiry, and not on the wait after it.
         is_wait = all(self._is_mere_wait(part.span) for part in groups[-1])
         if is_typed and is_wait and len(groups) > 1 and picture != RAFT:
             groups[-2:] = [groups[-2] + groups[-1]]
@@ -475,7 +481,7 @@ class Outline:
         return step > len(self.storyboard.decisions) and not self._typed_line_at(step)
 
     def _is_skipped_time(self, parts: Sequence[BeatPart]) -> bool:
-        """Whether some parts without news took a while in free play."""
+        """Whether some uneventful parts took a while in free play."""
         if not parts or not self._is_free_play(parts[-1].last):
             return False
         return parts[-1].span.after.now - parts[0].span.before.now >= LONG_WAIT_MS

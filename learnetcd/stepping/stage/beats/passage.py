@@ -47,7 +47,9 @@ from learnetcd.stepping.stage.steps.reports.span import occurrences_in
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import MINOR_KINDS, is_uneventful
 
-NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "action", "violation"})
+BEAT_ENDING_KINDS = frozenset(
+    {"crash", "restart", "partition", "heal", "elected", "action", "violation"}
+)
 """These kinds of part end a beat in every picture."""
 
 HEADLINES = (
@@ -140,7 +142,7 @@ class Passage:
                 text = events[-1]  # what the user did matters more than what led up to it
             if text.topic not in ALARMS:
                 text = self._picture_text(text) or text
-        if self._picture and self.parts and text.kind not in NEWS:
+        if self._picture and self.parts and text.kind not in BEAT_ENDING_KINDS:
             return text._replace(label="")  # a rejected transaction is "committed", too
         return text
 

@@ -67,8 +67,8 @@ def evidence(span: Span) -> Iterator[str]:
     for step in span.steps:
         for packet in step.sent:
             confirms_read = isinstance(packet.message, Heartbeat) and packet.message.read_round
-            is_news = confirms_read or message_from_packet(packet, now=0).label
-            if packet.sender in senders and is_news:
+            is_informative = confirms_read or message_from_packet(packet, now=0).label
+            if packet.sender in senders and is_informative:
                 yield f"message-{message_id(*packet.key)}"
 
 

@@ -167,8 +167,8 @@ def _message_elements(frame: Frame) -> Iterator[Element]:
         low, high = sorted((message.sender, message.receiver))
         names = [f"S{low}-S{high}"]
         # A lost write is evidence only if it explains why at most one log has that write.
-        is_news = message not in frame.lost or texts.count(message.label) < 2
-        if is_news and message.kind in ("entry", "request"):
+        is_evidence = message not in frame.lost or texts.count(message.label) < 2
+        if is_evidence and message.kind in ("entry", "request"):
             names.append(message.label)
         yield Element(f"message-{message.id}", "entry", names)
     for message in frame.arrived:

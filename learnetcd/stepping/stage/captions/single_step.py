@@ -48,7 +48,7 @@ def step_text(
     chains = chains_in(span)
     leading = next(chain for chain in chains if leading_step(span.steps) in chain.steps)
     others = [chain for chain in chains if chain is not leading]
-    told = [*filter(_has_news, others), leading]
+    told = [*filter(_deserves_sentence, others), leading]
     texts = {chain: _chain_text(chain.span, client_names) for chain in told}
     most_important = _main_cause([step for chain in told for step in chain.steps])
     main = next((chain for chain in told if most_important in chain.steps), leading)
@@ -70,7 +70,7 @@ def step_text(
 def _sentences(
     chains: Sequence[Chain], texts: Mapping[Chain, BeatText], leading: Chain, main: Chain
 ) -> Iterator[str]:
-    """Tell the arrival after the other news, so that it does not seem to be their cause.
+    """Tell the arrival after the other events, so that it does not seem to be their cause.
 
     Only the main chain keeps its nouns, so that the highlights have one subject.
     """
@@ -100,7 +100,7 @@ def _belongs_after(chain: Chain, arrival: Step) -> bool:
     )
 
 
-def _has_news(chain: Chain) -> bool:
+def _deserves_sentence(chain: Chain) -> bool:
     """Whether a chain deserves a sentence, even beside another one."""
     step = _main_cause(chain.steps)
     if step is None:
@@ -237,6 +237,8 @@ def _with_clients(text: BeatText, span: Span) -> BeatText:
         actions.append(f"responds to {len(answered)} requests")
     records = answered + notified
     template = " {who} " + " and ".join(actions) + "."
-    news = compose(template, who=CaptionSubject(records[0].member), response=response)
+    responds = compose(template, who=CaptionSubject(records[0].member), response=response)
     clients = (f"client-{record.request_id}" for record in records)
-    return text._replace(caption=Sentence(text.caption, news), subjects=(*text.subjects, *clients))
+    return text._replace(
+        caption=Sentence(text.caption, responds), subjects=(*text.subjects, *clients)
+    )

@@ -30,14 +30,14 @@ def with_forgotten_commits(text: BeatText, part: BeatPart) -> BeatText:
     if text.kind != "restart" or not world.alive(member := text.focus[0]):
         return text
     raft = world.member(member).raft
-    has_other_news = (
+    has_other_loss = (
         "vote-memory" in raft.config.rules.broken or part.span.before.machine(member).has_torn_write
     )
     known = max(
         (commit.log_index for commit in part.memory.committed if commit.member == member), default=0
     )
     forgotten = range(raft.log.commit_index + 1, min(known, raft.log.last_index) + 1)
-    if has_other_news or not forgotten or not GroundTruth(world).is_intact:
+    if has_other_loss or not forgotten or not GroundTruth(world).is_intact:
         return text
     name = CaptionSubject(member).name
     words = describe_forgotten_commits(forgotten, GroundTruth(world).commit_index)

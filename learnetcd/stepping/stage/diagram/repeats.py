@@ -17,14 +17,14 @@ from learnetcd.stepping.stage.model.occurrences import Change, Occurrence, Party
 
 
 def repeated_messages(occurrences: Sequence[Occurrence]) -> set[str]:
-    """The IDs of the probes and the repeated news on which nothing else depends."""
-    repeats = set(_without_news(occurrences))
+    """The IDs of the probes and the repeated reports on which nothing else depends."""
+    repeats = set(_redundant_messages(occurrences))
     effects = (item.id for item in occurrences if item.id not in repeats and not is_routine(item))
     return repeats - with_causes(occurrences, effects)
 
 
-def _without_news(occurrences: Sequence[Occurrence]) -> Iterator[str]:
-    # A message that is lost or held has told nobody, so the next one is news again.
+def _redundant_messages(occurrences: Sequence[Occurrence]) -> Iterator[str]:
+    # A message that is lost or held has told nobody, so the next one is no repetition.
     transits = (item for item in occurrences if isinstance(item, Transit))
     undelivered = {item.id for item in transits if item.phase in ("lost", "held")}
     told: set[tuple[tuple[Party, Party], int]] = set()
@@ -35,8 +35,8 @@ def _without_news(occurrences: Sequence[Occurrence]) -> Iterator[str]:
             case Transit(phase="sent") if item.content.purpose == "probe":
                 yield item.id
             case Transit(phase="sent") if item.kind == "ack" or item.content.purpose == "commit":
-                news = item.link, item.content.log_index
-                if news in told:
+                report = item.link, item.content.log_index
+                if report in told:
                     yield item.id
                 elif item.content.log_index and item.id not in undelivered:
-                    told.add(news)
+                    told.add(report)

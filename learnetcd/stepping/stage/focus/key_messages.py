@@ -59,7 +59,7 @@ def deciding_arrivals(
     # Show all of a kind or none. If three members time out at once, the subjects name only three of
     # the six rejections.
     causes = [
-        message for message in arrived if any(_is_same_news(message, cause) for cause in causes)
+        message for message in arrived if any(_is_like_cause(message, cause) for cause in causes)
     ]
     # In `grow-from-one`, S2 rejects a request and then catches up within one beat.
     causes = [cause for cause in causes if not _is_resolved_rejection(cause, beat)]
@@ -152,7 +152,7 @@ def _is_resolved_rejection(message: Message, beat: Beat) -> bool:
     )
 
 
-def _is_same_news(message: Message, cause: Message) -> bool:
+def _is_like_cause(message: Message, cause: Message) -> bool:
     """Whether a message is the cause, another copy of its broadcast, or a like rejection."""
     if (message.kind, message.label, message.term) != (cause.kind, cause.label, cause.term):
         return False

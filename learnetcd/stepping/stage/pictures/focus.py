@@ -31,8 +31,8 @@ def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
     known = {part.id: _facts(part, before) for part in before.parts}
     if after.request > before.request:  # its boxes look like those of the previous request
         known |= {tile.id: set() for tile in after.tiles}
-    news = [part.id for part in after.parts if _facts(part, after) - known.get(part.id, set())]
-    ids = [*after.subjects, *news, *caption.elements]
+    changed = [part.id for part in after.parts if _facts(part, after) - known.get(part.id, set())]
+    ids = [*after.subjects, *changed, *caption.elements]
     if not ids:  # only time has passed, which shows on the countdowns
         ids = [row.id for row in after.rows if row.card and row.card.ring]
     subjects = with_context(after, ids)

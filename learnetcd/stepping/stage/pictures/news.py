@@ -1,4 +1,4 @@
-"""News: the faults and elections that would pass unseen behind a board."""
+"""The faults and elections that would pass unseen behind a board."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from learnetcd.stepping.stage.steps.step import Step
 SHOWS_ELECTION = "The picture is now Cluster, because the members need a leader."
 SHOWS_TIMERS = "The picture is now Cluster, which shows the election timers."
 SHOWS_EFFECT = "The picture is now {}, which shows what commands do."
-SHOWS_NEWS = "The picture is now Cluster, which shows faults and elections."
+SHOWS_FAULTS = "The picture is now Cluster, which shows faults and elections."
 
 
-def is_hidden_news(step: Step, picture: str, member: int) -> bool:
+def is_hidden_fault_or_election(step: Step, picture: str, member: int) -> bool:
     """Whether a board about a member leaves out a step's fault or election."""
     if step.cause is None:
         return False

@@ -261,7 +261,7 @@ class Tracer:
                 yield replace(new, answer=None, notices=(), watches=False), new
 
     def _is_notable_loss(self, packet: Packet) -> bool:
-        """Whether the loss of a message is news.
+        """Whether the loss of a message is worth reporting.
 
         It is not for a heartbeat, for a dead receiver, or if the sender can do without that link.
         """

@@ -28,8 +28,10 @@ def classify(packet: Packet, step: Step, world: World) -> None:
         packet.is_routine = packet.is_periodic
     elif cause:
         packet.answers_heartbeat = cause.is_heartbeat
-        is_news = cause.message.term != message.term or (kind == "reject" and not is_unchanged)
-        if not (is_news or cause.is_probe):
+        is_informative = cause.message.term != message.term or (
+            kind == "reject" and not is_unchanged
+        )
+        if not (is_informative or cause.is_probe):
             packet.is_routine = packet.is_periodic = cause.is_periodic or cause.is_heartbeat
 
 

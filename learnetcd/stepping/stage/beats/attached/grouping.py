@@ -60,15 +60,15 @@ def group_steps(steps: Sequence[RemoteStep]) -> list[Group]:
         number = step.number
         if step.kind == "ClusterChanged":  # its terms and revisions may be lower
             told.clear()
-        topic, level = _news(step)
+        topic, level = _progress(step)
         is_late = step.narration.at_ms - previous.narration.at_ms > MAX_PAUSE_MS
-        is_news = level > told.get(topic, 0)
-        if is_news:
+        is_first_report = level > told.get(topic, 0)
+        if is_first_report:
             told[topic] = level
-        if is_news and not is_late and _replaces(step, group.headline):
+        if is_first_report and not is_late and _replaces(step, group.headline):
             group.headline = step
             group.last = number
-        elif is_late or (is_news and not _follows_from(step, group.headline)):
+        elif is_late or (is_first_report and not _follows_from(step, group.headline)):
             groups.append(Group(step, number, number))
         else:
             group.last = number
@@ -76,7 +76,7 @@ def group_steps(steps: Sequence[RemoteStep]) -> list[Group]:
     return groups
 
 
-def _news(step: RemoteStep) -> tuple[str, int]:
+def _progress(step: RemoteStep) -> tuple[str, int]:
     """A topic and a level. Only the first member to report a higher level makes a headline."""
     kind = step.kind
     if kind == "KeyChanged":
@@ -89,7 +89,7 @@ def _news(step: RemoteStep) -> tuple[str, int]:
 
 
 def _replaces(step: RemoteStep, headline: RemoteStep) -> bool:
-    """Whether a step tells the same news better."""
+    """Whether a step reports the same event better."""
     if headline.kind == "BecameCandidate":
         return step.kind == "ElectionStarted"
     return headline.kind == "EntryCommitted" and step.kind in COMMITTED_CHANGES

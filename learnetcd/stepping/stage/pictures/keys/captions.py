@@ -1,4 +1,4 @@
-"""Computed captions for the store picture: one sentence about the main news of a beat."""
+"""Computed captions for the store picture: one sentence about the main event of a beat."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from learnetcd.stepping.stage.reasons.replication import APPLY
 from learnetcd.stepping.stage.reasons.store import LOST_UPDATE, UNCHANGED
 from learnetcd.util.text import count
 
-RAFT_NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})
+FAULTS_AND_ELECTIONS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})
 """The kinds of step that the Raft picture's captions describe best."""
 
 ROUTINE = frozenset({"ack", "stored", "sync", "follow", "commit-learned"})
@@ -62,7 +62,7 @@ def _candidate_captions(run: StoreRun) -> Iterator[Caption | None]:
     yield _describe_unacknowledged_write(run)
     if new := [exchange for exchange in run.exchanges if run.is_new(exchange)]:
         latest = new[-1]
-        if latest.record.outcome != "pending" or kinds.isdisjoint(RAFT_NEWS):
+        if latest.record.outcome != "pending" or kinds.isdisjoint(FAULTS_AND_ELECTIONS):
             yield _request_caption(run, _sender_of(run, latest), latest)
     yield _program_note(run)
     yield _describe_ended_lease(run)

@@ -100,8 +100,8 @@ def describe(context: BeatContext) -> Caption | None:
     """Report the last request that was answered in a beat, or what a user of kubectl does."""
     for call in reversed(recent_calls(context, _keys(context))):
         for access in reversed(call.accesses):
-            is_news = access.write or access.found is not None or call.intent == DIRECT
-            if is_news and access.record.answered_in > context.before.step:
+            is_informative = access.write or access.found is not None or call.intent == DIRECT
+            if is_informative and access.record.answered_in > context.before.step:
                 return _access_caption(context, call, access)
         is_new = call.last_step > context.before.step
         is_named_user = call.intent.program == KUBECTL and call.actor != KUBECTL

@@ -66,8 +66,8 @@ def report_responses(report: Report, names: Mapping[int, str]) -> None:
         elif new.is_connection_refused:
             report.add_change("refused", client, causes=[f"down-{new.member}"])
         elif notices := new.notices[len(old.notices) :]:
-            news = "watch ends: " if new.outcome == "ended" else "event: "
-            label = Label(news, notification_label(notices))
+            prefix = "watch ends: " if new.outcome == "ended" else "event: "
+            label = Label(prefix, notification_label(notices))
             _send(report, f"event-{new.request_id}-{len(new.notices)}", new, client, label)
         elif old.watches:
             report.add_change("watch-ended", client, causes=request)

@@ -50,7 +50,7 @@ def report_departures(report: Report) -> None:
             original = message_id(*packet.link, packet.number, 0)
             transit = _transit(report, packet, "duplicated")._replace(causes=(original,))
         else:
-            transit = _transit(report, packet, "sent", is_routine=_has_no_news(step, packet))
+            transit = _transit(report, packet, "sent", is_routine=_is_routine_packet(step, packet))
             if not _is_periodic(step, packet):
                 causes = (*report.latest, *_earlier_causes(packet.message))
                 transit = transit._replace(causes=causes)
@@ -128,7 +128,7 @@ def _is_periodic(step: Step, packet: Packet) -> bool:
     return is_timer and isinstance(packet.message, raft.Heartbeat)
 
 
-def _has_no_news(step: Step, packet: Packet) -> bool:
+def _is_routine_packet(step: Step, packet: Packet) -> bool:
     """Whether a message is a mere heartbeat, or the reply to one that only reset a timer."""
     match packet.message:
         case raft.Heartbeat(read_round=read_round):
