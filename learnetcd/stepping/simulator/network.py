@@ -353,6 +353,9 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
     Members that are not mentioned keep all their links.
     """
     known = {str(member): member for member in sorted(members)}
+    names = ", ".join(f"S{member}" for member in known)
+    if unknown := [digit for digit in re.findall(r"\d", text) if digit not in known]:
+        raise UserError(f"{text!r} names S{unknown[0]}, but the members are {names}.")
     links: set[Link] = set()
     for word in _split_partitions(text):
         groups = re.split("[|>]", word)
@@ -365,7 +368,6 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
         sides = [[known[digit] for digit in group] for group in groups]
         links |= _links_between(sides, one_way)
     if not links or any(sender == receiver for sender, receiver in links):
-        names = ", ".join(f"S{member}" for member in known)
         raise UserError(
             f"{text!r} does not separate any of {names}. Use groups such as 1|23, "
             "or a one-way link such as 1>3."

@@ -147,8 +147,13 @@ def test_partition_is_parsed_as_groups_or_as_a_one_way_cut(text, links):
     assert set(parse_cut(text, (1, 2, 3))) == links
 
 
+def test_a_partition_with_an_unknown_member_names_it():
+    with pytest.raises(UserError, match="names S4, but the members are S1, S2, S3"):
+        parse_cut("1|24", (1, 2, 3))
+
+
 @pytest.mark.parametrize(
-    "text", ["", "1", "123", "1|4", "1>1", "1|x", "a>b", "1>2>3", "11|1", "1|>2", "12>3"]
+    "text", ["", "1", "123", "1>1", "1|x", "a>b", "1>2>3", "11|1", "1|>2", "12>3"]
 )
 def test_a_partition_that_separates_nothing_is_rejected(text):
     with pytest.raises(UserError, match="does not separate any of S1, S2, S3"):
