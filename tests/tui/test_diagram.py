@@ -133,7 +133,9 @@ def test_an_overwritten_entry_is_named_in_the_diagram_and_beside_its_log():
     assert "discards x=9" in text
     assert "entry 2 was x=9" in text
     diagram = lines_of(stage)[CARD_ROWS:]
-    assert [text for text in filled(diagram) if " " in text] == ["discards x=9"]
+    assert [text for text in filled(diagram) if " " in text] == []
+    spans = [span for line in diagram for span in line.spans if "discards" in span.text]
+    assert [span.style for span in spans] == ["bad"]
 
 
 def lane_names(run):

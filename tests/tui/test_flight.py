@@ -77,7 +77,7 @@ def test_play_names_the_vote_that_was_not_needed():
     states = list(states_of_play(new_app(animates=True).player, 16))
     elected = [state for state in states if "has 2 of 3 votes" in words(state)]
     assert elected
-    assert all("S2   S1 ┃ S3 (also voted)   2 of 3" in picture(state) for state in elected)
+    assert all("S2   S1 ┃ S3 (late vote)   2 of 3" in picture(state) for state in elected)
 
 
 def test_the_copies_stay_for_as_long_as_the_caption_of_the_commit():

@@ -5,6 +5,8 @@ from dataclasses import replace
 
 import pytest
 
+from learnetcd.stepping.session.opening import default_setup, new_cluster
+from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.frames.quorum import slots_of, standing_meters
 from learnetcd.views.pages import Subject, catalog, editions
@@ -195,3 +197,16 @@ def test_every_beat_fills_its_room_exactly(name):
             assert max(line.width for line in lines) <= width
             assert all(to_ascii(line.text).isascii() for line in lines)
             assert to_text(lines, light=True).plain.count("\n") == len(lines) - 1
+
+
+def test_no_arrowhead_covers_a_label_that_several_arrows_share():
+    session = Session(new_cluster(default_setup(5)))
+    for command in ("elect S3", "settle", "crash S3", "time out S1"):
+        session.act(command)
+    stage = Stage(session)
+    while stage.next().beat.kind != "commit":
+        pass
+    stage.next()
+    drawn = picture(stage, 80, 19)
+    assert re.search(r"●\W*commit (2|no-op)\W*▶", drawn)
+    assert "no-o▶" not in drawn

@@ -29,9 +29,11 @@ def suggestions(world: World) -> list[Advice]:
     if any(running.issuperset(link) for link in world.cuts):
         repairs.append(Advice("healing the network"))
     members = world_queries.current_members(world)
-    for member in members:
-        if repair := _repair(world, member):
-            repairs.append(repair)
+    needed = {member: repair for member in members if (repair := _repair(world, member))}
+    down = [member for member, repair in needed.items() if repair == _restarting(member)]
+    # Naming one of several would contradict a key that restarts another.
+    merged = (_restarting(*down) if member in down else needed[member] for member in needed)
+    repairs += dict.fromkeys(merged)
     if not world_queries.can_commit(world) or (repairs and world_queries.has_candidate(world)):
         return repairs
     write = Advice("writing a key")
@@ -54,7 +56,7 @@ def _repair(world: World, member: int) -> Advice | None:
         return Advice("crashing the leader", note)
     restart = decisions.Restart(member)
     if _starts(world, member, restart):
-        return Advice(f"restarting {name}")
+        return _restarting(member)
     fault = world.machine(member).disk_fault
     if fault == FULL and _starts(world, member, decisions.FailDisk(member, SOUND), restart):
         note = f'{name}\'s disk is full: it can restart after "disk {name} sound".'
@@ -63,6 +65,11 @@ def _repair(world: World, member: int) -> Advice | None:
         note = f"{name} cannot start from its disk, so a new member has to replace it."
         return Advice(f"removing {name}", note)
     return None
+
+
+def _restarting(*members: int) -> Advice:
+    *others, last = map(member_name, members)
+    return Advice(f"restarting {', '.join(others)} or {last}" if others else f"restarting {last}")
 
 
 def _has_lost_counted_entries(world: World, member: int) -> bool:

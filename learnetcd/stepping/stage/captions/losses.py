@@ -51,4 +51,5 @@ def with_losses(beat: Beat, *, is_told: bool = False) -> Beat:
         caption = Sentence(
             caption, " Nobody tells the client that ", subject, " can never succeed."
         )
-    return replace(beat, caption=caption, why=f"{reasons[-1]} {beat.why}".strip())
+    # In one paragraph, what is said of the entry that commits would seem to be about the lost one.
+    return replace(beat, caption=caption, why=f"{beat.why}\n{reasons[-1]}".strip())

@@ -188,7 +188,7 @@ def _commit_headings(leader: Member, tile: Tile, frame: Frame) -> list[str]:
     entry = "the change" if Label(tile.text).verb in ("change", "joint change") else tile.text
     # Every term begins with a no-op. In a scene, the author's captions say which one is meant.
     if frame.follows_requests and tile.is_no_op and tile.index > 1:
-        entry = f"no-op at {tile.index}"
+        entry = f"entry {tile.index}"
     shortest = f"{leader.name}, entry {tile.index}"
     if tile.conflicts or width_in_cells(entry) > MAX_ENTRY_WIDTH:
         return [f"{leader.name} counts entry {tile.index}", shortest]

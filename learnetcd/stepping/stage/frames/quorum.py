@@ -53,7 +53,7 @@ def _empty_slot(voter: Member, meter: Meter, frame: Frame) -> Slot:
         return Slot(voter.name, "open")
     if meter.kind == "votes" and meter.reached:  # a leader counts no more votes
         has_voted = (voter.term, voter.voted_for) == (meter.term, meter.owner)
-        remarks = ("also voted", "voted") if has_voted else ("not needed", "spare")
+        remarks = ("late vote", "late") if has_voted else ("not needed", "spare")
         return Slot(voter.name, "open", remarks)
     if meter.kind == "commit" and not _holds_entry(voter, meter, frame):
         return Slot(voter.name, "open", ("no copy yet", "no copy"))

@@ -38,7 +38,7 @@ class Need:
 
     def explain(self, request: str) -> str:
         """The text for Why, given the request's label."""
-        state = "is lost" if self.is_lost else f"waits {self.wordings[0]}"
+        state = "cannot succeed" if self.is_lost else f"waits {self.wordings[0]}"
         return f"The request {Label(request).without_options} {state}. {self.cause} {UNSEEN}"
 
 
@@ -126,9 +126,11 @@ LOST_IN_TRANSIT = _lost(
     "was lost on its way to {peer}",
     "The network lost it on its way to {peer}, and nobody resends it.",
 )
-RULED_OUT = _lost(
-    "can never commit, because a later term has won",
+RULED_OUT = Need(
+    ("(can't commit)", "(doomed)"),  # not "lost": its entry is still in a log
     "A later leader's log has won over its entry, which can now never commit.",
+    is_lost=True,
+    remark="can never commit, because a later term has won",
 )
 DROPPED = _lost(
     "was lost in a crash or a change of leader",

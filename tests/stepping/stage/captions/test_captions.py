@@ -116,7 +116,7 @@ def test_what_matters_is_said_once(script, topic):
     ("script", "advice"),
     [
         (WRITTEN, "crashing the leader"),
-        (f"{WRITTEN}; crash S1; crash S2", "restarting S1"),
+        (f"{WRITTEN}; crash S1; crash S2", "restarting S1 or S2"),
         (f"{WRITTEN}; partition 12|3", "healing the network"),
     ],
 )

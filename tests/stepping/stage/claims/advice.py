@@ -28,7 +28,7 @@ def _follow(future, advice):
             rafts = [world.member(leader).raft for leader in future.leaders()]
             return future.has_quorum() and any(member in one.configuration.members for one in rafts)
         case [verb, name, *_]:
-            member = int(name.removeprefix("S"))
+            member = int(name.strip("S,"))
             steps = {
                 "starting": [decisions.StartMember(member)],
                 "restarting": [decisions.Restart(member)],

@@ -194,8 +194,8 @@ def test_a_tally_and_a_rejection_say_which_no_op_they_mean():
     stage = stage_after("crash S3", "elect S1", "run 200 ms", "restart S3", "time out S2")
     beats = [stage.next().beat for _ in range(6)]
     headings = {meter.heading for beat in beats for meter in beat.after.meters}
-    assert "S2 counts copies of no-op at 4" in headings
-    assert "S2 counts copies of no-op at 3" not in headings
+    assert "S2 counts copies of entry 4" in headings
+    assert "S2 counts copies of entry 3" not in headings
     assert any("lacks the previous entry, at index 3." in beat.caption for beat in beats)
     labels = {getattr(item, "label", "") for beat in beats for item in beat.occurrences}
     assert "✗ no match at 3" in labels

@@ -70,3 +70,12 @@ def test_the_key_of_a_read_comes_first_however_old_it_is():
     svg = cluster.draw().svg
     assert svg.count("price=88") >= 2
     assert "price=77" in svg
+
+
+def test_a_write_that_is_still_in_a_log_is_not_called_lost_or_confused_with_its_rival():
+    stage = stage_right_after(*LEADER, "cut 1|23", "put S1 x=1", "time out S2")
+    beat = next(beat for _ in range(20) if (beat := stage.next().beat).kind == "commit")
+    assert "(can't commit)" in screen(stage)
+    commit, loss = beat.why.split("\n")
+    assert "can never be lost" in commit
+    assert loss.startswith("The request put x=1 cannot succeed.")
