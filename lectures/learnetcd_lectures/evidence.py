@@ -15,7 +15,8 @@ from itertools import combinations
 from learnetcd.stepping.stage import Beat, Frame
 from learnetcd.stepping.stage.focus.key_messages import arrivals, with_labeled_subjects
 from learnetcd.stepping.stage.model import map_frames
-from learnetcd.stepping.stage.model.beat import Link
+from learnetcd.stepping.stage.model.beat import Link, Message
+from learnetcd.stepping.stage.model.message_labels import Gist
 from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.stage.model.sentence import Sentence
 
@@ -27,7 +28,29 @@ def with_evidence(beat: Beat) -> Beat:
     if _has_old_success(beat):
         beat = map_frames(beat, lambda frame: replace(frame, shows_client=False))
     beat = map_frames(beat, _with_links_of_membership)
-    return _with_named_messages(map_frames(beat, _with_waiting_request))
+    beat = _with_named_messages(map_frames(beat, _with_waiting_request))
+    return _with_named_acks(beat)
+
+
+def _with_named_acks(beat: Beat) -> Beat:
+    """Say `ack x=2` if the caption names that write. `ack 3` is misread as three acks."""
+    members = {member.id: member for member in beat.after.members}
+
+    def reword(message: Message) -> Message:
+        sender = members.get(message.sender)
+        # In a later term, the sender may have another entry at that index.
+        if message.kind == "ack" and message.label and sender and sender.term == message.term:
+            tile = sender.tile_at(message.match_index)
+            if tile and "=" in tile.text and tile.text in beat.caption:
+                return replace(message, label=Gist("ack").naming(tile.text))
+        return message
+
+    def reword_frame(frame: Frame) -> Frame:
+        messages, arrived = map(reword, frame.messages), map(reword, frame.arrived)
+        return replace(frame, messages=tuple(messages), arrived=tuple(arrived))
+
+    flights = (replace(flight, message=reword(flight.message)) for flight in beat.flights)
+    return replace(map_frames(beat, reword_frame), flights=tuple(flights))
 
 
 def _with_named_messages(beat: Beat) -> Beat:

@@ -5,6 +5,7 @@ from itertools import combinations
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.page_commands import PageCommand
+from learnetcd_lectures.parts import AnswerPart
 from learnetcd_lectures.spoilers import LectureStage
 from tests.lectures.helpers import start_presentation
 
@@ -38,6 +39,20 @@ def test_each_step_of_read_index_is_in_the_picture():
     assert frame.need_of(frame.client).read_index == 2
     assert [row.cells for row in frame.stores.rows] == [("x=2",), ("x=2",), ("x=1",)]
     assert "x=2" in [message.label for message in go_to_caption(lecture, "x=2 again").messages]
+
+
+def test_a_response_cannot_be_mistaken_for_another():
+    lecture = start_presentation("raft-to-etcd")
+    assert not go_to_caption(lecture, "x=2 again").arrived  # `✗ rejected` would suggest the read
+    (ack,) = go_to_caption(lecture, "Two of four").arrived
+    assert ack.label == "ack x=2"
+
+
+def test_the_split_vote_is_on_the_screen_when_its_question_is_answered():
+    lecture = start_presentation("election")
+    captions = [getattr(part, "caption", "") for part in lecture.parts]
+    split = next(at for at, caption in enumerate(captions) if "This is a split vote" in caption)
+    assert isinstance(lecture.parts[split + 1], AnswerPart)
 
 
 def test_a_member_has_links_while_it_counts():

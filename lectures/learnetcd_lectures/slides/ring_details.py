@@ -104,5 +104,6 @@ def _draw_timer_bars(frame: Frame, area: PixelBox) -> Iterator[Markup]:
             bar = PixelBox(left + width / 2, y, width, BAR_HEIGHT)
             yield draw_rectangle(bar, 3, color, at=bar)
         yield text(left + length + TIME_WIDTH, y, f"{member.timer_ms:,} ms", text_anchor="end")
-        if (note := member.timer_note) and member.term == latest_term:
+        # The note is about this beat. A change from term 0 is not recorded, so term 1 keeps it.
+        if (note := member.timer_note) and (member.was_term or latest_term == 1):
             yield text(left, y + BAR_HEIGHT, note, VOTE, font_size=11, text_anchor="start")

@@ -55,7 +55,7 @@ def test_a_remembered_vote_is_visible_except_while_the_class_predicts_it():
 
 def test_a_slide_labels_the_heartbeats_and_the_new_term_of_its_caption():
     svg = slide("election", "S2 sends heartbeats")
-    assert (svg.count(">heartbeat<"), svg.count(">got heartbeat<")) == (1, 1)
+    assert (svg.count(">heartbeat<"), svg.count(">got heartbeat<")) == (0, 2)
     assert ">term 1→2<" in slide("split-vote", "S3 is first")
 
 
@@ -72,6 +72,11 @@ def test_a_last_heartbeat_says_that_it_was_sent_before_the_crash():
     assert ">sent before<" in last.svg
 
 
+def test_a_timer_says_that_it_ran_out_only_in_that_step():
+    assert slide("election", "time out together").count("was reset") == 2
+    assert "was reset" not in slide("election", "This is a split vote")
+
+
 def test_a_read_index_is_not_drawn_as_an_entry():
     assert ">index<" not in slide("raft-to-etcd", "Cy keeps waiting")
 
@@ -84,7 +89,7 @@ def test_a_delivered_message_gives_way_to_its_acknowledgment():
 
 def test_a_resent_entry_stays_beside_its_acknowledgment():
     svg = slide("election", "No committed write")
-    assert ">ack 1<" in svg
+    assert ">ack x=1<" in svg
     assert ">got x=1<" in svg
 
 
