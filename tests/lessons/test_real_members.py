@@ -65,6 +65,15 @@ def test_the_cells_print_what_the_chapter_says(number, open_lesson, capsys):
                 assert any(match is not None for match in matches), f"{expected}\n{printed}"
 
 
+def test_only_a_cell_that_is_run_out_of_order_says_that_it_repeats_others(open_lesson, capsys):
+    lesson = open_lesson("run")
+    for block in (1, 2, 3, 4):  # the fourth returns to a single member
+        lesson.terminal("true", block=block)
+    assert "(Repeating " not in capsys.readouterr().out
+    lesson.terminal("true", block=4)
+    assert "(Repeating " in capsys.readouterr().out
+
+
 def test_a_stored_notebook_of_the_first_hour_finds_its_blocks(open_lesson, capsys):
     lesson = open_lesson("hour")
     assert [block.server for block in lesson._blocks[:8]] == [

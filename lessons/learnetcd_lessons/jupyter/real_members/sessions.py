@@ -36,8 +36,10 @@ class Sessions:
         block = self._blocks[number - 1]
         earlier = [other for other in self._blocks[: number - 1] if other.server == block.server]
         if not (earlier and earlier == self._finished and self._is_open()):
+            # In order, a change of members is part of the chapter, and needs no explanation.
+            in_order = bool(self._finished) and self._finished[-1] is self._blocks[number - 2]
             yield from self._start(MEMBERS[block.server])
-            if earlier:
+            if earlier and not in_order:
                 yield "(Repeating earlier cells as printed, to set up what this one expects.)"
             for other in earlier:
                 list(self._run(typed_lines(other), other.text))
