@@ -5,10 +5,13 @@ import json
 from playwright.sync_api import Locator, Page, expect
 
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage.model import Beat
+from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.views.widgets import scripts
 from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd.views.widgets.styles import style_sheet
 from learnetcd.views.widgets.transcript import Transcript
+from tests.stepping.stage.beat_lookup import latest_beat
 
 CONNECT = """
 const listeners = new Set();
@@ -67,6 +70,10 @@ class StagePage:
         for key in keys:
             self.page.keyboard.press(key)
             self.wait()
+
+    def latest_beat(self, kind: BeatKind, member: int) -> Beat:
+        """The last beat of a kind that the page has reached, which must be about `member`."""
+        return latest_beat(self.bridge.controller.stage, kind, member)
 
     def open_tab(self, name: str) -> None:
         self.stage.get_by_role("tab", name=name).click()

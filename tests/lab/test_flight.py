@@ -38,11 +38,12 @@ def test_a_caption_waits_for_the_picture_or_for_the_next_press(page):
     expect(user.caption).to_have_class("past")
     expect(user.caption).to_have_text("S1 and S3 vote for S2 in term 1.")
     page.clock.run_for(500)
-    assert "becomes the leader" not in user.stage.aria_snapshot()
+    elected = user.latest_beat("elected", 2).caption
+    assert elected not in user.stage.aria_snapshot()
     assert "S2 leads" not in user.stage.inner_text()
     page.clock.run_for(1700)
     expect(user.caption).not_to_have_class("past")
-    expect(user.caption).to_contain_text("becomes the leader")
+    expect(user.caption).to_have_text(elected)
     user.type("ArrowRight", "ArrowRight")
     expect(user.caption).to_contain_text("save the no-op to disk")
 
@@ -57,7 +58,7 @@ def test_the_tally_agrees_with_the_leader_and_with_the_dimmed_caption(page):
     expect(tally).to_contain_text("elected")
     user.type("ArrowRight")
     page.clock.run_for(200)
-    expect(user.caption).to_contain_text("has 2 of 3 votes")
+    expect(user.caption).to_have_text(user.latest_beat("elected", 2).caption)
     expect(tally).to_contain_text("elected")
     page.clock.run_for(800)
     expect(tally).to_contain_text("copies of no-op")
@@ -131,7 +132,7 @@ def test_a_commit_and_a_response_stay_with_their_dimmed_captions(page):
     press_and_finish(user, "ArrowRight", "ArrowRight")
     user.type("ArrowRight")
     page.clock.run_for(100)
-    expect(user.caption).to_contain_text("so S2 commits it")
+    expect(user.caption).to_have_text(user.latest_beat("commit", 2).caption)
     expect(user.stage.locator(".meter .count")).to_contain_text("committed")
     page.clock.fast_forward(5000)
     user.type("ArrowRight")
@@ -198,7 +199,9 @@ def test_a_message_beside_a_lost_one_flies_until_it_has_its_effect(page):
         page.clock.fast_forward(5000)
     user.type("ArrowRight")
     page.clock.run_for(770)
-    assert "becomes the leader of term 2" in user.caption.text_content()
+    members = user.bridge.controller.stage.view().beat.after.members
+    (leader,) = [member.id for member in members if (member.role, member.term) == ("leader", 2)]
+    assert user.latest_beat("elected", leader).caption in user.caption.text_content()
     assert user.stage.locator(".message.entry.lost").count() == 1
     assert user.stage.locator(".message.entry.flying").count() == 1
 

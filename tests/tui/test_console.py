@@ -83,7 +83,8 @@ def test_pasted_lines_run_in_order_between_the_keys_around_them():
         for event in (*key_events("$"), paste, *key_events("x")):
             app.post_message(event)
         await user.type("enter", "escape", "K")
-        assert "crashes" in user.screen
+        assert app.state.view.beat.kind == "crash"
+        assert app.state.view.beat.caption in user.screen
 
     use(app, scenario, SMALL)
     output = transcript(app, "output")

@@ -13,6 +13,7 @@ from learnetcd_tui.stage.picture import LINES, draw_picture
 from learnetcd_tui.stage.timeline import draw_timeline
 from learnetcd_tui.stage.title import draw_title
 from learnetcd_tui.theme import to_ascii
+from tests.stepping.stage.beat_lookup import latest_beat
 from tests.tui.screen_helpers import ELECTION, new_app, scene_app
 from tests.tui.terminal_user import use
 
@@ -34,15 +35,23 @@ def words(state):
     return "\n".join(line.text for line in lines)
 
 
+def caption_of(player, kind):
+    """S2's last caption of a kind, up to where the player is."""
+    return latest_beat(player.controller.stage, kind, 2).caption
+
+
 def test_no_text_names_the_leader_or_the_commit_before_the_picture_does():
     seen = set()
-    for state in states_of_play(new_app(animates=True).player, 19):
+    player = new_app(animates=True).player
+    states = list(states_of_play(player, 19))
+    elected, committed = caption_of(player, "elected"), caption_of(player, "commit")
+    for state in states:
         leader = state.frame.members[1]
         has_won = leader.role == "leader"
         for text, is_shown in (
-            ("becomes the leader", has_won),
+            (elected, has_won),
             ("S2 leads", has_won),
-            ("commits it", leader.commit_index > 0),
+            (committed, leader.commit_index > 0),
         ):
             if text in words(state):
                 assert is_shown, text
@@ -65,8 +74,10 @@ def picture(state):
 
 
 def test_the_votes_stay_for_as_long_as_the_caption_of_the_election():
-    states = list(states_of_play(new_app(animates=True).player, 16))
-    elected = [state for state in states if "has 2 of 3 votes" in words(state)]
+    player = new_app(animates=True).player
+    states = list(states_of_play(player, 16))
+    caption = caption_of(player, "elected")
+    elected = [state for state in states if caption in words(state)]
     assert any(state.is_in_flight for state in elected)
     assert all("2 of 3: elected" in picture(state) for state in elected)
     stored = next(state for state in states if "save the no-op" in words(state))
@@ -74,15 +85,19 @@ def test_the_votes_stay_for_as_long_as_the_caption_of_the_election():
 
 
 def test_play_names_the_vote_that_was_not_needed():
-    states = list(states_of_play(new_app(animates=True).player, 16))
-    elected = [state for state in states if "has 2 of 3 votes" in words(state)]
+    player = new_app(animates=True).player
+    states = list(states_of_play(player, 16))
+    caption = caption_of(player, "elected")
+    elected = [state for state in states if caption in words(state)]
     assert elected
     assert all("S2   S1 ┃ S3 (late vote)   2 of 3" in picture(state) for state in elected)
 
 
 def test_the_copies_stay_for_as_long_as_the_caption_of_the_commit():
-    states = states_of_play(new_app(animates=True).player, 23)
-    dimmed = [state for state in states if state.is_in_flight and "commits it" in words(state)]
+    player = new_app(animates=True).player
+    states = list(states_of_play(player, 23))
+    caption = caption_of(player, "commit")
+    dimmed = [state for state in states if state.is_in_flight and caption in words(state)]
     assert dimmed
     assert all("on the way)   2 of 3: committed" in picture(state) for state in dimmed)
 
@@ -160,11 +175,10 @@ def test_the_request_and_the_tally_stay_with_their_caption_while_requests_overla
     for write in ("x=1", "x=2"):
         player.state()
         player.do("put", write)
-    dimmed = [
-        picture(state)
-        for state in states_of_play(player, 25)
-        if state.is_in_flight and "A majority has x=1" in words(state)
-    ]
+    states = list(states_of_play(player, 25))
+    commits = (beat.caption for beat in player.controller.stage.beats() if beat.kind == "commit")
+    caption = next(caption for caption in commits if "x=1" in caption)
+    dimmed = [picture(state) for state in states if state.is_in_flight and caption in words(state)]
     assert dimmed
     assert all("put x=1" in drawn.splitlines()[1] for drawn in dimmed)
     assert all("counts copies of x=1" in drawn for drawn in dimmed)
@@ -207,9 +221,10 @@ def test_a_press_in_flight_shows_that_caption_and_the_pane_waits_too():
         assert not user.app.state.is_in_flight
         await user.type("right")
         assert "S1 and S3 vote for S2" in user.screen
-        assert "becomes the leader" not in user.screen
+        elected = caption_of(player, "elected")
+        assert elected not in user.screen
         await user.type("right")
-        assert "becomes the leader" in user.screen
+        assert elected in user.screen
         assert user.app.state.view.number == 4
         tick(1)
         user.app._tick()

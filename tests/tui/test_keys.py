@@ -13,6 +13,7 @@ from learnetcd.views.controller.lists import LISTS
 from learnetcd_tui.app.commands import TABS, Commands
 from learnetcd_tui.app.stage_app import COMMON_KEYS
 from learnetcd_tui.stage.session_player import SessionPlayer
+from tests.stepping.stage.beat_lookup import latest_beat
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
 from tests.tui.terminal_user import screen_after, use
 from tests.waiting import eventually
@@ -226,7 +227,8 @@ def test_the_obvious_keys_work_in_any_order(seed):
 def test_a_key_cuts_an_animation_short():
     app = new_app(animates=True)
     app.player.tick = lambda seconds: False
-    assert "becomes the leader" in screen_after(app, "right", "right", "right", "escape")
+    screen = screen_after(app, "right", "right", "right", "escape")
+    assert latest_beat(app.controller.stage, "elected", 2).caption in screen
 
 
 def test_play_stops_at_the_end_of_a_scene(monkeypatch):

@@ -7,6 +7,7 @@ import socket
 import subprocess
 import tempfile
 from contextlib import contextmanager
+from functools import partial
 from urllib.parse import urlsplit
 
 import pytest
@@ -21,6 +22,7 @@ from learnetcd.views.pages.menu import Menu
 from learnetcd_tui.app import Application
 from learnetcd_tui.stage.session_player import SessionPlayer
 from tests.stepping.session.live import Curl, choose_ports, ready_session, step_until
+from tests.stepping.stage.beat_lookup import latest_beat
 from tests.tui.tabs_host import page_text, subject_of
 from tests.tui.terminal_user import use
 from tests.tui.test_terminal import COMMAND, PtyApplication, Tmux, is_alive
@@ -164,10 +166,15 @@ def test_a_member_failure_is_shown_on_the_screen(folder):
         async def failing():
             session._cluster.slots[1].server.driver.fail(OSError("the disk is full"))
 
+        async def shows_crash(user):
+            await user.pilot.pause()
+            beat = user.app.state.view.beat
+            return (beat.kind, beat.focus) == ("crash", (1,)) and beat.caption in user.screen
+
         async def scenario(user):
             session._thread.call(failing)
             await wait_for_text(user, "S1 has stopped: the disk is full")
-            await wait_for_text(user, "S1 crashes.")
+            await eventually(partial(shows_crash, user), lambda: user.screen)
 
         use(live_app(session), scenario)
 
@@ -311,7 +318,8 @@ def test_a_late_report_of_the_database_size_does_not_replace_the_caption(folder)
         past = session.past()
     past.crash(1)
     past.execute([MeasureDatabase(2, 1 << 20)])
-    assert "S1 crashes" in Controller(past).stage.show("raft").beat.caption
+    stage = Controller(past).stage
+    assert stage.show("raft").beat.caption == latest_beat(stage, "crash", 1).caption
 
 
 def test_the_title_distinguishes_live_from_past_and_the_past_warns_once(folder):

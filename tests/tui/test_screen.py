@@ -6,6 +6,7 @@ import pytest
 
 from learnetcd_tui.guide import Guide, GuidePage
 from tests.paths import ROOT
+from tests.stepping.stage.beat_lookup import latest_beat
 from tests.stored import assert_stored
 from tests.tui.screen_helpers import (
     ELECTION,
@@ -83,8 +84,10 @@ def test_why_is_beside_the_picture_and_code_is_below_it():
 
 
 def test_on_a_short_screen_why_leaves_the_newest_rows_and_the_caption():
-    screen = screen_after(new_app(), *WRITE, "?", size=SMALL)
-    for text in ("★ leader", "✓ commits x=1", "✓ S1 and S2 have it (2 needed)", "so S2 commits it"):
+    app = new_app()
+    screen = screen_after(app, *WRITE, "?", size=SMALL)
+    caption = latest_beat(app.controller.stage, "commit", 2).caption
+    for text in ("★ leader", "✓ commits x=1", "✓ S1 and S2 have it (2 needed)", caption):
         assert text in screen
 
 
@@ -174,7 +177,7 @@ def test_the_timeline_tells_a_rewound_crash_from_one_that_has_happened():
         await user.type("left")
         assert "(S2 crashes)" in user.screen.splitlines()[-2]
         await user.click("S2 leads")
-        assert "becomes the leader" in user.screen
+        assert latest_beat(user.app.controller.stage, "elected", 2).caption in user.screen
 
     use(new_app(), scenario)
 

@@ -1,6 +1,7 @@
 """Each "why?" answers its caption, in every picture."""
 
 from dataclasses import replace
+from typing import NamedTuple
 
 import pytest
 
@@ -22,7 +23,15 @@ DEPOSED = "partition 1|23; elect S2; settle"
 S3_BEHIND = "partition 12|3; put S1 x=2; run 100 ms; crash S1; heal"
 
 
+class Kind(NamedTuple):
+    """Selects a beat by its kind, whatever its caption says."""
+
+    name: str
+
+
 def find(stage, words):
+    if isinstance(words, Kind):
+        return [beat for beat in stage.beats() if beat.kind == words.name][-1]
     return [beat for beat in stage.beats() if words in beat.caption][-1]
 
 
@@ -60,7 +69,7 @@ def test_a_response_has_the_reason_for_its_result(picture, script, caption, reas
         ("cut 2>1 3>1; run 300 ms", "replies are lost", "out of contact with S2 and S3"),
         (TORN, "without the torn end", "fails its checksum"),
         (f"rule torn-tail off; {TORN}", "will lose power", "changes nothing here"),
-        ("disk S3 slow 400; put S1 x=1; run 50 ms; crash S3", "crashes", "S3 loses entry 2"),
+        ("disk S3 slow 400; put S1 x=1; run 50 ms; crash S3", Kind("crash"), "S3 loses entry 2"),
         (LEARNER, "1 learner", "S4 is a learner"),
         (
             "change S1 +S4 learner; start S4; partition 123|4; settle; change S1 +S4",
@@ -88,8 +97,8 @@ def test_a_reason_names_what_is_particular_to_the_run(script, caption, reason):
         (LYING, "only 1", {"why": "S2's disk has lied."}, "disk_lies"),
         (LYING, "only 1", {"why": "S1's disk has lied, so it can never be lost."}, "is_guaranteed"),
         ("crash S1; put S1 x=1", "is down", {"caption": "S1 responds to you."}, "is_running"),
-        ("crash S2", "crashes", {"why": "A paused process keeps its memory."}, "concerns"),
-        ("crash S2", "crashes", {"why": 'The rule "vote-memory" is off.'}, "concerns"),
+        ("crash S2", Kind("crash"), {"why": "A paused process keeps its memory."}, "concerns"),
+        ("crash S2", Kind("crash"), {"why": 'The rule "vote-memory" is off.'}, "concerns"),
     ],
 )
 def test_the_check_finds_false_and_unrelated_words(script, words, change, kind):
