@@ -66,7 +66,7 @@ def view_at(call: Call, member: str, folds: Sequence[Fold], line: int, note: str
 
 def _noted(view: CodeView, note: str) -> CodeView:
     lines = list(view.lines)
-    if decisive := [index for index, each in enumerate(lines) if each.is_decisive]:
+    if decisive := [index for index, line in enumerate(lines) if line.is_decisive]:
         lines[decisive[-1]] = replace(lines[decisive[-1]], value=note)
     return replace(view, lines=tuple(lines))
 

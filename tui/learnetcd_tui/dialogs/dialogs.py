@@ -182,7 +182,7 @@ class Dialogs:
 
     def _choose_lesson(self) -> None:
         lessons = {f"{lesson.number} {lesson.title}": lesson for lesson in self.lessons()}
-        rows = [ListRow(name, "", each.summary, each.part) for name, each in lessons.items()]
+        rows = [ListRow(name, "", lesson.summary, lesson.part) for name, lesson in lessons.items()]
         dialog = course.CourseDialog("Lessons", rows, self.search)
         self._search_course(dialog, lambda name: self.host.open_lesson(lessons[name]))
 

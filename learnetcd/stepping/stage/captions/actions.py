@@ -1,4 +1,11 @@
-"""Captions for what a user does to the cluster: crashes, partitions and other faults."""
+"""Captions for what a user does to the cluster: crashes, partitions and other faults.
+
+`action_caption` takes the step of a decision and the span around it, and returns a `Caption`.
+It compares the worlds before and after, so that the sentence reports the main consequence:
+
+    crash S1, with x=1 not yet synced    S1 crashes before its fsync, and loses x=1.
+    pause S3, while S1 and S2 run        S3 is paused, but its clock keeps running.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Captions for elections."""
+"""Captions for elections.
+
+`election_caption` takes a trace event, the members at which it happened, and the span of steps
+around it. It returns a `Caption`: a sentence, the reason for Why, and a label for the scrubber.
+
+    VoteGranted at S1 and S3    S1 and S3 vote for S2 in term 1.
+
+One event can have several wordings. The span decides, for example, whether a new leader has won
+by another member's vote, or had to wait for its own to reach the disk.
+"""
 
 from __future__ import annotations
 

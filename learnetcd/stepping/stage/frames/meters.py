@@ -203,7 +203,9 @@ def is_ruled_out(tile: Tile, leader: Member, frame: Frame) -> bool:
     """Whether a later leader has committed an entry in the place of this one, or before it."""
     if tile.conflicts or not leader.outdated:
         return tile.conflicts
-    earlier = (other for one in frame.members for other in one.log if other.index <= tile.index)
+    earlier = (
+        other for member in frame.members for other in member.log if other.index <= tile.index
+    )
     return any(other.is_committed and other.term > tile.term for other in earlier)
 
 

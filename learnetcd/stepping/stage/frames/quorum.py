@@ -113,7 +113,9 @@ def standing_meters(frame: Frame) -> list[Meter]:
 
     A finished count remains, because empty boxes would say that nobody has a copy.
     """
-    leaders = [one for one in frame.members if one.status == "leader" and not one.outdated]
+    leaders = [
+        member for member in frame.members if member.status == "leader" and not member.outdated
+    ]
     if not leaders:
         return _needs(frame, "A leader needs {needed} of {voters} votes")
     owner = max(leaders, key=lambda leader: leader.term).id

@@ -36,7 +36,9 @@ class LogHandlers:
     def detach(self) -> None:
         """Reverse `attach`, and forget the handlers that the code itself has removed."""
         _attached[current_thread()].pop()
-        self.added = [(logger, one) for logger, one in self.added if one in logger.handlers]
+        self.added = [
+            (logger, handler) for logger, handler in self.added if handler in logger.handlers
+        ]
         for logger, handler in self.added:
             logger.removeHandler(handler)
 

@@ -1,4 +1,12 @@
-"""A client's row: its requests as arrows, its watch as a cursor, and its transaction as notes."""
+"""A client's row: its requests as arrows, its watch as a cursor, and its transaction as notes.
+
+One `StoreClient` and the grid's axis of revisions go in, and parts of the board come out:
+
+    parts += ClientActivityDrawing(run, axis, tiles, client).parts
+
+Only the client's latest request is drawn, besides its watch. The row itself comes last, because
+drawing the rest collects its notes and the evidence that is highlighted with it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Computed captions for the store picture: one sentence about the main event of a beat."""
+"""Computed captions for the store picture: one sentence about the main event of a beat.
+
+`build_caption` takes a `StoreRun`. `_candidate_captions` yields what could be said, the most
+important first, and the first caption wins. So a response outranks the change that it reports,
+and a beat in which only Raft was busy gets the last resort:
+
+    Time passes, and no key changes.
+"""
 
 from __future__ import annotations
 
