@@ -403,6 +403,7 @@ def _handle_append(step: TinyStep) -> CodeView:
         Note("self.send(self.leader, AppendEntriesReply(False", rejection),
         Note("if self.log.term_at(", str(bool(saved)), overlap, bool(overlap)),
         Note("self.save(", stored),
+        Note("self.commit_index =", _describe_rise(step), is_decisive=False),
         Note(
             "self.send(self.leader, AppendEntriesReply(True",
             outbox.describe_ack(real, step.body.previous_index + len(step.body.entries)),
@@ -412,10 +413,15 @@ def _handle_append(step: TinyStep) -> CodeView:
     )
 
 
+def _describe_rise(step: TinyStep) -> str:
+    """How a follower's commit index has changed; empty if it has not."""
+    old, new = step.real.before.raft.log.commit_index, step.raft.commit_index
+    return f"rises from {old} to {new}" if new > old else ""
+
+
 def _learn_commit(step: TinyStep, request: tiny.AppendEntries) -> CodeView:
     real = step.real
     new = step.raft.commit_index
-    value = f"rises from {real.before.raft.log.commit_index} to {new}"
     reason = f"{step.sender} has committed entry {new}, and {step.raft.name} has it"
     reply = outbox.describe_ack(real, request.previous_index + len(request.entries))
     if isinstance(real.message, messages.Heartbeat):
@@ -423,7 +429,7 @@ def _learn_commit(step: TinyStep, request: tiny.AppendEntries) -> CodeView:
     return step.show(
         "handle_append",
         Note("self.save(", listed(step.new_entries), is_decisive=False),
-        Note("self.commit_index =", value, [(True, reason)]),
+        Note("self.commit_index =", _describe_rise(step), [(True, reason)]),
         Note("self.send(", reply, is_decisive=False),
         arguments=f"from {step.sender}",
         only_noted=True,

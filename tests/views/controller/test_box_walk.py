@@ -7,6 +7,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.captions.nouns import names_on_board
+from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.target import Target
@@ -539,3 +540,75 @@ def test_a_followers_late_apply_is_not_captioned_as_the_leaders_commit():
         caption = controller.boxes.view().beat.caption
         shown.setdefault(applied, (caption, Subject.of(controller).code.member))
     assert shown[4] == ("S2 learns of the leader's commit, and applies entries 3 to 4.", "S2")
+
+
+def board_of(controller):
+    return controller.boxes.view().beat.board
+
+
+def test_a_peers_store_never_goes_backwards():
+    controller = walking(member=1)
+    assert "HTTP server respond" in boxes(controller)
+    controller.do("get", "x")
+    has_key = [
+        any(text.text == "keys x=1" for text in row_of(board_of(controller), "S3").summary)
+        for _ in boxes(controller)
+    ]
+    assert has_key[-1]
+    assert has_key == sorted(has_key)
+
+
+def test_an_overlapping_commit_has_the_route_of_the_write_in_its_caption():
+    controller = walking(member=1)
+    press_next(controller)
+    controller.do("put", "x=2")
+    press_next(controller, 3)
+    assert controller.boxes.view().beat.caption == "A majority has x=2 on disk, so S2 commits it."
+    assert board_of(controller).tiles[-1].id == "S2 commit"
+    key_defaults.show_picture(controller, "logs")
+    view = controller.stage.view()
+    assert History(controller.stage, view).in_context(view.beat).caption.startswith("A majority")
+
+
+def test_a_write_loses_its_route_to_a_later_one_at_another_member():
+    controller = walking()
+    assert "HTTP server respond" in boxes(controller)
+    for command in ("put S1 x=2", "settle"):
+        controller.session.act(command)
+    controller.stage.chosen_member = 2
+    assert not board_of(controller).tiles
+
+
+def test_a_note_in_raft_names_its_entry_unless_that_is_the_last():
+    controller = walking(member=1)
+    assert "S2 append" in boxes(controller)
+    assert "entry 2: not committed" in texts(controller)
+    press_next(controller)
+    assert "not committed" in texts(controller)
+
+
+def test_a_leader_that_is_cut_off_promises_no_copies():
+    controller = walking(before=["partition 2|13"])
+    assert "Raft append" in boxes(controller)
+    assert "cannot reach a majority" in controller.boxes.aside
+
+
+def test_a_leaders_late_fsync_says_why_the_client_still_waits():
+    controller = walking(before=["disk S2 slow 400"])
+    assert "WAL fsync" in boxes(controller)
+    assert "already committed" in controller.boxes.aside
+
+
+def test_a_peers_fsync_after_the_response_has_its_ack_in_flight():
+    controller = walking(before=["delay S2>S1 50 80"])
+    assert "S1 fsync" in boxes(controller)
+    assert "S1 ack" in {tile.id for tile in board_of(controller).tiles}
+    step = controller.session.view().step
+    press_next(controller)
+    assert controller.session.view().step > step
+
+
+def test_a_confirmed_read_shows_the_answer_that_code_has_counted():
+    controller = walking("get", "x")
+    assert "S1 confirm" in boxes(controller)
+    assert "S1 confirm" in {arrow.source for arrow in board_of(controller).arrows}

@@ -11,7 +11,12 @@ from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.request_path import find_entry
-from learnetcd.stepping.stage.pictures.waiting import Crowd, ended_requests, moved_requests
+from learnetcd.stepping.stage.pictures.waiting import (
+    Crowd,
+    ended_requests,
+    is_about_commit,
+    moved_requests,
+)
 from learnetcd.stepping.stage.pictures.waits import (
     APPLIER,
     LOCK,
@@ -33,12 +38,9 @@ def describe(context: BeatContext, crowd: Crowd) -> Caption | None:
     if kinds & {"action", "elected", "partition", "heal"}:
         return None  # the cards show the effect, so the caption names the cause
     moved = moved_requests(context, crowd)
-    if not moved:
+    if not moved or is_about_commit(context, crowd, moved[-1]):
         return None
-    backlog = Backlog(context.world, crowd.member)
-    if backlog.wait_of(moved[-1]).what == APPLIER and not crowd.has_slow_store:
-        return None  # the commit is the point, and Raft's caption reports it
-    return _describe_wait(context, backlog, moved)
+    return _describe_wait(context, Backlog(context.world, crowd.member), moved)
 
 
 def _describe_responses(context: BeatContext, ended: list[ClientRecord]) -> Caption | None:
