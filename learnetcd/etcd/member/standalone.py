@@ -62,11 +62,11 @@ def force_new_cluster(
     committed = tuple(entry for entry in stored.entries if entry.index <= commit_index)
     configuration = committed_configuration(stored)
     changes = single_member_changes(configuration, ClusterMember(member_id, peer_urls=peer_urls))
-    term = stored.hard_state.term
+    term = max(stored.hard_state.term, 1)  # it is 0 on a member that never heard from a leader
     added = tuple(
         Entry(index, term, change) for index, change in enumerate(changes, commit_index + 1)
     )
-    hard_state = replace(stored.hard_state, commit_index=commit_index + len(added))
+    hard_state = replace(stored.hard_state, term=term, commit_index=commit_index + len(added))
     return StoredState(stored.snapshot, hard_state, committed + added)
 
 
@@ -81,6 +81,10 @@ def commit_known_entries(
     if is_log_superseded:
         committed = tuple(entry for entry in stored.entries if entry.index <= state.commit_index)
         stored = replace(stored, entries=committed)
+    if commit_sole_voter_entries(stored, member_id).hard_state != state:
+        # It was the only voter at the stored commit index. A second voter counts only once it is
+        # applied, so the entries that shared an fsync with its addition may be acknowledged too.
+        state = replace(state, commit_index=stored.entries[-1].index)
     v3 = stored.snapshot.v3
     # Only committed entries reach the database. But one that is ahead of the log may have come from
     # the leader, and then says nothing about the entries of this log.

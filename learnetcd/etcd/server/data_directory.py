@@ -169,6 +169,13 @@ def remove_other_members(storage: Storage, stored: StoredState, settings: Settin
         stored, member_id, is_log_superseded=storage.is_log_superseded
     )
     alone = standalone.force_new_cluster(commit_through_v3_index(stored), member_id, urls)
+    if standalone.replay_log(alone).raft.configuration.voters != (member_id,):
+        storage.close()
+        raise UserError(
+            "a learner or a removed member cannot be a cluster's only member. Use "
+            "--force-new-cluster on a voter, or restore this data with `learnetcd ctl restore "
+            f"--backup-dir={shell_command(settings.data_dir)} --data-dir=...`."
+        )
     # No leader wrote these entries, so a plain start must never find only some of them.
     added = [entry for entry in alone.entries if entry.index > committed]
     snapshot = None

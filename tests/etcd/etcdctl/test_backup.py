@@ -12,7 +12,7 @@ from learnetcd.etcd.member import bootstrap, cluster, identity
 from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.etcd.member.cluster import ClusterMember
 from learnetcd.etcd.member.standalone import force_new_cluster
-from learnetcd.etcd.raft.configuration import Configuration
+from learnetcd.etcd.raft.configuration import ChangeKind, Configuration
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot
 from learnetcd.etcd.server.data_directory import open_data, remove_other_members
 from learnetcd.etcd.server.options.settings import Settings
@@ -251,6 +251,41 @@ def test_a_deletion_at_the_compacted_revision_stays_in_the_history(data, folder,
         storage.save_v3(Snapshot(store.consistent_index, TERM, Configuration(()), v3=store))
     records = recover_with(command, data, folder).v3.store.keys.records
     assert len(records) == 1
+
+
+def membership_change(kind, member):
+    return cluster.legacy_change(kind, member.id, cluster.encode_context(member))
+
+
+@pytest.mark.parametrize("command", ["restore", "backup", "force"])
+def test_a_write_that_shared_an_fsync_with_a_second_voters_addition_is_kept(folder, command):
+    """The first voter commits both alone, and responds before it syncs the commit index."""
+    data = write_four_keys(folder / "data", ME)
+    storage, stored = open_storage(RealFiles(), str(data))
+    last = stored.entries[-1].index
+    addition = Entry(last + 1, TERM, membership_change(ChangeKind.ADD_VOTER, OTHER))
+    with closing(storage):
+        storage.write([addition, Entry(last + 2, TERM, Request(9, "PUT", "/1/new", "1").encode())])
+        storage.sync()
+    assert "/1/new" in client_keys(recover_with(command, data, folder))
+
+
+def test_a_forced_member_that_never_heard_from_a_leader_can_restart(folder):
+    create(RealFiles(), str(folder / "data"), Metadata(ME.id, 77)).close()
+    assert recover_with("force", folder / "data", folder).raft.configuration.voters == (ME.id,)
+
+
+@pytest.mark.parametrize("kind", [ChangeKind.ADD_LEARNER, ChangeKind.REMOVE])
+def test_forcing_a_learner_or_a_removed_member_is_refused_and_changes_nothing(folder, kind):
+    founders = [ME, OTHER] if kind is ChangeKind.REMOVE else [OTHER]
+    data = write_four_keys(folder / "data", *founders)
+    commit(data, membership_change(kind, ME))
+    before = read(data).stored
+    with pytest.raises(UserError, match="cannot be a cluster's only member"):
+        recover_with("force", data, folder)
+    after = read(data).stored
+    assert (after.hard_state, after.entries) == (before.hard_state, before.entries)
+    assert "/1/3" in client_keys(recover_with("restore", data, folder))
 
 
 @pytest.mark.parametrize("saves_database", [True, False], ids=["whole", "crash before the db"])

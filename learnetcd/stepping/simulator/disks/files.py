@@ -271,8 +271,6 @@ def _force_new_cluster(world: World, member: int) -> None:
     stored = _commit_through_database(readable_part(machine), machine.database)
     validates = machine.config.atomic_install  # a later correction, so old recordings lack it
     stored = standalone.commit_sole_voter_entries(stored, member, validates=validates)
-    term = max(stored.hard_state.term, 1)  # a founding member starts in term 1
-    stored = replace(stored, hard_state=replace(stored.hard_state, term=term))
     origin = replace(machine.origin, forced_in=world.step + 1)  # this step has not begun yet
     _replace_data(world, member, origin, standalone.force_new_cluster(stored, member, ()))
     world.writable_machine(member).database = machine.database
