@@ -37,7 +37,8 @@ async def follow_tour(user):
     boxes = 0
     while (hint := user.app.state.hint) != tour.FINISHED:
         board = user.app.state.view.beat.board
-        if board and board.request and (board.is_replay or not hint.startswith("Tour")):
+        has_boxes = board is not None and (board.request or user.app.controller.boxes.lit)
+        if has_boxes and (board.is_replay or not hint.startswith("Tour")):
             boxes += 1  # each has its own line below the caption
             assert boxes < 20, kinds
             await user.type("right")
