@@ -110,7 +110,7 @@ EXEMPT = {
     # The one lock that lets a session be used from any thread.
     "learnetcd/stepping/session/lock.py": {"threading"},
     # Asks graphviz where the boxes of a graph stand.
-    "learnetcd/views/figures/layout.py": {"subprocess"},
+    "learnetcd/views/figures/canvas/layout.py": {"subprocess"},
     # Do the runs, in processes and on other machines, and watch the clock; the runs are pure.
     "learnetcd/checks/jobs/pool.py": {"concurrent", "os", "subprocess", "time"},
     "learnetcd/checks/jobs/workers.py": {"logging"},

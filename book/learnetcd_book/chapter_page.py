@@ -17,7 +17,7 @@ from string import ascii_uppercase
 from typing import Any
 
 from learnetcd.util.source_lookup import source_of
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_book import frames, listing_runs
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (

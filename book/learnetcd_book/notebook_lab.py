@@ -19,7 +19,7 @@ from typing import Any
 
 import learnetcd
 from learnetcd.errors import UserError
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_book.python_runtime import SOURCE, run_program
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.content.unnumbered import TUTORIALS

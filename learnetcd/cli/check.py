@@ -33,7 +33,7 @@ from learnetcd.student_code.trial import load_after_trial
 from learnetcd.util.platforms import shell_command
 from learnetcd.util.progress import ProgressLine
 from learnetcd.util.text import count
-from learnetcd.views.figures.operations import draw_operations
+from learnetcd.views.figures.exported.operations import draw_operations
 
 SECONDS_PER_MUTANT = 8.0
 """The CPU time spent on random runs before trying scenes and unit tests."""

@@ -23,7 +23,7 @@ from learnetcd.checks.fault_injection.fault_test import (
 from learnetcd.etcd.server.local.local_member import require_compatible_etcd
 from learnetcd.util.progress import ERASE
 from learnetcd.util.text import count
-from learnetcd.views.figures.operations import draw_operations
+from learnetcd.views.figures.exported.operations import draw_operations
 
 MAX_FINDINGS = 20
 MAX_PICTURES = 3

@@ -325,8 +325,8 @@ RENAMED: dict[str, dict[str, str]] = {
         "shortened": "shorten_path",
     },
     "learnetcd.views.figures.exports": {"Wish": "ExportRequest"},
-    "learnetcd.views.figures.graph": {"Arrow": "GraphArrow", "Box": "GraphBox"},
-    "learnetcd.views.figures.layout": {"Layout": "GraphLayout", "Route": "GraphRoute"},
+    "learnetcd.views.figures.canvas.graph": {"Arrow": "GraphArrow", "Box": "GraphBox"},
+    "learnetcd.views.figures.canvas.layout": {"Layout": "GraphLayout", "Route": "GraphRoute"},
     "learnetcd.old_names.figures.lock_holders": {
         "LETTERS": "MIN_COLUMN_WIDTH",
         "LOOKS": "LINE_STYLES",
@@ -342,7 +342,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "stretches": "holding_states",
     },
     "learnetcd.old_names.figures.members": {"Drawn": "MemberShape"},
-    "learnetcd.views.figures.operations": {
+    "learnetcd.views.figures.exported.operations": {
         "BEFORE": "CONTEXT_OPERATIONS",
         "Chart.before": "hidden_summary",
         "Chart.call": "call_slot",
@@ -367,7 +367,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "sign": "response_symbol",
     },
     "learnetcd.views.figures.quorum_overlap": {"MOST_SETS": "MAX_SETS", "shared": "intersection"},
-    "learnetcd.views.figures.request_path": {
+    "learnetcd.views.figures.exported.request_path": {
         "AT_ONCE": "IMMEDIATE_ACTIONS",
         "RequestStage.__init__(does)": "action",
         "RequestStage.does": "action",
@@ -375,8 +375,8 @@ RENAMED: dict[str, dict[str, str]] = {
         "WITH_ENTRY": "ENTRY_ACTIONS",
         "stations": "request_stages",
     },
-    "learnetcd.views.figures.rows": {"Rows": "TextDiagram"},
-    "learnetcd.views.figures.space_time": {
+    "learnetcd.views.figures.exported.rows": {"Rows": "TextDiagram"},
+    "learnetcd.views.figures.exported.space_time": {
         "Diagram.cut_short": "shortened_pauses",
         "LETTERS": "LEGEND",
         "MOST_ROWS": "MAX_ROWS",
@@ -624,7 +624,7 @@ RENAMED: dict[str, dict[str, str]] = {
     "learnetcd.stepping.session.spans": {"Facts": "MemberProgress", "Walk": "SpanBuilder"},
     "learnetcd.stepping.stage.captions": {"Subject": "CaptionSubject", "Words": "BeatText"},
     "learnetcd.stepping.stage.focus.background": {"Foreground": "BackgroundFilter"},
-    "learnetcd.views.figures.symbols": {"milliseconds": "format_ms"},
+    "learnetcd.views.figures.canvas.symbols": {"milliseconds": "format_ms"},
     "learnetcd.stepping.session.views": {"SignView": "MarkerView"},
     "learnetcd.stepping.session.views.run": {"SignView": "MarkerView"},
     "learnetcd.stepping.simulator.clients": {

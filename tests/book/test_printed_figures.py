@@ -9,7 +9,7 @@ import typst
 from pypdf import PdfReader
 
 from learnetcd import Cluster
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_book.printed import document, figures, markup
 from learnetcd_book.printed.alternative_text import describe_figure
 from learnetcd_book.printed.placement import FLOATING_FILE, place_figures

@@ -8,7 +8,7 @@ import graphviz
 import pytest
 
 from learnetcd.util import platforms
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_book.notebook_lab import browser_cell, join_lines
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell

@@ -5,7 +5,7 @@ from types import ModuleType
 import pytest
 
 from learnetcd.stepping.simulator.language.scene_file import parse
-from learnetcd.views.figures.request_path import request_stages
+from learnetcd.views.figures.exported.request_path import request_stages
 from learnetcd_lessons.chapters.the_architecture_of_etcd import exercises
 from learnetcd_lessons.chapters.the_architecture_of_etcd.exercises import check_write_step_order
 from learnetcd_lessons.terminal.pages import open_scene_session

@@ -22,7 +22,7 @@ from learnetcd.util.graphemes import graphemes
 from learnetcd.util.text import printable, split_at_spaces
 from learnetcd.util.transcript_format import COMMAND
 from learnetcd.views.controller.target import Target as Target
-from learnetcd.views.figures.symbols import format_ms as format_ms
+from learnetcd.views.figures.canvas.symbols import format_ms as format_ms
 
 COMMAND_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+\s*""")
 """Matches a word of a command and its trailing spaces; quoted spaces are part of the word."""

@@ -29,7 +29,7 @@ from learnetcd.views.controller.keys import GROUPS, KEYS, Key, key_of_label
 from learnetcd.views.controller.lists import LISTS
 from learnetcd.views.controller.target import Target
 from learnetcd.views.controller.view_state import PredictionCard
-from learnetcd.views.figures.symbols import proxy_text, with_citation
+from learnetcd.views.figures.canvas.symbols import proxy_text, with_citation
 
 HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."
 ATTACHED_HINT = "Type a key and press Enter: v shows what has happened so far, F1 lists all keys."

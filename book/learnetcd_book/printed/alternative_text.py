@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from html import unescape
 
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 
 
 def describe_figure(figure: Figure) -> str:

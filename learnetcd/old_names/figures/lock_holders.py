@@ -22,7 +22,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import ClusterView
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.svg import (
     Markup,
     draw_backed_text,

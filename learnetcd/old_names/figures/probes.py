@@ -22,7 +22,7 @@ from itertools import pairwise
 from learnetcd.errors import UserError
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.svg import (
     Markup,
     draw_text,

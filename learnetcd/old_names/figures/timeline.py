@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.stepping.session.views import BranchView, ClusterView, LandmarkView
+from learnetcd.views.figures.canvas.symbols import LANDMARKS
 from learnetcd.views.figures.svg import (
     Markup,
     draw_text,
@@ -21,7 +22,6 @@ from learnetcd.views.figures.svg import (
     group,
     line,
 )
-from learnetcd.views.figures.symbols import LANDMARKS
 
 WIDTH = 560
 LEFT, RIGHT = 14, 546

@@ -37,7 +37,7 @@ from learnetcd.stepping.simulator.language import limits
 from learnetcd.stepping.simulator.language.scene_header import PICTURES
 
 if TYPE_CHECKING:
-    from learnetcd.views.figures.figure import Figure
+    from learnetcd.views.figures.canvas.figure import Figure
 
 Value = TypeVar("Value")
 SomeEvent = TypeVar("SomeEvent", bound=Event)

@@ -1,6 +1,6 @@
 """Figures: diagrams of a run as SVG and text, for files, printouts, email and web pages.
 
-    from learnetcd.views.figures.space_time import space_time
+    from learnetcd.views.figures.exported.space_time import space_time
 
     figure = space_time(session.span(1, 17))
     figure.svg                      # for a web page, in light or dark mode
@@ -9,9 +9,13 @@
 Each module draws one kind of figure, as a pure function from a `Session`'s views to a `Figure`.
 These functions read no clock or file, so the same run always produces the same bytes.
 
-Modules, in reading order: `figure`, `symbols`, `svg`, `geometry`, `cluster_text`,
-`cluster_picture`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`, `cause_graph`,
-`quorum_overlap`, `request_path`, `operations`, `v3_operations`, `commands`, `shiviz`, `exports`,
-`drawing`, `still_board`, `database_pages`, `key_index`. The stage, whole scenes and other runs
-have subpackages of their own.
+| package or module, in reading order | contents |
+|---|---|
+| `svg`, `canvas` | what every figure is made with |
+| `stage` | one moment of the player's picture |
+| `sequence` | draws a sequence diagram |
+| `whole_scene`, `any_run` | choose what it shows, for a scene and for any other run |
+| `exported`, `exports`, `drawing` | the other figures of a session, and their selection by name |
+| `commands`, `role_diagram`, `quorum_overlap` | the chapters' illustrations |
+| `database_pages`, `key_index` | the chapters' pictures of a database |
 """

@@ -22,7 +22,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import EntryView, KeyspaceView, KeyView
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import printable_lines
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.svg import (
     draw_text,
     line,

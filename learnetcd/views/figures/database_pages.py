@@ -30,8 +30,8 @@ from learnetcd.etcd.storage.bolt.read_transaction import ReadTransaction, decode
 from learnetcd.etcd.store_v3.revision import read_revision
 from learnetcd.stepping.stage.model.board import BoardArrow, BoardRow, Part, Text, Tile
 from learnetcd.stepping.stage.pictures.picture import build_board
-from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.still_board import board_svg
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.stage.still_board import board_svg
 
 MAX_PAGES = 16
 MIN_COLUMNS = 9

@@ -11,7 +11,7 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.run import Beats
 from learnetcd.views.figures import exports
 from learnetcd.views.figures.any_run.drawing import draw_run
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.stage.stage_still import (
     WIDE,
     captioned_frame,

@@ -29,8 +29,8 @@ from learnetcd.stepping.stage.model.board import (
     Tone,
 )
 from learnetcd.stepping.stage.pictures.picture import build_board
-from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.still_board import board_svg
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.stage.still_board import board_svg
 
 MAX_RECORDS = 12
 COLUMN_WIDTH = 100

@@ -21,7 +21,7 @@ from textwrap import wrap
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.quorum import majority
 from learnetcd.etcd.tracing import member_name
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.svg import (
     Markup,
     draw_text,

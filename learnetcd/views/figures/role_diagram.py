@@ -11,8 +11,8 @@ from __future__ import annotations
 
 from learnetcd.etcd.raft.roles import FIRST_ROLE, TRANSITIONS
 from learnetcd.stepping.session.views import ClusterView
-from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.graph import Graph, GraphArrow, GraphBox
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.canvas.graph import Graph, GraphArrow, GraphBox
 
 PRE_CANDIDATE = "pre-candidate"
 START = "start"

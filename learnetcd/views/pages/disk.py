@@ -22,7 +22,7 @@ from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.pictures.contents import v2_contents, v3_contents
 from learnetcd.util.text import count
 from learnetcd.views.controller.target import Target
-from learnetcd.views.figures.symbols import after_crash_text
+from learnetcd.views.figures.canvas.symbols import after_crash_text
 from learnetcd.views.pages.dump import dump
 from learnetcd.views.pages.page import Heading, Page, PageDivider, Style, TableRow
 from learnetcd.views.pages.subject import Subject

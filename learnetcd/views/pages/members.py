@@ -4,7 +4,12 @@ from __future__ import annotations
 
 from learnetcd.stepping.session.views import Mark, MemberView, PeerView
 from learnetcd.views.controller.target import Target
-from learnetcd.views.figures.symbols import after_crash_text, role_label, timer_text, votes_text
+from learnetcd.views.figures.canvas.symbols import (
+    after_crash_text,
+    role_label,
+    timer_text,
+    votes_text,
+)
 from learnetcd.views.pages.page import Heading, Page, Style, TableRow
 from learnetcd.views.pages.subject import Subject
 

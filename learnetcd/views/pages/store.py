@@ -19,7 +19,7 @@ from learnetcd.stepping.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.stepping.simulator.setup import V2, V3
 from learnetcd.util.text import count, format_lease_id
 from learnetcd.views.controller.target import Target
-from learnetcd.views.figures.symbols import no_keys_text
+from learnetcd.views.figures.canvas.symbols import no_keys_text
 from learnetcd.views.pages.attached import store_limits
 from learnetcd.views.pages.page import Clause, Heading, Page, Style, TableRow
 from learnetcd.views.pages.subject import Subject

@@ -22,7 +22,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import ClientView, PacketView, PieceView
 from learnetcd.util.text import count, printable
 from learnetcd.views.controller.target import Target
-from learnetcd.views.figures.symbols import arrival_text, client_response_text
+from learnetcd.views.figures.canvas.symbols import arrival_text, client_response_text
 from learnetcd.views.pages.dump import dump
 from learnetcd.views.pages.page import Command, Heading, Page, Style, TableRow
 from learnetcd.views.pages.subject import Subject

@@ -28,9 +28,9 @@ from learnetcd.stepping.simulator.language.time_commands import settle_remark
 from learnetcd.stepping.simulator.setup import V2
 from learnetcd.views.controller.arguments import parse_number
 from learnetcd.views.controller.target import Target
-from learnetcd.views.figures.cluster_picture import draw_cluster
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.exported.cluster_picture import draw_cluster
 from learnetcd.views.figures.exports import PICTURES, ExportRequest, draw_requested_figure
-from learnetcd.views.figures.figure import Figure
 from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd.views.widgets.results import ActionResult, Evaluated, Output, RunResult, WhyResult
 from learnetcd.views.widgets.tables import TABLES, Row

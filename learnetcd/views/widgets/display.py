@@ -8,7 +8,7 @@ from importlib.util import find_spec
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.stage.run import Run
 from learnetcd.views.figures import drawing
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.widgets.still import HasStill, publish
 
 

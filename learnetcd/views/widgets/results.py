@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from learnetcd.stepping.cluster.results import Output, WhyResult
 from learnetcd.stepping.session.views import Narration
-from learnetcd.views.figures.symbols import with_citation
+from learnetcd.views.figures.canvas.symbols import with_citation
 
 __all__ = ["ActionResult", "Evaluated", "Output", "RunResult", "WhyResult"]
 

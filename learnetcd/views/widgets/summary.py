@@ -6,7 +6,7 @@ from typing import Any, get_args
 
 from learnetcd.stepping.stage.run import Run, Topic
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.figures.cluster_text import title_of
+from learnetcd.views.figures.exported.cluster_text import title_of
 
 
 def session_summary(controller: Controller, script: dict[str, Any]) -> dict[str, object]:

@@ -16,7 +16,7 @@ from html import escape
 from typing import NamedTuple
 from xml.etree import ElementTree
 
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_lectures.figures.image import SVG, Image, svg_text
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.lesson import Cell

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from learnetcd.util.text import count
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_lessons.fault_test.coverage import unconfirmed
 from learnetcd_lessons.fault_test.history import History
 from learnetcd_lessons.jupyter.plot_output import Plot

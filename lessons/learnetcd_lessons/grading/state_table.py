@@ -21,7 +21,7 @@ from learnetcd.stepping.simulator.formatting import log_text as entries_text
 from learnetcd.stepping.simulator.formatting import message_name, message_text
 from learnetcd.stepping.simulator.network import describe_cut
 from learnetcd.stepping.simulator.world import World
-from learnetcd.views.figures.symbols import role_label
+from learnetcd.views.figures.canvas.symbols import role_label
 
 WIDTH = 80
 HEADER = "    role      term  vote  committed  timer     log (x=1@2: x=1, from term 2)"

@@ -6,7 +6,7 @@ import html
 from dataclasses import dataclass, field
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.markup import VERBATIM, hints_html, inline_html

@@ -13,7 +13,7 @@ from pathlib import Path
 from shutil import which
 
 from learnetcd.util.platforms import link_program
-from learnetcd.views.figures.layout import find_graphviz
+from learnetcd.views.figures.canvas.layout import find_graphviz
 
 
 def provide_dot() -> None:

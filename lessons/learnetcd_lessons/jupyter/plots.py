@@ -16,7 +16,7 @@ from statistics import NormalDist, mean
 
 from matplotlib import pyplot
 
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_lessons.jupyter.plot_output import Plot, without_prolog
 
 SIZE_INCHES = (7.2, 3.5)

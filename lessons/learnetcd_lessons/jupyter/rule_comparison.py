@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.session.views import ClusterView, MemberView
 from learnetcd.stepping.simulator.language.scene_file import Scene
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.svg import draw_text, element, picture
 from learnetcd_lessons.terminal.pages import open_scene_session
 

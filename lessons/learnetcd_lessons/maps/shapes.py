@@ -7,7 +7,7 @@ from math import dist
 from typing import NamedTuple
 
 from learnetcd.stepping.stage.model.palette import Color
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.sequence.shapes import text
 from learnetcd.views.figures.stage.colors import BAND, DIM, INK, WHITE, WIRE, dark_theme
 from learnetcd.views.figures.stage.stage_sprites import SANS

@@ -16,7 +16,7 @@ from io import StringIO
 from typing import Any
 
 from learnetcd import Cluster
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.fault_test.report import Report

@@ -15,7 +15,7 @@ import sys
 from functools import cache
 from pathlib import Path
 
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.lesson import Cell, Suggestion
 from learnetcd_lessons.content.unnumbered import folders_with_cells

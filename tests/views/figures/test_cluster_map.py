@@ -16,7 +16,7 @@ from learnetcd.old_names.figures.cluster_map import (
 from learnetcd.old_names.figures.members import MemberShape
 from learnetcd.old_names.figures.ring import CORNER_HEIGHT, HEIGHT, WIDTH
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.figures.symbols import for_screen_reader
+from learnetcd.views.figures.canvas.symbols import for_screen_reader
 from tests.views.figures.drawings import svg_texts
 
 CROSS = 'stroke-linecap="round"'

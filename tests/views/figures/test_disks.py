@@ -1,7 +1,7 @@
 """The picture of the disks: what is left of the line is what a crash leaves."""
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.figures.disks import disks
+from learnetcd.views.figures.exported.disks import disks
 from tests.views.figures.drawings import SVG, parse_svg, svg_texts
 
 

@@ -10,9 +10,9 @@ from learnetcd.cli import main
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.figures import exports
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.exported.shiviz import PARSER, shiviz, vector_clocks
 from learnetcd.views.figures.exports import FORMATS, PICTURES, ExportRequest, export
-from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.shiviz import PARSER, shiviz, vector_clocks
 from tests.views.figures.drawings import parse_svg, play_scene
 
 pytestmark = pytest.mark.outside

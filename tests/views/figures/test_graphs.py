@@ -9,10 +9,10 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.roles import TRANSITIONS
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.figures import layout as layouts
-from learnetcd.views.figures.cause_graph import draw_cause_graph
-from learnetcd.views.figures.graph import Graph, GraphArrow, GraphBox
-from learnetcd.views.figures.layout import find_graphviz, layout, parse_layout
+from learnetcd.views.figures.canvas import layout as layouts
+from learnetcd.views.figures.canvas.graph import Graph, GraphArrow, GraphBox
+from learnetcd.views.figures.canvas.layout import find_graphviz, layout, parse_layout
+from learnetcd.views.figures.exported.cause_graph import draw_cause_graph
 from learnetcd.views.figures.quorum_overlap import quorum_overlap
 from learnetcd.views.figures.role_diagram import draw_role_diagram
 from tests.views.figures.drawings import SVG, parse_svg, play_scene, svg_texts

@@ -18,8 +18,13 @@ from learnetcd.stepping.simulator.histories.linearizability import (
     check,
 )
 from learnetcd.stepping.simulator.recording import Recording
+from learnetcd.views.figures.exported.operations import (
+    MAX_BARS,
+    Chart,
+    draw_operations,
+    select_operations,
+)
 from learnetcd.views.figures.exports import ExportRequest, export
-from learnetcd.views.figures.operations import MAX_BARS, Chart, draw_operations, select_operations
 from tests.views.figures.drawings import SVG, parse_svg, play_scene, svg_texts
 
 

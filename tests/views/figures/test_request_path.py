@@ -6,8 +6,8 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
+from learnetcd.views.figures.exported.request_path import ACTION_SIZE, request_stages
 from learnetcd.views.figures.exports import ExportRequest, export
-from learnetcd.views.figures.request_path import ACTION_SIZE, request_stages
 from learnetcd.views.figures.svg import width_of
 from tests.views.figures.drawings import parse_svg
 

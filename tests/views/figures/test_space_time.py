@@ -9,7 +9,7 @@ import pytest
 from learnetcd.cli import streams
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.figures.space_time import AXES, space_time
+from learnetcd.views.figures.exported.space_time import AXES, space_time
 from tests.views.figures.drawings import parse_svg, play_scene, svg_texts
 
 FIRST_ELECTION = """\

@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.figures.symbols import client_response_text, for_screen_reader
+from learnetcd.views.figures.canvas.symbols import client_response_text, for_screen_reader
 
 
 @pytest.mark.parametrize(

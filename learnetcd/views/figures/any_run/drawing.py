@@ -25,7 +25,7 @@ from learnetcd.views.figures.any_run.passes.order import select
 from learnetcd.views.figures.any_run.passes.summary import MAX_LISTED_REQUESTS
 from learnetcd.views.figures.any_run.state import StatePanel
 from learnetcd.views.figures.any_run.wording import RunWording
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.sequence.diagram import Diagram
 from learnetcd.views.figures.sequence.glosses import Gloss
 from learnetcd.views.figures.sequence.lanes import Lanes, lane_shares

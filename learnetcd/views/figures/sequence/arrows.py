@@ -9,7 +9,7 @@ from typing import NamedTuple, TypeVar
 
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow
 from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
-from learnetcd.views.figures.geometry import interpolate
+from learnetcd.views.figures.canvas.geometry import interpolate
 from learnetcd.views.figures.sequence.shapes import cross, line, rectangle, text, width_of
 from learnetcd.views.figures.sequence.sheet import Sheet
 from learnetcd.views.figures.stage.colors import ENTRY, INK, VOTE

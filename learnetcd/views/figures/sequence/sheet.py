@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
 from learnetcd.stepping.stage.model.palette import PALETTE, recede
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.sequence.glosses import Gloss
 from learnetcd.views.figures.sequence.shapes import (
     LABEL_SIZE,

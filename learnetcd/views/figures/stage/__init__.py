@@ -7,5 +7,6 @@ A *beat* is one cause and its effect, and a *frame* is the cluster at one moment
 Modules, in reading order: `colors`, `stage_layout`, `stage_sprites`, `message_sprites`,
 `entry_sprites`, `store_sprites` (the cluster); `board_layout`, `board_labels`, `board_routes`,
 `map_sprites`, `board_sprites`, `log_sprites` (the other pictures); `caption`, `stage_still`,
+`still_board`,
 `film`, `board_animation`, `log_animation`, `stage_animation`.
 """

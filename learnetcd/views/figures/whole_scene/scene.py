@@ -8,7 +8,7 @@ from learnetcd.stepping.stage import Beat, Stage
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.order import lane_order
 from learnetcd.stepping.stage.model import partitions_in
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.sequence.diagram import Diagram
 from learnetcd.views.figures.sequence.lanes import Lanes, lane_shares
 from learnetcd.views.figures.sequence.sheet import MAX_HEIGHT, Sheet

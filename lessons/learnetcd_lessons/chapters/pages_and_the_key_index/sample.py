@@ -20,8 +20,8 @@ from learnetcd.etcd.store_v3 import Mvcc, buckets
 from learnetcd.etcd.store_v3.hash_kv import encode_record
 from learnetcd.etcd.wire.rpcpb.internal import InternalRaftRequest
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeRequest, PutRequest
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.database_pages import used_pages
-from learnetcd.views.figures.figure import Figure
 from learnetcd.views.figures.key_index import Record, draw_key_index
 
 VALUE_BYTES = 700

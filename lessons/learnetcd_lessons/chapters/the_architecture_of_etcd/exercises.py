@@ -6,7 +6,7 @@ from types import ModuleType
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.reader_text import reader_text
-from learnetcd.views.figures.request_path import request_stages
+from learnetcd.views.figures.exported.request_path import request_stages
 from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,

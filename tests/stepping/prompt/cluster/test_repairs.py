@@ -12,7 +12,7 @@ from learnetcd.stepping.simulator import decisions, load, world_queries
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.figures.cluster_text import safety_status
+from learnetcd.views.figures.exported.cluster_text import safety_status
 
 SETUP = Setup(
     profile="etcd-3.5", knobs=(("strict_reconfig_check", True),), api="v3"

@@ -16,7 +16,7 @@ from learnetcd.etcd.server.transport import link
 from learnetcd.stepping.session.session import StepSize
 from learnetcd.stepping.simulator.decisions import ImpossibleDecisionError
 from learnetcd.stepping.simulator.recording import Recording
-from learnetcd.views.figures import symbols
+from learnetcd.views.figures.canvas import symbols
 from tests.stepping.session.live import Curl, put, ready_session, step_until
 from tests.waiting import elapsed, wait_until
 

@@ -38,7 +38,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.stepping.simulator.world import World
 from learnetcd.util.fast_dataclass import fast_dataclass
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.svg import (
     Markup,
     draw_text,

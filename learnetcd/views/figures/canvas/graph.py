@@ -15,8 +15,8 @@ from collections.abc import Iterable
 from textwrap import wrap
 
 from learnetcd.util.fast_dataclass import fast_dataclass
-from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.layout import UNITS_PER_INCH, GraphLayout, GraphRoute, layout
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.canvas.layout import UNITS_PER_INCH, GraphLayout, GraphRoute, layout
 from learnetcd.views.figures.svg import (
     Markup,
     Point,

@@ -10,7 +10,8 @@ member hasn't acknowledged them yet. For long logs, only the last records are sh
 from __future__ import annotations
 
 from learnetcd.stepping.session.views import ClusterView, MemberView, RecordView
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.canvas.symbols import ROLES, after_crash_text
 from learnetcd.views.figures.svg import (
     Markup,
     draw_text,
@@ -22,7 +23,6 @@ from learnetcd.views.figures.svg import (
     truncate_to_width,
     width_of,
 )
-from learnetcd.views.figures.symbols import ROLES, after_crash_text
 
 WIDTH = 620
 LEFT = 66

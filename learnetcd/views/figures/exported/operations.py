@@ -40,7 +40,8 @@ from learnetcd.stepping.simulator.histories.linearizability import (
 )
 from learnetcd.stepping.simulator.histories.v3_operation import V3Operation
 from learnetcd.util.text import printable
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.exported.v3_operations import describe_v3_operation, explain_v3_misfit
 from learnetcd.views.figures.svg import (
     Markup,
     draw_text,
@@ -53,7 +54,6 @@ from learnetcd.views.figures.svg import (
     truncate_to_width,
     width_of,
 )
-from learnetcd.views.figures.v3_operations import describe_v3_operation, explain_v3_misfit
 
 AnyOperation: TypeAlias = Operation | V3Operation
 

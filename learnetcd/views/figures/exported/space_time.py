@@ -24,9 +24,9 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.views import MarkerView, MessageView, SpanView, StretchView
 from learnetcd.util.text import printable
-from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.geometry import interpolate
-from learnetcd.views.figures.rows import TextDiagram, link_text
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.canvas.geometry import interpolate
+from learnetcd.views.figures.exported.rows import TextDiagram, link_text
 from learnetcd.views.figures.svg import (
     Markup,
     Point,

@@ -23,8 +23,9 @@ from learnetcd.stepping.stage.frames import frame_from_view, frame_from_world
 from learnetcd.stepping.stage.frames.log_columns import Column, fit_columns
 from learnetcd.stepping.stage.frames.stores import stores_in
 from learnetcd.util.text import printable
-from learnetcd.views.figures.cluster_text import describe_cluster, safety_status, title_of
-from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.canvas.symbols import for_screen_reader, format_ms
+from learnetcd.views.figures.exported.cluster_text import describe_cluster, safety_status, title_of
 from learnetcd.views.figures.stage.board_labels import MAX_DISPLAYED_WIDTH
 from learnetcd.views.figures.stage.colors import DIM, FAULT, INK
 from learnetcd.views.figures.stage.entry_sprites import column_sprites, measure_columns
@@ -40,7 +41,6 @@ from learnetcd.views.figures.stage.stage_sprites import text
 from learnetcd.views.figures.stage.stage_still import WIDE, assemble, image, picture, placed
 from learnetcd.views.figures.stage.store_sprites import store_sprites
 from learnetcd.views.figures.svg import Markup
-from learnetcd.views.figures.symbols import for_screen_reader, format_ms
 
 MARGIN = 14
 LINE_HEIGHT = 20

@@ -17,8 +17,8 @@ from collections.abc import Sequence
 from learnetcd.errors import UserError
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.views import CauseView
-from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.graph import Graph, GraphArrow, GraphBox, wrap_text
+from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.canvas.graph import Graph, GraphArrow, GraphBox, wrap_text
 
 MAX_LINES = 5
 """The maximum number of lines in a step's box; the text form is never truncated."""

@@ -11,7 +11,7 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.real.member_status import with_names
 from learnetcd.stepping.session.views import ClientView, ClusterView, MemberView
 from learnetcd.util.text import count
-from learnetcd.views.figures.symbols import (
+from learnetcd.views.figures.canvas.symbols import (
     MARKS,
     ROLES,
     arrival_text,
