@@ -13,9 +13,11 @@ from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.pictures import contents, recovery, waiting
-from learnetcd.stepping.stage.pictures.member import MEMBER
-from learnetcd.stepping.stage.pictures.request_stages import TracedStage
+from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.inside import waiting
+from learnetcd.stepping.stage.pictures.inside.board import MEMBER
+from learnetcd.stepping.stage.pictures.memory import recovery
+from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.steps.spans import REPETITION_WINDOW_MS
 
 FOLLOW = "Press → to follow {} from its first box."

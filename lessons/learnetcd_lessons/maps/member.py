@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from learnetcd.stepping.stage.pictures.request_path import HTTP, RAFT, SNAPSHOT, STORE, WAL
+from learnetcd.stepping.stage.pictures.request.path import HTTP, RAFT, SNAPSHOT, STORE, WAL
 from learnetcd.views.figures.sequence.shapes import line
 from learnetcd.views.figures.stage.colors import (
     BAND,

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from learnetcd.stepping.stage.pictures.request_path import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL
+from learnetcd.stepping.stage.pictures.request.path import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.stage.colors import BAND, COMMITTED, ENTRY, WIRE
 from learnetcd.views.figures.svg import Markup, element

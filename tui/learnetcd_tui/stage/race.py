@@ -14,7 +14,7 @@ from learnetcd.stepping.session.session import stepper_of
 from learnetcd.stepping.stage import Frame, StageView, Stop
 from learnetcd.stepping.stage.beats.race import Race
 from learnetcd.stepping.stage.pictures.catalog import RAFT
-from learnetcd.stepping.stage.pictures.news import SHOWS_TIMERS
+from learnetcd.stepping.stage.pictures.hidden_events import SHOWS_TIMERS
 from learnetcd.stepping.stage.run import Beats
 from learnetcd.views.controller import play
 from learnetcd.views.controller.controller import Controller

@@ -11,7 +11,7 @@ from dataclasses import replace
 from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.model import Hop
 from learnetcd.stepping.stage.model.board import group_new_arrows
-from learnetcd.stepping.stage.pictures.disk import is_memory
+from learnetcd.stepping.stage.pictures.memory.board import is_memory
 
 DRAIN_S = 0.8
 """The longest time for which timers are seen draining."""

@@ -20,8 +20,8 @@ from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage import StageView
 from learnetcd.stepping.stage.model.beat import map_frames
 from learnetcd.stepping.stage.pictures.catalog import LOGS, RAFT, PictureCycle
+from learnetcd.stepping.stage.pictures.inside.board import MEMBER
 from learnetcd.stepping.stage.pictures.logs import with_log_grid
-from learnetcd.stepping.stage.pictures.member import MEMBER
 from learnetcd.stepping.stage.run import Action, Topic
 from learnetcd.stepping.tiny_cluster import inside
 from learnetcd.stepping.tiny_cluster.moment import Moment

@@ -38,7 +38,7 @@ from learnetcd.stepping.simulator.world_queries import member_of
 from learnetcd.stepping.stage.captions.single_step import leading_step
 from learnetcd.stepping.stage.captions.written import names_topic
 from learnetcd.stepping.stage.model import Beat
-from learnetcd.stepping.stage.pictures.request_stages import TracedStage
+from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.steps.step import KINDS, RANKS, Step
 
 NO_CODE = CodeView("", "", (), "", (), "No member runs any code in this step.")

@@ -41,7 +41,6 @@ from learnetcd.stepping.stage.beats.passage import (
 )
 from learnetcd.stepping.stage.captions.no_op import belongs_to_no_op, no_op_caption
 from learnetcd.stepping.stage.focus.background import only_closes_connections
-from learnetcd.stepping.stage.pictures import waits
 from learnetcd.stepping.stage.pictures.catalog import (
     LOGS,
     PICTURES,
@@ -50,7 +49,8 @@ from learnetcd.stepping.stage.pictures.catalog import (
     picture_of_new_cluster,
     source_of_beats,
 )
-from learnetcd.stepping.stage.pictures.disk import DISK
+from learnetcd.stepping.stage.pictures.inside import waits
+from learnetcd.stepping.stage.pictures.memory.board import DISK
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.steps.memory import BeatPart, Memory, opening_memory
 from learnetcd.stepping.stage.steps.spans import Span, awaits_expiry, recorded_span

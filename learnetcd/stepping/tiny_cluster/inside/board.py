@@ -11,7 +11,7 @@ from learnetcd.stepping.stage.model import Beat
 from learnetcd.stepping.stage.model.board import Board
 from learnetcd.stepping.stage.pictures.focus import with_context
 from learnetcd.stepping.stage.pictures.picture import build_board
-from learnetcd.stepping.stage.pictures.request_path import COLUMNS
+from learnetcd.stepping.stage.pictures.request.path import COLUMNS
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.inside.parts import rows
 from learnetcd.stepping.tiny_cluster.inside.route import (

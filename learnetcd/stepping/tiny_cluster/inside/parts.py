@@ -19,8 +19,8 @@ from learnetcd.stepping.stage.model.board import (
     Tone,
 )
 from learnetcd.stepping.stage.pictures import contents
-from learnetcd.stepping.stage.pictures import member_holdings as held
-from learnetcd.stepping.stage.pictures.request_path import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL
+from learnetcd.stepping.stage.pictures.inside import holdings as held
+from learnetcd.stepping.stage.pictures.request.path import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.inside.route import CLIENT, Route
 from learnetcd.stepping.tiny_cluster.moment import Moment

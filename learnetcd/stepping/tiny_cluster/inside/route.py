@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.stage.model.board import BoardArrow, Tile, Tone
-from learnetcd.stepping.stage.pictures.request_path import (
+from learnetcd.stepping.stage.pictures.request.path import (
     HTTP,
     MAX_PEERS,
     RAFT,

@@ -13,7 +13,7 @@ from learnetcd.stepping.stage.frames.marks import RuleOff
 from learnetcd.stepping.stage.model.board import Board
 from learnetcd.stepping.stage.model.occurrences import Change, Transit
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
-from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
+from learnetcd.stepping.stage.pictures.memory.board import AXIS as LOG_AXIS
 from learnetcd.views.figures.sequence.glosses import Gloss
 from learnetcd.views.figures.sequence.mentions import Topic, mentions
 from learnetcd.views.figures.sequence.shapes import without_symbol

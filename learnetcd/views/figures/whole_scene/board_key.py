@@ -16,9 +16,9 @@ from learnetcd.stepping.stage.model.board import (
     TIME_AXIS,
     Board,
 )
-from learnetcd.stepping.stage.pictures.disk import AXIS as LOG_AXIS
 from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
-from learnetcd.stepping.stage.pictures.request_path import ACK, RAFT, stage_id
+from learnetcd.stepping.stage.pictures.memory.board import AXIS as LOG_AXIS
+from learnetcd.stepping.stage.pictures.request.path import ACK, RAFT, stage_id
 from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.sequence.shapes import line, rectangle
 from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, INK, WHITE

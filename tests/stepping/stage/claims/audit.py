@@ -11,7 +11,7 @@ from collections import Counter
 
 from learnetcd.stepping.session.explain.subjects import Subject
 from learnetcd.stepping.stage.model.sentence import Sentence
-from learnetcd.stepping.stage.pictures.disk import DiskDrawing
+from learnetcd.stepping.stage.pictures.memory.board import DiskDrawing
 from tests.stepping.stage.claims.advice import can_follow
 from tests.stepping.stage.claims.frames import check_animations, merged_beats
 from tests.stepping.stage.claims.reasons import Words, check_reasons

@@ -12,7 +12,7 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.captions import elections, messages, replication
 from learnetcd.stepping.stage.diagram import packing, rows
-from learnetcd.stepping.stage.pictures.disk import DiskDrawing
+from learnetcd.stepping.stage.pictures.memory.board import DiskDrawing
 from learnetcd.stepping.stage.steps.memory import Memory
 from learnetcd_lectures.catalogue import lecture_names
 from tests.lectures.helpers import rehearsed_lecture

@@ -11,7 +11,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage.frames.wal import read_wal
-from learnetcd.stepping.stage.pictures.request_path import find_entry
+from learnetcd.stepping.stage.pictures.request.path import find_entry
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller
 from tests.stepping.stage.pictures.test_disk_and_member_pictures import assert_well_formed

@@ -41,7 +41,7 @@ from learnetcd.stepping.stage.model.sentence import Actor, Noun, compose
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import entry_tile_text
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.request_path import (
+from learnetcd.stepping.stage.pictures.request.path import (
     ACK,
     APPLIED,
     COMMITTED,

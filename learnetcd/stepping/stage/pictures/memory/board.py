@@ -55,16 +55,17 @@ from learnetcd.stepping.stage.model.board import (
     Tile,
     Tone,
 )
-from learnetcd.stepping.stage.pictures import contents, recovery
+from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import (
     as_notes,
     entry_tile_text,
     format_contents,
     member_events,
 )
-from learnetcd.stepping.stage.pictures.disk_captions import describe
+from learnetcd.stepping.stage.pictures.memory import recovery
+from learnetcd.stepping.stage.pictures.memory.captions import describe
+from learnetcd.stepping.stage.pictures.memory.recovery_arrows import UNUSED_SNAPSHOT, with_arrows
 from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
-from learnetcd.stepping.stage.pictures.recovery_arrows import UNUSED_SNAPSHOT, with_arrows
 from learnetcd.util.text import count
 
 AXIS = "log index"

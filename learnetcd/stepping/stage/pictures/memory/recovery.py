@@ -1,4 +1,4 @@
-"""The parts in which a member recovers. The picture in `disk` draws each as one arrow.
+"""The parts in which a member recovers. Memory draws each as one arrow.
 
 load       snapshot -> store    These two are one step of the simulator.
 read       WAL -> log
@@ -22,8 +22,8 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.request_path import RAFT, SNAPSHOT, STORE, WAL
-from learnetcd.stepping.stage.pictures.request_stages import TracedStage
+from learnetcd.stepping.stage.pictures.request.path import RAFT, SNAPSHOT, STORE, WAL
+from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.steps.step import Step
 
 PARTS = {

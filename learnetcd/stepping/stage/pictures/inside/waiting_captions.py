@@ -9,20 +9,20 @@ from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.captions.requests import describe_request, describe_response
 from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.model.member_map.wires import QUEUE
-from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.request_path import find_entry
-from learnetcd.stepping.stage.pictures.waiting import (
+from learnetcd.stepping.stage.pictures.inside.waiting import (
     Crowd,
     ended_requests,
     is_about_commit,
     moved_requests,
 )
-from learnetcd.stepping.stage.pictures.waits import (
+from learnetcd.stepping.stage.pictures.inside.waits import (
     APPLIER,
     LOCK,
     READ_INDEX,
     Backlog,
 )
+from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.stepping.stage.pictures.request.path import find_entry
 from learnetcd.stepping.stage.reasons import disks
 from learnetcd.stepping.stage.reasons.store import CONCURRENT
 from learnetcd.util.text import count

@@ -14,7 +14,8 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.stage.frames.wal import WalContents, read_wal
 from learnetcd.stepping.stage.model.board import COMMITTED_MARK, Holding, Item, Text, Tone
 from learnetcd.stepping.stage.pictures import contents
-from learnetcd.stepping.stage.pictures.request_path import (
+from learnetcd.stepping.stage.pictures.inside.waits import pending_at
+from learnetcd.stepping.stage.pictures.request.path import (
     HTTP,
     PARTS,
     RAFT,
@@ -23,7 +24,6 @@ from learnetcd.stepping.stage.pictures.request_path import (
     WAL,
     RequestPath,
 )
-from learnetcd.stepping.stage.pictures.waits import pending_at
 from learnetcd.stepping.stage.reasons import snapshots
 
 MAX_ENTRIES = 6

@@ -1,4 +1,4 @@
-"""The arrows that the boxes of a recovery add to the picture in `disk`."""
+"""The arrows that the boxes of a recovery add to Memory."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.stepping.stage.model.board import Board, BoardArrow, Tile
+from learnetcd.stepping.stage.pictures.memory.recovery_story import tell
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.recovery_story import tell
-from learnetcd.stepping.stage.pictures.request_stages import TracedStage
+from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 
 SAVED = ("snapshot", "database")
 STORES = ("store", "v2 store")

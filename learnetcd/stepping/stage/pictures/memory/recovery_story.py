@@ -16,10 +16,10 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import has_torn_record, read_wal
 from learnetcd.stepping.stage.model.sentence import compose
 from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.memory.recovery import latest_recovery
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.recovery import latest_recovery
-from learnetcd.stepping.stage.pictures.request_stages import TracedStage
-from learnetcd.stepping.stage.pictures.request_story import Story
+from learnetcd.stepping.stage.pictures.request.stages import TracedStage
+from learnetcd.stepping.stage.pictures.request.story import Story
 from learnetcd.stepping.stage.reasons import Reason, disks, restarts
 from learnetcd.stepping.stage.reasons import replication as reasons
 

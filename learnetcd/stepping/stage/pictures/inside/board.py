@@ -22,20 +22,17 @@ from learnetcd.stepping.stage.model.board import (
     FaultText,
     Text,
 )
-from learnetcd.stepping.stage.pictures import (
-    contents,
-    disk,
-    disk_captions,
-    member_waits,
-    recovery,
-    waiting,
-    waiting_captions,
-)
+from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import as_notes
-from learnetcd.stepping.stage.pictures.member_holdings import holdings, peer_lines
-from learnetcd.stepping.stage.pictures.member_recovery import recovery_route, with_recovered_state
+from learnetcd.stepping.stage.pictures.inside import overlaps as member_waits
+from learnetcd.stepping.stage.pictures.inside import waiting, waiting_captions
+from learnetcd.stepping.stage.pictures.inside.holdings import holdings, peer_lines
+from learnetcd.stepping.stage.pictures.inside.recovery import recovery_route, with_recovered_state
+from learnetcd.stepping.stage.pictures.memory import board as disk
+from learnetcd.stepping.stage.pictures.memory import captions as disk_captions
+from learnetcd.stepping.stage.pictures.memory import recovery
 from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
-from learnetcd.stepping.stage.pictures.request_path import (
+from learnetcd.stepping.stage.pictures.request.path import (
     APPLIED,
     COLUMNS,
     RAFT,
@@ -45,7 +42,7 @@ from learnetcd.stepping.stage.pictures.request_path import (
     is_stale_read,
     stage_id,
 )
-from learnetcd.stepping.stage.pictures.request_trace import current_request, trace
+from learnetcd.stepping.stage.pictures.request.trace import current_request, trace
 from learnetcd.stepping.stage.reasons import NO_REASON, replication
 
 SLOW_DISK_MS = 50

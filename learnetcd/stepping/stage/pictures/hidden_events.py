@@ -5,8 +5,8 @@ from __future__ import annotations
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Pause, Resume
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.pictures.disk import DISK
-from learnetcd.stepping.stage.pictures.member import MEMBER
+from learnetcd.stepping.stage.pictures.inside.board import MEMBER
+from learnetcd.stepping.stage.pictures.memory.board import DISK
 from learnetcd.stepping.stage.steps.step import Step
 
 SHOWS_ELECTION = "The picture is now Cluster, because the members need a leader."

@@ -8,9 +8,9 @@ from itertools import pairwise
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.stage.frames.wal import read_wal
 from learnetcd.stepping.stage.model.board import BoardArrow, BoardRow, Holding, Text, Tile, Tone
-from learnetcd.stepping.stage.pictures import recovery
-from learnetcd.stepping.stage.pictures.member_holdings import describe_state, saved_state
-from learnetcd.stepping.stage.pictures.request_path import (
+from learnetcd.stepping.stage.pictures.inside.holdings import describe_state, saved_state
+from learnetcd.stepping.stage.pictures.memory import recovery
+from learnetcd.stepping.stage.pictures.request.path import (
     RAFT,
     SNAPSHOT,
     STORE,

@@ -16,9 +16,9 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.model.board import BoardRow, FaultText, Holding, Item, Text
 from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures import contents
-from learnetcd.stepping.stage.pictures.request_path import HTTP, STORE, RequestPath
-from learnetcd.stepping.stage.pictures.waiting import Crowd, ended_requests
-from learnetcd.stepping.stage.pictures.waits import Backlog
+from learnetcd.stepping.stage.pictures.inside.waiting import Crowd, ended_requests
+from learnetcd.stepping.stage.pictures.inside.waits import Backlog
+from learnetcd.stepping.stage.pictures.request.path import HTTP, STORE, RequestPath
 from learnetcd.util.text import count
 
 

@@ -30,7 +30,7 @@ from learnetcd.stepping.stage.captions.requests import describe_request, describ
 from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.model.sentence import compose
 from learnetcd.stepping.stage.pictures.contents import entry_tile_text, request_label
-from learnetcd.stepping.stage.pictures.request_path import (
+from learnetcd.stepping.stage.pictures.request.path import (
     APPLIED,
     acknowledging_members,
     count_voters,
@@ -39,7 +39,7 @@ from learnetcd.stepping.stage.pictures.request_path import (
     is_on_disk,
     leads_in_term,
 )
-from learnetcd.stepping.stage.pictures.request_stages import TracedStage
+from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.reasons import Reason, disks, faults, requests, routine, snapshots
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.util.text import count

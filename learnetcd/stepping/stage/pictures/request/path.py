@@ -1,4 +1,4 @@
-"""The path of one request through a member, for the picture in `member`.
+"""The path of one request through a member, for Inside.
 
 A path is an immutable list of stages, from which its tiles, arrows and caption follow.
 `request_trace` finds the stages, with the help of the queries at the end of this module.

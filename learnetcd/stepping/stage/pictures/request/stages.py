@@ -6,7 +6,7 @@
     apply     S2 applies x=1, and is at revision 2
     respond   S2 responds: OK
 
-They are the tiles of the picture in `member`. Finding the step of each takes a replay, so that is
+They are the tiles of Inside. Finding the step of each takes a replay, so that is
 done only when a page or the walk through the boxes asks for it.
 """
 
@@ -39,7 +39,7 @@ from learnetcd.stepping.simulator.world_queries import synced_index
 from learnetcd.stepping.stage.captions.requests import describe_request, describe_response
 from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.model.board import Board
-from learnetcd.stepping.stage.pictures.request_path import (
+from learnetcd.stepping.stage.pictures.request.path import (
     HTTP,
     RAFT,
     SNAPSHOT,

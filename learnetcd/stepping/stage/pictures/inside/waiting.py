@@ -1,6 +1,6 @@
 """The requests that are in flight at one member together, or that a slow store holds up.
 
-Inside then goes by beat instead of by box. `member_waits` puts all of them on the map, which has
+Inside then goes by beat instead of by box. `overlaps` puts all of them on the map, which has
 the route of the one that the caption is about, and `waiting_captions` words the beat.
 """
 
@@ -14,8 +14,13 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.inside.waits import (
+    APPLIER,
+    Backlog,
+    has_slow_store,
+    pending_at,
+)
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.waits import APPLIER, Backlog, has_slow_store, pending_at
 
 ABOUT_ENTRIES = (replication.EntriesAccepted, replication.EntryCommitted, replication.CommitLearned)
 

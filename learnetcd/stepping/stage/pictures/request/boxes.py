@@ -1,4 +1,4 @@
-"""A beat of the picture in `member`, cut off after one box, which is lit and has its data."""
+"""A beat of Inside, cut off after one box, which is lit and has its data."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from dataclasses import replace
 from learnetcd.stepping.stage.model import Beat
 from learnetcd.stepping.stage.model.board import Board, BoardRow, Card, Item, Text, Tile
 from learnetcd.stepping.stage.pictures.focus import with_context
-from learnetcd.stepping.stage.pictures.member_holdings import NOT_SYNCED
+from learnetcd.stepping.stage.pictures.inside.holdings import NOT_SYNCED
 from learnetcd.stepping.stage.pictures.picture import build_board
-from learnetcd.stepping.stage.pictures.request_path import (
+from learnetcd.stepping.stage.pictures.request.path import (
     ACK,
     HTTP,
     RAFT,
@@ -19,7 +19,7 @@ from learnetcd.stepping.stage.pictures.request_path import (
     WAL,
     stage_id,
 )
-from learnetcd.stepping.stage.pictures.request_stages import TracedStage
+from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 
 
 def with_lit_box(beat: Beat, boxes: Sequence[TracedStage], data: str, *, is_cut: bool) -> Beat:

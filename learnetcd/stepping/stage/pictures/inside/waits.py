@@ -1,4 +1,4 @@
-"""What each request at a member waits for. `member_waits` shows it.
+"""What each request at a member waits for. `overlaps` shows it.
 
     a write                its fsync, its commit, the applier
     a linearizable read    a read index, the entries up to there, the readers' lock
@@ -21,7 +21,7 @@ from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures import contents
-from learnetcd.stepping.stage.pictures.request_path import RAFT, WAL
+from learnetcd.stepping.stage.pictures.request.path import RAFT, WAL
 from learnetcd.stepping.stage.steps.spans import Span
 
 
