@@ -59,7 +59,7 @@ fast: $(VENV)/installed
 	$(INSTALL) -e '.[fast]'
 	$(BIN)/python packaging/compile.py
 
-# --- checks; tests/tiers.py defines the tiers ---
+# --- checks; tests/suite/tiers.py defines the tiers ---
 
 # mypy uses one core, so it runs beside the tests.
 test: lint
@@ -109,7 +109,7 @@ tests: $(VENV)/installed-dev
 SINCE = HEAD
 
 affected: $(VENV)/installed-dev
-	selected=$$($(BIN)/python -m tests.affected $(SINCE)) && $(PYTEST) --periodic=exclude $$selected $(ARGS)
+	selected=$$($(BIN)/python -m tests.suite.affected $(SINCE)) && $(PYTEST) --periodic=exclude $$selected $(ARGS)
 
 BASE_URL ?= https://example.org/etcd
 SOURCE_URL ?= https://example.org/source

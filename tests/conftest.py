@@ -1,6 +1,6 @@
 """Rules for all tests: CI allows no skips and uses fixed examples, and each tier keeps its limits.
 
-`tests/tiers.py` defines the tiers.
+`tests/suite/tiers.py` defines the tiers.
 """
 
 import gc
@@ -15,9 +15,9 @@ import pytest
 from hypothesis import settings
 
 from learnetcd.util import compiled, garbage_collection
-from tests import cpu_time, tiers
+from tests.suite import cpu_time, tiers
 
-pytest_plugins = ["tests.freezing"]
+pytest_plugins = ["tests.suite.freezing"]
 
 IN_CI = os.environ.get("CI") == "true"
 
@@ -214,7 +214,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
         if "has_outgrown_tier" in properties and not tiers.IS_LONG:
             terminalreporter.line(
                 f"{report.nodeid} has outgrown its tier ({properties['cpu_s']} s of CPU time). "
-                "Make it cheaper, or move it: see tests/tiers.py."
+                "Make it cheaper, or move it: see tests/suite/tiers.py."
             )
 
 

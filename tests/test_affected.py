@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.affected import RULES, select
-from tests.paths import ROOT
+from tests.suite.affected import RULES, select
+from tests.support.paths import ROOT
 
 
 def test_each_rule_names_files_that_exist():
@@ -18,7 +18,9 @@ def test_a_caption_affects_every_view_but_not_the_core():
     assert selected.isdisjoint({"tests", "tests/etcd", "tests/stepping"})
 
 
-@pytest.mark.parametrize("path", ["learnetcd/etcd/raft/log.py", "tests/waiting.py", "new/file"])
+@pytest.mark.parametrize(
+    "path", ["learnetcd/etcd/raft/log.py", "tests/support/waiting.py", "new/file"]
+)
 def test_the_core_and_any_file_without_a_rule_affect_everything(path):
     assert select([path, "book/README.md"]) == ["tests"]
 

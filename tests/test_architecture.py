@@ -16,7 +16,7 @@ from typing import NamedTuple
 import pytest
 
 import learnetcd
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 def documented_levels(root: Path) -> tuple[set[str], ...]:

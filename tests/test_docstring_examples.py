@@ -12,7 +12,7 @@ from collections.abc import Iterator
 import pytest
 
 from learnetcd.old_names.renamed import RENAMED
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 NOT_OURS = {
     *("mod", "value", "version"),  # the conditions of a transaction

@@ -7,14 +7,14 @@ import sys
 import psutil
 import pytest
 
-from tests.freezing import Freezer
-from tests.paths import ROOT
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.suite.freezing import Freezer
+from tests.support.paths import ROOT
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 TEST_THAT_NEEDS_A_FREEZE = """
 import subprocess, psutil
-from tests import freezing
-from tests.waiting import wait_until
+from tests.suite import freezing
+from tests.support.waiting import wait_until
 
 freezing.FREEZE_S = freezing.MEAN_INTERVAL_S = 0.1
 
@@ -39,7 +39,7 @@ def is_stopped(process):
 
 def test_the_option_stops_and_resumes_a_child_process(tmp_path):
     (path := tmp_path / "test_child.py").write_text(TEST_THAT_NEEDS_A_FREEZE)
-    command = [sys.executable, "-m", "pytest", "-p", "tests.freezing", "--freeze=1", path]
+    command = [sys.executable, "-m", "pytest", "-p", "tests.suite.freezing", "--freeze=1", path]
     variables = {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PATH": "/usr/bin:/bin"}
     subprocess.run(command, cwd=ROOT, env=variables, check=True, timeout=2 * TIMEOUT_S)
 

@@ -3,7 +3,7 @@
 import subprocess
 import sys
 
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 
 def modules_loaded_by(modules: str) -> set[str]:

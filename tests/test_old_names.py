@@ -23,7 +23,7 @@ from learnetcd.old_names.aliases import add_old_names
 from learnetcd.old_names.moved import MOVED_IN, new_path
 from learnetcd.old_names.renamed import RENAMED
 from learnetcd.util.source_lookup import source_of
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 @pytest.mark.parametrize(

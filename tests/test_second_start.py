@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 PYTHON = shlex.quote(sys._base_executable)
 TOOLS = ("make", "sh", "cat", "chmod", "cksum", "rm", "tee")

@@ -15,12 +15,12 @@ from learnetcd.views.figures.stage.stage_still import film_strip, thumbnail
 from learnetcd.views.figures.whole_scene.scene import is_about_messages, whole_scene
 from learnetcd.views.widgets.stage_page import render_beats_page
 from learnetcd_tui.stage.board import draw_board
-from tests.board_checks import defects_of_run
 from tests.lessons.test_chapter_scenes import SHOWN, problems
-from tests.renderers import assert_still_and_terminal_agree
-from tests.sample_boards import texts_on
-from tests.sample_logs import shown_indexes
-from tests.shipped import COVERING, RUNS, drawn_names, drawn_scenes, elements
+from tests.samples.board_checks import defects_of_run
+from tests.samples.boards import texts_on
+from tests.samples.logs import shown_indexes
+from tests.samples.renderers import assert_still_and_terminal_agree
+from tests.samples.shipped import COVERING, RUNS, drawn_names, drawn_scenes, elements
 from tests.stepping.stage.claims.frames import check_animations
 from tests.stepping.stage.claims.reasons import check_reasons, unexplained_captions
 from tests.views.figures.event_order import assert_diagram_keeps_the_order

@@ -61,7 +61,7 @@ def test_a_skip_is_allowed_outside_ci(pytester: pytest.Pytester, monkeypatch: py
 
 def test_a_test_that_has_outgrown_its_tier_is_reported_and_passes(pytester: pytest.Pytester):
     pytester.makepyfile("""
-        from tests import tiers
+        from tests.suite import tiers
 
         def test_cheap():
             pass
@@ -80,7 +80,7 @@ def test_cpu_time_includes_fixtures_and_child_processes(pytester: pytest.Pyteste
     pytester.makepyfile("""
         import subprocess, sys, time
         import pytest
-        from tests import tiers
+        from tests.suite import tiers
 
         tiers.IS_LONG = False
         tiers.SLOW_LIMIT_S = 0.2
@@ -135,7 +135,7 @@ def test_the_two_runs_divide_the_tests(pytester: pytest.Pytester, options, expec
     pytester.makepyfile(
         test_cases="""
         import pytest
-        from tests import tiers
+        from tests.suite import tiers
 
         tiers.PERIODIC = ("test_cases.py::test_case",)
         tiers.NOT_PERIODIC = ("test_cases.py::test_case[0]",)
@@ -158,7 +158,7 @@ def test_only_make_long_runs_every_case(pytester: pytest.Pytester, monkeypatch, 
     pytester.makepyfile(
         test_cases="""
         import pytest
-        from tests import tiers
+        from tests.suite import tiers
 
         tiers.SAMPLED = {"test_cases.py::test_seed": 3}
         tiers.LONG = ("test_cases.py::test_search",)

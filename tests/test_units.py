@@ -5,8 +5,8 @@ import subprocess
 
 import pytest
 
-from tests import tiers
-from tests.paths import ROOT
+from tests.suite import tiers
+from tests.support.paths import ROOT
 
 TEST_FILES = [
     file.relative_to(ROOT / "tests").as_posix() for file in (ROOT / "tests").rglob("test_*.py")

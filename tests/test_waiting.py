@@ -1,11 +1,11 @@
-"""`tests/waiting.py`, on which most tests with processes rely."""
+"""`tests/support/waiting.py`, on which most tests with processes rely."""
 
 import asyncio
 
 import pytest
 import trio
 
-from tests.waiting import eventually, wait_until
+from tests.support.waiting import eventually, wait_until
 
 
 def in_trio(*args, **options):

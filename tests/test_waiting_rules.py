@@ -1,4 +1,4 @@
-"""Tests wait only through `tests/waiting.py`. CONTRIBUTING.md gives the rules."""
+"""Tests wait only through `tests/support/waiting.py`. CONTRIBUTING.md gives the rules."""
 
 import ast
 import re
@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 TESTS = ROOT / "tests"
 
 CLOCK_FUNCTIONS = {"time.sleep", "time.monotonic", "time.perf_counter", "asyncio.sleep"}
-EXEMPT = {"waiting.py", "late_runs.py", "warm.py", "oracle/timing.py"}
+EXEMPT = {"support/waiting.py", "support/late_runs.py", "support/warm.py", "oracle/timing.py"}
 """The last is a measurement, not a test. The two before it stop a server's clock."""
 
 VIRTUAL_TIME = re.compile(r"\b(MockClock|run_program|run_on_cluster|heal_all)\b")
@@ -54,7 +54,7 @@ def other_ways_to_wait(name: str, source: str) -> Iterator[str]:
     if not (VIRTUAL_TIME.search(source) or name.startswith(VIRTUAL_TIME_FILES)):
         forbidden |= {"trio.sleep", "trio.sleep_until"}
     if name not in MAY_MEASURE_TIME:
-        forbidden.add("tests.waiting.elapsed")
+        forbidden.add("tests.support.waiting.elapsed")
     for node in ast.walk(ast.parse(source)):
         match node:
             case ast.ImportFrom(module, aliases):
@@ -81,7 +81,7 @@ def sources() -> dict[str, str]:
 def test_no_test_sleeps_or_computes_its_own_deadline():
     checked = {name: source for name, source in sources().items() if name not in EXEMPT}
     found = [line for item in checked.items() for line in other_ways_to_wait(*item)]
-    assert found == [], "use wait_until or eventually from tests/waiting.py"
+    assert found == [], "use wait_until or eventually from tests/support/waiting.py"
 
 
 def test_every_file_that_may_measure_time_still_does():
@@ -101,7 +101,7 @@ def test_every_file_that_may_measure_time_still_does():
         ("await pilot.pause(0.1)", 1),
         ("threading.Timer(0.2, put).start()", 1),
         ("self.page.wait_for_timeout(50)", 1),
-        ("from tests.waiting import elapsed, wait_until", 1),
+        ("from tests.support.waiting import elapsed, wait_until", 1),
         ("await pilot.pause(); session.pause(3)", 0),
         ("await trio.sleep(5); MockClock()", 0),
         ("program = 'time.sleep(600)'", 0),

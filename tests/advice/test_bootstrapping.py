@@ -4,7 +4,7 @@ import re
 
 from tests.advice.printed import section, span
 from tests.advice.tls_cluster import CHECK, shows_one_cluster
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 MISTAKES = "Common mistakes"
 

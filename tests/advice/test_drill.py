@@ -7,7 +7,7 @@ import pytest
 
 from tests.advice.printed import blocks, span
 from tests.advice.tls_cluster import CHECK, HEALTH, REPLACING, RESTORING, hashes, shows_equal_hashes
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 UPGRADE = "A rolling upgrade"
 OLD_DATA = "s?.*.old/member/snap/db"

@@ -6,7 +6,7 @@ import pytest
 
 from tests.advice.printed import blocks, span
 from tests.advice.tls_cluster import HEALTH, REPLACING, RESTORING
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 RECOVERING = "Recovering lost members"
 UNDOING = "Undoing a deletion"

@@ -9,7 +9,7 @@ from learnetcd.util.transcript_format import OWN_TERMINAL, match_output, parse_s
 from learnetcd_lessons.content.transcripts import terminal_blocks
 from learnetcd_lessons.content.unnumbered import RUN
 from tests.advice.printed import SPAN, blocks, section
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 V3, V2 = "etcdctl", "ETCDCTL_API=2 etcdctl"
 LOG_LINE = re.compile(r'^\{"level":.*\n?', re.M)

@@ -1,7 +1,7 @@
 """What chapters 13 and 19 say about certificates."""
 
 from tests.advice.printed import blocks
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 PEER_PORT = (
     "curl -sS --http1.1 --cacert ca.crt --cert {0}.crt --key {0}.key https://$IP1:2380/version"

@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from tests.oracle.test_lessons import COMMAND_BLOCKS, run_chapter
-from tests.processes import REAL
+from tests.support.processes import REAL
 
 CURL = """#!/usr/bin/env bash
 set -o pipefail

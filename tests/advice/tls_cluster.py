@@ -5,7 +5,7 @@ import re
 
 from tests.advice.machine import Machine, Terminal
 from tests.advice.printed import blocks, span
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 HEALTH = "etcdctl --endpoints $S1 endpoint health --cluster"
 CHECK = "bash check.sh"

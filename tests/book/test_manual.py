@@ -17,7 +17,7 @@ from learnetcd.views.controller.keys import GROUPS, KEYS
 from learnetcd_book.manual import command_reference, contents, source_links, tables
 from learnetcd_book.manual.pages import LINK, adapt_links, manual_pages
 from learnetcd_book.workspace import Workspace
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 @pytest.fixture

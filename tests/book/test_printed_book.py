@@ -21,7 +21,7 @@ from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.unnumbered import TUTORIALS, folders_with_cells
 from learnetcd_lessons.jupyter import lab
 from learnetcd_lessons.terminal.output import outputs
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 PRINTED = (3, 11)
 

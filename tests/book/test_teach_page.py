@@ -4,7 +4,7 @@ import re
 
 from learnetcd_book import teach_page
 from learnetcd_lectures.catalogue import lectures
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 def test_the_page_has_the_classes_of_the_manual():

@@ -13,7 +13,7 @@ from learnetcd.checks.random_runs import swarm_plans
 from learnetcd.cli import check, main
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.stepping.simulator.share import open_recording
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 
 def test_swarm_reruns_a_single_seed(capsys: pytest.CaptureFixture[str]):

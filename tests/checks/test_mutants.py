@@ -10,7 +10,7 @@ from learnetcd.checks.mutation.mutant import NO_RUN, Mutant
 from learnetcd.checks.mutation.mutants import MUTANTS
 from learnetcd.checks.mutation.raft_mutants import RAFT_MUTANTS
 from learnetcd.checks.random_runs.swarm_plans import HINTS
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 EVERY = pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: f"{mutant.id}-{mutant.name}")
 

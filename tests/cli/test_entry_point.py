@@ -14,7 +14,7 @@ from learnetcd import cli
 from learnetcd.cli import entry_point
 from learnetcd.cli.commands import COMMANDS, Command
 from learnetcd.errors import UserError, unknown_name_error
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 def run_learnetcd(*args: str) -> subprocess.CompletedProcess[str]:

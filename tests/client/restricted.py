@@ -4,7 +4,7 @@ import trio
 
 from learnetcd.client import Credentials, Mirror, PermissionDeniedError, v3
 from learnetcd.recipes import coordinate, discovery, pubsub, queue
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 PREFIXES = (
     "/config/",

@@ -19,9 +19,9 @@ from learnetcd.client import (
     PermissionDeniedError,
     v3,
 )
-from tests.certificates import SecureCluster, pki
 from tests.client.v3_scenarios import check_every_v3_operation, check_watch
-from tests.waiting import TIMEOUT_S
+from tests.support.certificates import SecureCluster, pki
+from tests.support.waiting import TIMEOUT_S
 
 WITH_CERTIFICATE = {
     "ca_file": str(pki() / "ca.pem"),

@@ -23,7 +23,7 @@ from learnetcd.etcd.server.options.raft_config import TIMEOUT_MS
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.recipes.lock import locked
 from tests.client.simulation import new_transport, run_on_cluster, urls_of
-from tests.processes import OURS, Process
+from tests.support.processes import OURS, Process
 
 
 def client_of(cluster) -> Client:

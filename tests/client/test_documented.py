@@ -5,8 +5,8 @@ import re
 
 import pytest
 
-from tests.paths import ROOT
-from tests.processes import OURS, Process
+from tests.support.paths import ROOT
+from tests.support.processes import OURS, Process
 
 PAGE = (ROOT / "docs/clients.md").read_text(encoding="utf-8")
 EXPECTED_OUTPUTS = (

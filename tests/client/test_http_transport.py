@@ -8,8 +8,8 @@ import trio
 
 from learnetcd.client import Client, ClusterUnreachableError, OutcomeUnknownError
 from learnetcd.recipes import lock
-from tests.certificates import pki
-from tests.waiting import TIMEOUT_S
+from tests.support.certificates import pki
+from tests.support.waiting import TIMEOUT_S
 
 
 async def get(etcd: Client) -> None:

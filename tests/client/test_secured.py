@@ -11,7 +11,7 @@ from tests.client.secured import (
     check_password_gives_access,
     secured_member,
 )
-from tests.processes import OURS, Process
+from tests.support.processes import OURS, Process
 
 
 def test_client_authenticates_with_certificate_and_password(tmp_path, monkeypatch, capsys):

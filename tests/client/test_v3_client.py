@@ -19,8 +19,8 @@ from tests.client.faults import heal_all, inject_random_fault
 from tests.client.simulation import new_transport, run_on_cluster, urls_of
 from tests.client.test_client import NonEtcdServer
 from tests.client.v3_scenarios import SCENARIOS
-from tests.processes import OURS, Process
-from tests.waiting import eventually
+from tests.support.processes import OURS, Process
+from tests.support.waiting import eventually
 
 
 def client_of(cluster) -> Client:

@@ -15,9 +15,9 @@ from threading import Event
 import pytest
 
 from learnetcd_book.manual.source_links import SOURCE_LINK, symbol_of
-from tests.paths import ROOT
-from tests.processes import OURS, Process, free_port_range
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.paths import ROOT
+from tests.support.processes import OURS, Process, free_port_range
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 EXAMPLE = ROOT / "examples/plain_driver.py"
 NAMES = ("m1", "m2", "m3")

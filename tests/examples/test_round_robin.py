@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 PROGRAM = ROOT / "examples" / "round_robin.py"
 

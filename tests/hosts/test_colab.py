@@ -20,8 +20,8 @@ from learnetcd_lessons.jupyter.notebook import file_name
 from tests.lab.conftest import free_port, notebook, stop
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
 from tests.lab.test_lab import save_screenshot
-from tests.paths import ROOT
-from tests.waiting import TIMEOUT_S
+from tests.support.paths import ROOT
+from tests.support.waiting import TIMEOUT_S
 
 PYTHON = ROOT / "build/colab/bin/python"
 CHAPTER = chapter_by_number(3)

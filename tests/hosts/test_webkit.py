@@ -12,7 +12,7 @@ from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import serve_room
 from tests.lab.test_stage import scene
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 # Selenium's own driver for WebKitGTK causes this warning.
 pytestmark = pytest.mark.filterwarnings("ignore:setting remote_server_addr")

@@ -13,9 +13,9 @@ from playwright.sync_api import Browser, Page, expect, sync_playwright
 from learnetcd_book.workspace import build_version
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
 from tests.lab.published import FOLDER
-from tests.paths import ROOT
-from tests.processes import free_port_range
-from tests.waiting import TIMEOUT_S
+from tests.support.paths import ROOT
+from tests.support.processes import free_port_range
+from tests.support.waiting import TIMEOUT_S
 
 expect.set_options(timeout=1000 * TIMEOUT_S)
 

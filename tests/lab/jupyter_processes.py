@@ -7,8 +7,8 @@ import urllib.request
 from contextlib import suppress
 from pathlib import Path
 
-from tests.paths import ROOT
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.paths import ROOT
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 def isolated_environment(folder: Path) -> dict[str, str]:

@@ -12,8 +12,8 @@ from playwright.sync_api import Page, sync_playwright
 from learnetcd.checks.bench.site import serve_folder
 from tests.lab.conftest import OFFLINE_BROWSER_FLAGS
 from tests.lab.published import INCIDENT
-from tests.paths import ROOT
-from tests.waiting import TIMEOUT_S
+from tests.support.paths import ROOT
+from tests.support.waiting import TIMEOUT_S
 
 PREVIEWS = ROOT / "book/learnetcd_book/theme/previews"
 WIDTH, HEIGHT = 1200, 630

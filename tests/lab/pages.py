@@ -8,7 +8,7 @@ from learnetcd_book import frames, source_files
 from learnetcd_book.workspace import build_version
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal import pages
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 PAGE = """<!doctype html><meta charset="utf-8">
 <meta name="viewport" content="width=device-width">

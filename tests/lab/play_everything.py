@@ -14,8 +14,8 @@ from learnetcd_book.storyboards import storyboard_to_json
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played
-from tests.shipped import RUNS, drawn_names
-from tests.tiers import IS_LONG, sample_by_name
+from tests.samples.shipped import RUNS, drawn_names
+from tests.suite.tiers import IS_LONG, sample_by_name
 
 PLAY = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 

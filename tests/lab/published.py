@@ -4,7 +4,7 @@ import os
 
 from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd_lessons.content.chapter import chapter_by_number
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 FOLDER = ROOT / "build" / "site"
 BASE_URL = os.environ.get("BASE_URL", "https://example.org/etcd").removesuffix("/") + "/"

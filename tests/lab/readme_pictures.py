@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from tests.lab.conftest import jupyter_server
 from tests.lab.test_class import lecture
 from tests.lab.test_lab import IDLE, run_cell
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 __all__ = ["lecture"]
 

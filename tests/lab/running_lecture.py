@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from learnetcd_lectures.room_server import projector_address, serve_room
 from learnetcd_lectures.terminal.app import LectureApp
 from tests.lectures.helpers import lecture_app, start_presentation
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 @contextmanager

@@ -10,7 +10,7 @@ from playwright.sync_api import Browser, BrowserContext, Page, Response, expect
 from learnetcd.checks.bench.site import serve_folder
 from tests.lab.conftest import axe_script
 from tests.lab.published import BASE_URL, CHAPTER, INCIDENT
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 AUDIT = """async (selector) => {
   await new Promise(requestAnimationFrame);

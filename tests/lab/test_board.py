@@ -8,7 +8,7 @@ from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd_lessons.terminal.pages import played
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.stage_page import StagePage
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 SCENE = """\
 claim: The later write wins.

@@ -26,7 +26,7 @@ from tests.lab.running_lecture import running_lecture
 from tests.lab.test_lab import save_screenshot
 from tests.lab.test_stage import SMALLEST_TEXT
 from tests.lectures.helpers import SHORT, start_presentation
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 QUESTION = Question("Who stands <i>first</i>?", ("S1", "S2 & its timer", "S3"))
 

@@ -21,7 +21,6 @@ from learnetcd_lectures.class_record import read_records, record_paths
 from learnetcd_lectures.qr_code import qr_image
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import serve_room
-from tests.certificates import pki
 from tests.lab.conftest import (
     PAGE_ERRORS,
     REQUESTED_URLS,
@@ -31,7 +30,8 @@ from tests.lab.conftest import (
 )
 from tests.lectures.helpers import SHORT
 from tests.lectures.test_room_server import events
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.certificates import pki
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 CONFIGURATION = """
 daemon off; master_process off; pid nginx.pid; error_log error.log;

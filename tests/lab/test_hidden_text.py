@@ -11,7 +11,7 @@ from learnetcd_lectures.room_server import lecturers_address
 from tests.lab.published import CHAPTER
 from tests.lab.running_lecture import running_lecture
 from tests.lab.test_accessibility import KINDS
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 HIDDEN_TEXT = Path(__file__).with_name("hidden_text.js").read_text(encoding="utf-8")
 

@@ -11,7 +11,7 @@ from playwright.sync_api import Page, expect
 from learnetcd_lessons.content.unnumbered import HOUR
 from tests.lab.conftest import free_port
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 def test_the_first_page_is_the_tour(tmp_path: Path, page: Page):

@@ -15,7 +15,7 @@ from tests.lab.test_overlaps import (
     distinct_frames,
     overlaps,
 )
-from tests.sample_writes import MARKS, PICTURES, SAMPLES, stage_with
+from tests.samples.writes import MARKS, PICTURES, SAMPLES, stage_with
 
 TEXTS_OUTSIDE = """() => [...document.querySelectorAll("text")].filter((text) => {
   const shape = text.parentNode.querySelector(":scope > rect:first-child");

@@ -13,7 +13,7 @@ from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd.views.widgets.stage_script import build_script
 from tests.lab.conftest import PAGE_ERRORS
-from tests.shipped import drawn_runs
+from tests.samples.shipped import drawn_runs
 from tests.stepping.stage.test_after_a_fault import partitioned_write
 
 OVERLAPS = (Path(__file__).parent / "overlaps.js").read_text(encoding="utf-8")

@@ -17,7 +17,7 @@ from tests.lab.conftest import (
     record_requests_and_errors,
 )
 from tests.lab.published import CHAPTER
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 REPAIR = (
     "compaction $(endpoint status -w fields | grep Revision | cut -d' ' -f3)",

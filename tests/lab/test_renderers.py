@@ -2,8 +2,8 @@
 
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.widgets.stage_page import render_beats_page
-from tests.renderers import missing_facts, ring_beats
-from tests.shipped import RUNS
+from tests.samples.renderers import missing_facts, ring_beats
+from tests.samples.shipped import RUNS
 from tests.views.figures.test_still_facts import crash_during_a_write
 
 SCENES = ("vote-memory", "paused-leader", "chapter 5: write-and-commit", "lecture election")

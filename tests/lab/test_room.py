@@ -13,7 +13,14 @@ from learnetcd.views.widgets import scripts
 from tests.lab.keyboard_users import TinyPage
 from tests.lab.stage_page import StagePage
 from tests.lab.test_pane import LAID_OUT
-from tests.sample_logs import backlog, puts, repaired_logs, sample_widths, stage_after, varied_beats
+from tests.samples.logs import (
+    backlog,
+    puts,
+    repaired_logs,
+    sample_widths,
+    stage_after,
+    varied_beats,
+)
 from tests.stepping.tiny_cluster.copies import act, play_until
 
 CELL = {"width": 934, "height": 650}

@@ -16,7 +16,7 @@ from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
 from learnetcd_lectures.room import Room
 from learnetcd_lectures.terminal.app import LectureApp
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 from tests.tui.terminal_user import screen_after
 
 SHORT = str(ROOT / "tests" / "released" / "b0fb9ffb" / "election.txt")

@@ -15,7 +15,7 @@ from learnetcd_lectures.room_server import serve_room
 from learnetcd_lectures.slides.deck import draw_slides
 from tests.lectures.helpers import start_presentation, terminal_after
 from tests.lectures.test_room_server import port_of, send_request
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 PNG = ROOT / "docs/lecture.png"
 JPEG = ROOT / "book/learnetcd_book/theme/previews/index.jpg"

@@ -9,7 +9,7 @@ from learnetcd_lectures.emphasis import plain_text
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
 from learnetcd_lessons.content.chapter import chapters
 from tests.lectures.helpers import SHORT, lecture_app, start_presentation
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 from tests.tui.terminal_user import use
 
 LECTURES = ["election", "10"]

@@ -10,8 +10,8 @@ from learnetcd_lectures.lecturer import projector_window
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow, has_desktop
 from learnetcd_lectures.room import Projectors
 from tests.lectures.helpers import lecture_app, start_presentation
+from tests.support.waiting import wait_until
 from tests.tui.terminal_user import use
-from tests.waiting import wait_until
 
 ADDRESS = "http://127.0.0.1:1/stage#secret"
 

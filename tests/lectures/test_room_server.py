@@ -15,7 +15,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import lecturers_address, serve_room
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 ANN = {"Cookie": f"learnetcd-room={'a' * 22}"}
 QUESTION = Question("Who <b>leads</b>?", ("S1", "S2"))

@@ -15,7 +15,7 @@ from learnetcd.student_code.subprocess_run import ProcessResult
 from learnetcd_lessons.checks import servers
 from learnetcd_lessons.grading import folder, grader_process
 from tests.lessons.warm_grader import fork_grader
-from tests.warm import WarmProcess
+from tests.support.warm import WarmProcess
 
 OFFLINE = Path(__file__).parent / "offline"
 NOTES = runpy.run_path(str(OFFLINE / "sitecustomize.py"))["NOTES"]

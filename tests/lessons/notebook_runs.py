@@ -11,7 +11,7 @@ from learnetcd_lessons.grading import folder
 from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.terminal.cell_runner import SHOW_PICTURE, run, run_cell
 from learnetcd_lessons.terminal.output import code_cells
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 @dataclass

@@ -26,7 +26,7 @@ from learnetcd_lessons.content.chapter import chapters, exercise_by_id, label_of
 from learnetcd_lessons.grading import answer_sheet, folder, grader_process
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.terminal.pages import correct_letter
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 HOMEWORK = """\
 seed = "the-secret"

@@ -14,7 +14,7 @@ from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.terminal.pages import played
-from tests.shipped import RUNS
+from tests.samples.shipped import RUNS
 
 MAX_BEATS = 13
 """Not counting the opening."""
@@ -33,7 +33,7 @@ SHOWN = {
     for part in lesson.parse(chapter.full_text())
     if isinstance(part, lesson.ScenePart) and part.scene not in INCIDENTS  # these have no beats
 }
-"""By their names in `tests.shipped.RUNS`."""
+"""By their names in `tests.samples.shipped.RUNS`."""
 
 
 def problems(scene: Scene, stage: Stage) -> Iterator[str]:

@@ -9,7 +9,7 @@ from learnetcd_lessons.authoring.lint import MIN_WRONG_SOLUTIONS, lint
 from learnetcd_lessons.checks.exercise import ClientProgram, Code, Commands, Exercise, Predict
 from learnetcd_lessons.content.chapter import Attempt, Chapter, chapters
 from tests.lessons.test_etcd_client import PASSED_IN_0_5_0
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 
 
 def starts_servers(chapter: Chapter) -> bool:

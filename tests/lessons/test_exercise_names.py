@@ -19,7 +19,7 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.grading import folder, folder_merge
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import format_overview
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 FIRST = chapter_by_number(1)
 SOLUTION = FIRST.attempt(FIRST.exercise("first_failover"), "solution.txt")

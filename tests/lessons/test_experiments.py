@@ -21,7 +21,7 @@ from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.terminal.cell_runner import run_cell
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from tests.lessons.notebook_runs import NotebookRun, run_notebook
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 
 OTHER_SEEDS = 5 if IS_LONG else 0
 PAPER_MEDIAN_MS = 287

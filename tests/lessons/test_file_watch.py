@@ -9,7 +9,7 @@ import pytest
 from learnetcd.cli import main
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.terminal import file_watch
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 SOLVED = "\ntime out S1\ntime out S2\ntime out S3\n"
 

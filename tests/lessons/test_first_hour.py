@@ -29,7 +29,7 @@ from learnetcd_lessons.jupyter.control_plane import ControlPlane
 from learnetcd_lessons.jupyter.layout import LINK_TARGET, file_name
 from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal.output import run_chapter, stored_outputs
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 README = (ROOT / "README.md").read_text("utf-8")
 

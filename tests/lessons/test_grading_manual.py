@@ -9,7 +9,7 @@ from learnetcd_lessons.assignments import handout, predictions
 from learnetcd_lessons.assignments.assignment import read_assignment
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import answer_sheet
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 MANUAL = (ROOT / "docs" / "grading.md").read_text(encoding="utf-8")
 

@@ -11,7 +11,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 from learnetcd.util.extras import OPTIONAL_MODULES
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 DISTRIBUTIONS = metadata.packages_distributions()
 RECIPE = re.compile(r"^pip install SOURCE (.+)\nlearnetcd (lab .+)$", re.MULTILINE)

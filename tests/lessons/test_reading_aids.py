@@ -8,7 +8,7 @@ from learnetcd_lessons.authoring.reading_aids import with_reading_aids
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.jupyter import notebook
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 ANSWER = "<summary>Answer</summary>"
 STEPS = "<summary>The steps</summary>"

@@ -12,8 +12,8 @@ from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.jupyter.real_members.members import Members
 from learnetcd_lessons.jupyter.real_members.shell import Shell
-from tests.tiers import IS_LONG
-from tests.waiting import TIMEOUT_S
+from tests.suite.tiers import IS_LONG
+from tests.support.waiting import TIMEOUT_S
 
 PATIENT = {f"ETCDCTL_{kind}_TIMEOUT": f"{TIMEOUT_S}s" for kind in ("COMMAND", "DIAL")}
 

@@ -22,7 +22,7 @@ from learnetcd_lessons.assignments.runner import check_exercises
 from learnetcd_lessons.assignments.sandbox import Sandbox, find_sandbox
 from learnetcd_lessons.content.chapter import exercise_by_id, label_of
 from learnetcd_lessons.grading import answer_sheet, folder
-from tests.waiting import elapsed, wait_until
+from tests.support.waiting import elapsed, wait_until
 
 HOMEWORK = """\
 seed = "the-secret"

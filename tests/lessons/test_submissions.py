@@ -21,7 +21,7 @@ from learnetcd_lessons.assignments.sender import Sender, identify_sender
 from learnetcd_lessons.cli.assignments import describe_students
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import folder
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 # --- rosters --------------------------------------------------------------------------------------
 

@@ -24,7 +24,7 @@ from learnetcd_lessons.terminal.cell_runner import run_cell
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from learnetcd_lessons.terminal.own_commands import print_commands
 from tests.lessons.repeatable_outputs import VARIES
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 EVERY_TUTORIAL = pytest.mark.parametrize("name", [page.name for page in TUTORIALS])
 LEFT_OUT = {"send_to_peer", "post", "handle_peer", "Store.snapshot", "Store.restore"}

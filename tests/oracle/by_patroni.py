@@ -10,7 +10,7 @@ import sys
 from patroni.dcs.etcd3 import Etcd3
 from patroni.postgresql.mpp import Null
 
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 def node(name):

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.processes import REAL, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import REAL, Process
+from tests.support.waiting import TIMEOUT_S
 
 
 @pytest.fixture

@@ -25,8 +25,8 @@ from learnetcd.etcd.storage.tail import SECTOR
 from learnetcd.views.data_files.contents import read_data_files
 from learnetcd.views.data_files.paths import locate, numbers_in_name
 from learnetcd.views.data_files.verdict import headline
-from tests.processes import OPENER, REAL, Process, environment
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OPENER, REAL, Process, environment
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 FAST = ("--heartbeat-interval=5", "--election-timeout=25", "--unsafe-no-fsync")
 LIMITED = ("prlimit", "--data=1000000000", "--core=0", *REAL)

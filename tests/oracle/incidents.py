@@ -21,9 +21,9 @@ from typing import NamedTuple
 from learnetcd.stepping.prompt.cluster.endpoints import client_url
 from learnetcd.stepping.simulator.decisions import LoseData, SaveBackup
 from learnetcd.stepping.simulator.world import World
-from tests.processes import OPENER, REAL, Process, environment, url_of
 from tests.stepping.prompt.cluster import outcomes
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OPENER, REAL, Process, environment, url_of
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 PORTS = range(2379, 2389)
 ASSIGNMENT = re.compile(r"(?:export )?(\w+)=.*")

@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.util.transcript_format import MEMBER_TERMINAL, Step, match_output
-from tests.processes import (
+from tests.support.processes import (
     OPENER,
     Process,
     environment,
@@ -18,7 +18,7 @@ from tests.processes import (
     thread_states,
     url_of,
 )
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 STARTS_MEMBER = re.compile(r"(?:etcd|learnetcd serve|learnetcd cluster --member m\d)( .*|$)")
 KEYS = {"^C": signal.SIGTERM, "^\\": signal.SIGKILL, "^Z": signal.SIGSTOP, "fg": signal.SIGCONT}

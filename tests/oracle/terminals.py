@@ -16,8 +16,8 @@ from tempfile import mkdtemp
 
 from learnetcd.util.transcript_format import Step, match_output, parse_steps, with_real_ids
 from tests.oracle.members import Members
-from tests.processes import environment, is_asleep
-from tests.waiting import TIMEOUT_S, WaitTimeoutError, wait_until
+from tests.support.processes import environment, is_asleep
+from tests.support.waiting import TIMEOUT_S, WaitTimeoutError, wait_until
 
 SHELL = """trap : INT
 while IFS= read -r -d '' typed <&{commands}; do eval "$typed"; echo $? >> "{exit_codes}"; done

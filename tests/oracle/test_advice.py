@@ -6,8 +6,8 @@ import pytest
 
 from learnetcd.etcd.etcdctl.hints import V2_EQUIVALENTS
 from learnetcd.etcd.etcdctl.v3.hints import V3_EQUIVALENTS, V3_FLAG_NAMES
-from tests.processes import environment
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import environment
+from tests.support.waiting import TIMEOUT_S
 
 KEYS = ("/dir/k", "/dir/k2", "/dir2/k")
 

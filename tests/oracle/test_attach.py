@@ -10,11 +10,11 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.etcd.net.credentials import Credentials
 from learnetcd.stepping.session.real.attached import AttachedSession
-from tests.certificates import pki
 from tests.etcd.etcdctl.running import run_program
 from tests.oracle.test_without_v2 import etcdctl, keys_in
-from tests.processes import REAL, Process, free_ports, url_of
 from tests.stepping.session.real.test_attached import narration_text, wait
+from tests.support.certificates import pki
+from tests.support.processes import REAL, Process, free_ports, url_of
 
 pytestmark = pytest.mark.usefixtures("long_attach_timeout")
 

@@ -9,8 +9,8 @@ import pytest
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.conformance.exchange import Connection, ConnectionClosedError, RawResponse
-from tests.processes import OURS, REAL
-from tests.waiting import wait_until
+from tests.support.processes import OURS, REAL
+from tests.support.waiting import wait_until
 
 USERS, ROLES, ENABLE = "/v2/auth/users/", "/v2/auth/roles/", "/v2/auth/enable"
 COMPARED_HEADERS = (

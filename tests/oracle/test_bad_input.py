@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.processes import OURS, REAL, Process
+from tests.support.processes import OURS, REAL, Process
 
 HEAD = b"\r\nHost: a\r\n\r\n"
 GOOD = b"GET /v2/keys/x HTTP/1.1" + HEAD

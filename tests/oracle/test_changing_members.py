@@ -5,8 +5,8 @@ import shutil
 import pytest
 
 from tests.etcd.conformance.clusters import Cluster
-from tests.processes import OURS, REAL, free_ports, url_of
-from tests.waiting import wait_until
+from tests.support.processes import OURS, REAL, free_ports, url_of
+from tests.support.waiting import wait_until
 
 OPTIONS = ("--snapshot-count=50", "--heartbeat-interval=50", "--election-timeout=500")
 

@@ -9,8 +9,8 @@ from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.real_files import RealFiles
 from learnetcd.etcd.storage.recovery import recover
 from tests.etcd.etcdctl.running import run
-from tests.processes import REAL, Process, environment, free_ports, url_of
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import REAL, Process, environment, free_ports, url_of
+from tests.support.waiting import TIMEOUT_S
 
 KEYS = [f"/keys/{number}" for number in range(30)]
 

@@ -4,7 +4,6 @@ import shutil
 
 import pytest
 
-from tests.certificates import SecureCluster
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl import accounts, v2_tutorial
 from tests.etcd.etcdctl.player import (
@@ -18,7 +17,8 @@ from tests.etcd.etcdctl.player import (
     run_in_subprocess,
 )
 from tests.etcd.etcdctl.running import CTL, run_in_process
-from tests.processes import OURS, REAL
+from tests.support.certificates import SecureCluster
+from tests.support.processes import OURS, REAL
 
 THEIRS = ["etcdctl"]
 PROGRAMS = pytest.mark.parametrize("program", [CTL, THEIRS], ids=["ours", "theirs"])

@@ -6,8 +6,8 @@ from tests.etcd.etcdctl.player import run_in_subprocess
 from tests.etcd.etcdctl.running import environment
 from tests.etcd.etcdctl.test_bad_servers import NON_RETRIED_COMMANDS, http_response, stub_server
 from tests.etcd.etcdctl.test_watching import WATCHES, first_watch_query
-from tests.processes import PATIENT_V2
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import PATIENT_V2
+from tests.support.waiting import TIMEOUT_S
 
 THEIRS = ["etcdctl"]
 

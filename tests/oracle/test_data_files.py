@@ -25,8 +25,8 @@ from learnetcd.views.data_files.redaction import Redaction
 from learnetcd.views.data_files.report import report_lines
 from tests.oracle import damage as sweep
 from tests.oracle.damage import etcdctl, overwrite
-from tests.processes import REAL, Process, environment, free_ports, free_url
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import REAL, Process, environment, free_ports, free_url
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 FAST = ("--heartbeat-interval=20", "--election-timeout=200")
 PASSWORD = "correct-horse"

@@ -12,8 +12,8 @@ from learnetcd.etcd.storage.bolt.free_pages import find_free_pages
 from learnetcd.etcd.storage.real_files import RealFiles
 from learnetcd.etcd.store_v3.buckets import CONSISTENT_INDEX, META
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
-from tests.processes import PATIENT_V3, environment
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import PATIENT_V3, environment
+from tests.support.waiting import TIMEOUT_S
 
 KEYS = 3000
 

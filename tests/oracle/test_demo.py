@@ -6,7 +6,7 @@ import sys
 import pytest
 
 from tests.oracle.test_v3 import etcdctl_v3
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 DEMO = (sys.executable, "-m", "learnetcd", "demo")
 

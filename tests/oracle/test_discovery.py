@@ -6,7 +6,7 @@ import pytest
 
 from tests.etcd.conformance.clusters import Cluster
 from tests.etcd.server.forwarding import running_forward_proxy
-from tests.processes import OURS, REAL
+from tests.support.processes import OURS, REAL
 
 
 @pytest.mark.parametrize("registry", [OURS, REAL], ids=["at ours", "at a real one"])

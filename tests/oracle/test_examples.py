@@ -1,7 +1,7 @@
 """The example of real use at a real etcd."""
 
 from tests.examples.test_round_robin import Example
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 
 def test_no_client_sees_an_error_while_backends_come_and_go_at_a_real_etcd(folder, start_etcd):

@@ -14,8 +14,8 @@ from learnetcd.etcd.server.options.flags import FLAGS, LEARNETCD_ONLY, NEWER, RE
 from learnetcd.etcd.server.options.replaced_flags import NEWER_FLAGS
 from learnetcd.etcd.server.options.setting_sources import FlagUsageError
 from tests.etcd.server.options.test_etcd_command_lines import STARTS_ETCD
-from tests.processes import REAL, Process, environment
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import REAL, Process, environment
+from tests.support.waiting import TIMEOUT_S
 
 DIFFERENT_DEFAULTS = {
     "data-dir": ("${name}.etcd", "default.etcd"),  # the same, in other words

@@ -12,11 +12,11 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.net.credentials import credentials_from_environment
 from learnetcd.etcd.server.secure import certificates
 from learnetcd.stepping.session.real.attached import AttachedSession
-from tests.certificates import pki
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl.running import run
-from tests.processes import PATIENT_V3, REAL, Process, free_ports, url_of
 from tests.stepping.session.real.test_attached import narration_text, wait
+from tests.support.certificates import pki
+from tests.support.processes import PATIENT_V3, REAL, Process, free_ports, url_of
 
 pytestmark = pytest.mark.usefixtures("long_attach_timeout")
 

@@ -7,8 +7,8 @@ import trio
 from learnetcd.etcd.server.assembly import Server
 from learnetcd.etcd.server.gates import Gates
 from tests.etcd.server.test_server import with_server
-from tests.processes import PATIENT_V2, environment
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.processes import PATIENT_V2, environment
+from tests.support.waiting import TIMEOUT_S, eventually
 
 
 def test_etcdctl_set_blocks_until_the_sync_gate_is_released(folder: Path):

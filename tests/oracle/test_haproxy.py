@@ -10,9 +10,9 @@ from dataclasses import dataclass
 
 import pytest
 
-from tests.certificates import SecureCluster, pki
-from tests.processes import OURS, PATIENT_V3, environment, free_ports
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.certificates import SecureCluster, pki
+from tests.support.processes import OURS, PATIENT_V3, environment, free_ports
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 HAPROXY = shutil.which("haproxy") or "/usr/sbin/haproxy"
 CONFIG = """

@@ -12,8 +12,8 @@ import pytest
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.conformance.exchange import Connection
-from tests.processes import OURS, REAL
-from tests.waiting import TIMEOUT_S, elapsed, wait_until
+from tests.support.processes import OURS, REAL
+from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 
 ELECTION_S = 1
 REQUEST_TIMEOUT_S = 5 + 2 * ELECTION_S

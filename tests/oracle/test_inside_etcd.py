@@ -10,8 +10,8 @@ from contextlib import closing
 import pytest
 
 from learnetcd.views.figures.database_pages import draw_pages, used_pages
-from tests.processes import OPENER, OURS, PATIENT_V3, REAL, Process, environment
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OPENER, OURS, PATIENT_V3, REAL, Process, environment
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 PAGE_BYTES = 4096
 SLOW_WATCHERS = "etcd_debugging_mvcc_slow_watcher_total"

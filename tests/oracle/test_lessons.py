@@ -17,8 +17,8 @@ from learnetcd_lessons.content.unnumbered import RUN
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.oracle.members import Members
 from tests.oracle.terminals import MismatchError, Typist
-from tests.processes import OURS, REAL, Process, environment
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, REAL, Process, environment
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 ETCDCTL = """#!/usr/bin/env bash
 case "$*" in *--endpoints*) unset ETCDCTL_ENDPOINTS ;; esac

@@ -30,7 +30,6 @@ from learnetcd.etcd.wire.rpcpb.lease import (
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.stepping.session.session import StepSize
 from learnetcd.views.controller.controller import Controller
-from tests.processes import PATIENT_V2, PATIENT_V3, environment
 from tests.stepping.session.demos import (
     HEAL,
     QUORUM_READ,
@@ -42,8 +41,9 @@ from tests.stepping.session.demos import (
     LiveDemo,
 )
 from tests.stepping.session.live import READ_QUERIES, choose_ports, ready_session, step_until
+from tests.support.processes import PATIENT_V2, PATIENT_V3, environment
+from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tui.test_terminal import Tmux
-from tests.waiting import TIMEOUT_S, wait_until
 
 
 @pytest.fixture

@@ -3,8 +3,8 @@
 import signal
 
 from tests.etcd.server.local.test_local_cluster import Terminal
-from tests.processes import free_port_range
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import free_port_range
+from tests.support.waiting import TIMEOUT_S
 
 
 def test_cluster_command_starts_and_stops_real_etcds(folder):

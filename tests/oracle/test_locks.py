@@ -10,8 +10,8 @@ from learnetcd.recipes.lock import locked
 from tests.etcd.etcdctl.running import environment
 from tests.etcd.etcdctl.test_v3_locks import start_ctl
 from tests.etcd.server.v3.json_calls import queue, wait_for_queue
-from tests.processes import OURS, PATIENT_V3, REAL, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, PATIENT_V3, REAL, Process
+from tests.support.waiting import TIMEOUT_S
 
 
 @pytest.mark.parametrize("command", [REAL, OURS], ids=["etcd", "learnetcd"])

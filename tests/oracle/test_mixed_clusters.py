@@ -9,8 +9,8 @@ import pytest
 
 from tests.etcd.conformance.clusters import Cluster
 from tests.etcd.conformance.exchange import ConnectionClosedError, ReadTimeoutError
-from tests.processes import OURS, REAL
-from tests.waiting import wait_until
+from tests.support.processes import OURS, REAL
+from tests.support.waiting import wait_until
 
 KINDS = {
     "two real, one ours": (REAL, REAL, OURS),

@@ -19,8 +19,8 @@ from tests.etcd.server.monitored import (
     wait_for,
     wait_for_values,
 )
-from tests.processes import OPENER, OURS, REAL, Process, environment
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OPENER, OURS, REAL, Process, environment
+from tests.support.waiting import TIMEOUT_S
 
 LAZILY_CREATED_METRICS = re.compile(r"_sent_failures_|_disconnected_|_store_\w+_failed_|v3\w+pb")
 """etcd has no sample for these before the first event or call; ours has a zero."""

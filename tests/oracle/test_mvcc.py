@@ -14,8 +14,8 @@ from tests.etcd.store_v3.gateway_json import parse_message, to_gateway_json
 from tests.etcd.store_v3.member import CALLS, FakeMember
 from tests.etcd.store_v3.random_requests import RequestGenerator
 from tests.oracle.test_v3 import etcdctl_v3
-from tests.processes import REAL, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import REAL, Process
+from tests.support.waiting import TIMEOUT_S
 
 
 @pytest.mark.parametrize("seed", range(3))

@@ -9,9 +9,9 @@ from pathlib import Path
 import etcd3gw
 import pytest
 
-from tests.paths import ROOT
-from tests.processes import OURS, REAL, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.paths import ROOT
+from tests.support.processes import OURS, REAL, Process
+from tests.support.waiting import TIMEOUT_S
 
 HERE = Path(__file__).parent
 

@@ -20,8 +20,8 @@ from learnetcd.etcd.store_v2.snapshot_json import decode_store, snapshot_json
 from learnetcd.etcd.store_v3 import Mvcc
 from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest
-from tests.processes import REAL, Process, environment
-from tests.waiting import TIMEOUT_S, elapsed, wait_until
+from tests.support.processes import REAL, Process, environment
+from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 
 ME = Metadata(0xBC62EF954E5DA7A3, 0x0BB456C3EFE14711)
 PEER_URLS = {"peerURLs": ["http://127.0.0.1:2380"]}

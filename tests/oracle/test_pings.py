@@ -13,8 +13,8 @@ from h2.events import ConnectionTerminated, DataReceived, Event, PingAckReceived
 from learnetcd.etcd.api_v3.frames import frame_message
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest
-from tests.processes import OURS, REAL, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, REAL, Process
+from tests.support.waiting import TIMEOUT_S
 
 MAX_PINGS = 12
 CALLS = {

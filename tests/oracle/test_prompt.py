@@ -6,7 +6,7 @@ from difflib import unified_diff
 
 from learnetcd.stepping.prompt import Prompt
 from learnetcd.stepping.session.session import Session
-from tests.processes import REAL, Process, environment
+from tests.support.processes import REAL, Process, environment
 
 TIME_LIMIT_S = 180
 

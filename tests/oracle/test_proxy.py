@@ -11,12 +11,12 @@ from urllib.request import HTTPSHandler, ProxyHandler, build_opener
 import pytest
 
 from learnetcd.etcd.server.secure import certificates
-from tests.certificates import SecureCluster, client_context, pki
 from tests.etcd.conformance.cases import start_proxy
 from tests.etcd.conformance.clusters import Cluster
 from tests.etcd.conformance.exchange import Connection, RawResponse
-from tests.processes import OURS, REAL, Process, free_ports
-from tests.waiting import wait_until
+from tests.support.certificates import SecureCluster, client_context, pki
+from tests.support.processes import OURS, REAL, Process, free_ports
+from tests.support.waiting import wait_until
 
 FORM = ("Content-Type", "application/x-www-form-urlencoded")
 

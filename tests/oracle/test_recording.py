@@ -10,8 +10,8 @@ import pytest
 from tests.etcd.conformance.clusters import Cluster
 from tests.etcd.server.monitored import samples_of
 from tests.etcd.server.replay_helpers import assert_same_log, keys_of, replay_member
-from tests.processes import OURS, PATIENT_V2, REAL, Process, environment
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, PATIENT_V2, REAL, Process, environment
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 @pytest.fixture

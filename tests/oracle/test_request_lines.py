@@ -14,7 +14,7 @@ from learnetcd.etcd.wire.rpcpb.kv import (
     RequestOp,
     TxnRequest,
 )
-from tests.processes import OURS, Process
+from tests.support.processes import OURS, Process
 
 VALUES = [
     b"a\0\xba",

@@ -6,7 +6,7 @@ from tests.client.secured import (
     check_password_gives_access,
     secured_member,
 )
-from tests.processes import REAL
+from tests.support.processes import REAL
 
 
 def test_client_authenticates_to_etcd_with_certificate_and_password(folder, monkeypatch, capsys):

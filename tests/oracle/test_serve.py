@@ -11,8 +11,8 @@ import pytest
 
 from tests.etcd.etcdctl.running import run
 from tests.etcd.server.test_serve import last_entry_if_committed
-from tests.processes import OURS, PATIENT_V2, Process, environment, serve
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, PATIENT_V2, Process, environment, serve
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 Start = Callable[..., Process]
 ROUNDS = 8

@@ -12,7 +12,7 @@ from learnetcd.stepping.prompt.shell.arguments import OPTIONS
 from learnetcd.stepping.prompt.shell.file_system import WAL
 from learnetcd.stepping.session.session import Session
 from tests.stepping.prompt.shell.test_options import NEED_A_MEMBER, NEED_A_NODE
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 SUPPORTED = r"""
 x='a  b'; printf '<%s>' $x "$x" v=$x '' "" a""b

@@ -10,8 +10,8 @@ from collections.abc import Iterator
 import pytest
 
 from tests.etcd.etcdctl.running import CTL, environment
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S
 
 LEARNETCD = " ".join(CTL[:-1])
 

@@ -12,7 +12,7 @@ import pytest
 
 from tests.etcd.conformance.exchange import RawResponse
 from tests.etcd.conformance.servers import SocketServer
-from tests.processes import OURS, REAL, Process
+from tests.support.processes import OURS, REAL, Process
 
 REQUESTS = 2000
 

@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 from tests.etcd.conformance.clusters import Cluster
-from tests.processes import OURS, REAL, environment
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, REAL, environment
+from tests.support.waiting import TIMEOUT_S
 
 OPTIONS = ("--snapshot-count=20", "--heartbeat-interval=50", "--election-timeout=500")
 FORCE_NEW_CLUSTER = "--force-new-cluster"

@@ -16,7 +16,7 @@ from learnetcd.etcd.store_v2.snapshot_json import snapshot_json
 from learnetcd.etcd.wire import raftpb
 from learnetcd.etcd.wire.etcdserverpb import Request
 from tests.etcd.storage.test_vectors import MESSAGES
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 MIN_WRITES = 60
 

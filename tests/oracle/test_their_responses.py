@@ -3,7 +3,7 @@
 import pytest
 
 from tests.etcd.conformance.cases import V2_CASES, Case, run_cases, selected_cases
-from tests.processes import REAL
+from tests.support.processes import REAL
 
 
 @pytest.fixture(scope="module")

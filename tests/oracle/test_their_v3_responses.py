@@ -4,7 +4,7 @@ import pytest
 
 from tests.etcd.conformance.cases import selected_cases
 from tests.etcd.conformance.v3_cases import CASES, Case, run_v3_cases
-from tests.processes import REAL
+from tests.support.processes import REAL
 
 
 @pytest.fixture(scope="module")

@@ -7,9 +7,9 @@ import subprocess
 import sys
 
 from learnetcd_lessons.content.chapter import chapter_by_number
-from tests.processes import PATIENT_V2, environment
+from tests.support.processes import PATIENT_V2, environment
+from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tiny.cluster import TinyCluster
-from tests.waiting import TIMEOUT_S, wait_until
 
 
 def etcdctl(member, *args):

@@ -11,9 +11,9 @@ from urllib.request import HTTPSHandler, ProxyHandler, Request, build_opener
 import pytest
 
 from learnetcd.etcd.server.secure import certificates
-from tests.certificates import SecureCluster, client_context, pki
-from tests.processes import OURS, REAL
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.certificates import SecureCluster, client_context, pki
+from tests.support.processes import OURS, REAL
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 BOTH = pytest.mark.parametrize("program", [OURS, REAL], ids=["ours", "theirs"])
 

@@ -6,7 +6,7 @@ import sys
 import pytest
 
 from learnetcd_book.manual.source_links import SOURCE_LINK, symbol_of
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 # In a process of its own, because a profile function applies only to threads that start later.
 PUT = """

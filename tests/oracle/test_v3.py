@@ -9,8 +9,8 @@ import subprocess
 import pytest
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster, watcher_count
-from tests.processes import OURS, PATIENT_V3, REAL, Process
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, PATIENT_V3, REAL, Process
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 MORE_THAN_ETCD_KEEPS = 5_600
 

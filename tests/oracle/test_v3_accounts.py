@@ -14,8 +14,8 @@ import pytest
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl.running import CTL, environment, run_in_process
-from tests.processes import OPENER, OURS, PATIENT_V3, REAL, Process
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OPENER, OURS, PATIENT_V3, REAL, Process
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 MORE_THAN_A_LEADER_KEEPS = 5_600
 ROOT = "--user=root:secret"

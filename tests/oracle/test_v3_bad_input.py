@@ -14,8 +14,8 @@ from hyperframe.frame import GoAwayFrame
 
 from learnetcd.etcd.api_v3.frames import frame_message
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
-from tests.processes import OURS, REAL, Process
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, REAL, Process
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 RANGE, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.Watch/Watch"
 KEEP_ALIVE = "/etcdserverpb.Lease/LeaseKeepAlive"

@@ -7,13 +7,13 @@ import trio
 
 from learnetcd import Cluster
 from learnetcd.client.v3 import Client, Credentials, PermissionDeniedError
-from tests.certificates import SecureCluster, pki
 from tests.client.restricted import ACCOUNT_COMMANDS, check_files_need_only_their_prefix
 from tests.client.secured import check_certificate_gives_access_to_v3_keys
 from tests.client.v3_scenarios import SCENARIOS
 from tests.oracle.test_v3 import etcdctl_v3
-from tests.paths import ROOT
-from tests.processes import OURS, REAL, Process
+from tests.support.certificates import SecureCluster, pki
+from tests.support.paths import ROOT
+from tests.support.processes import OURS, REAL, Process
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.__name__)

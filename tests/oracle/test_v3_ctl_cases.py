@@ -11,7 +11,7 @@ from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl.player import run_in_subprocess
 from tests.etcd.etcdctl.running import CTL, run_in_process
 from tests.etcd.etcdctl.v3_player import CASES, Player
-from tests.processes import OURS, REAL
+from tests.support.processes import OURS, REAL
 
 
 @pytest.fixture(scope="module")

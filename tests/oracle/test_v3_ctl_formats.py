@@ -10,8 +10,8 @@ import pytest
 from tests.etcd.etcdctl.player import run_in_subprocess
 from tests.etcd.etcdctl.running import CTL, run_in_process
 from tests.oracle.test_v3 import etcdctl_v3
-from tests.processes import OURS, PATIENT_V3, REAL, Process, environment, free_ports, url_of
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, PATIENT_V3, REAL, Process, environment, free_ports, url_of
+from tests.support.waiting import TIMEOUT_S
 
 ALARM = '{"action":"ACTIVATE","memberID":"1","alarm":"NOSPACE"}'
 

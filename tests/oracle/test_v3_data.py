@@ -10,8 +10,8 @@ from dataclasses import replace
 import pytest
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
-from tests.processes import OURS, PATIENT_V3, REAL, Process
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, PATIENT_V3, REAL, Process
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 MORE_THAN_A_LEADER_KEEPS = 5_600
 KILLED, STOPPED = signal.SIGKILL, signal.SIGTERM

@@ -13,9 +13,9 @@ from learnetcd.etcd.net.credentials import Credentials
 from learnetcd.stepping.session.real.attached import AttachedSession
 from tests.etcd.etcdctl.running import run, run_program
 from tests.etcd.server.local.test_local_cluster import Terminal
-from tests.processes import OURS, Process, free_port_range
 from tests.stepping.session.real.test_attached import narration_text, wait
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, Process, free_port_range
+from tests.support.waiting import TIMEOUT_S
 
 LIKE_3_6 = """\
 #!/bin/sh

@@ -21,7 +21,6 @@ from tempfile import TemporaryDirectory
 
 import trio
 
-from tests.processes import OPENER, Process, free_ports, url_of
 from tests.stepping.simulator.timing import (
     CASES,
     INTERVAL_MS,
@@ -31,7 +30,8 @@ from tests.stepping.simulator.timing import (
     Outcome,
     simulate,
 )
-from tests.waiting import wait_until
+from tests.support.processes import OPENER, Process, free_ports, url_of
+from tests.support.waiting import wait_until
 
 
 class Cluster:

@@ -24,10 +24,10 @@ from tempfile import TemporaryDirectory
 
 from learnetcd.stepping.simulator.language.library import MEMBER_INCIDENTS, load_scene
 from tests.oracle.incidents import PORTS, Operator, opening
-from tests.processes import free_ports
 from tests.stepping.prompt.cluster import outcomes
 from tests.stepping.prompt.cluster.outcomes import Sequence, Simulation, transcript
 from tests.stepping.prompt.cluster.sequences import wrong_repair
+from tests.support.processes import free_ports
 
 SKIPPED = (outcomes.NOT_SIMULATED, outcomes.NEWER_ETCD)
 _ports = []

@@ -31,7 +31,7 @@ from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile
 from learnetcd_tui import main as tui
-from tests.waiting import TIMEOUT_S, eventually, wait_until
+from tests.support.waiting import TIMEOUT_S, eventually, wait_until
 
 GRANT_VOTE = "3.3"
 ENDLESS = "while True:\n    pass\n"

@@ -8,11 +8,11 @@ import pytest
 
 from learnetcd.student_code.subprocess_run import run_isolated
 from tests.lectures.test_room_server import ANN, event_stream, next_update, send_request
-from tests.paths import ROOT
-from tests.processes import free_port_range
+from tests.support.paths import ROOT
+from tests.support.processes import free_port_range
+from tests.support.waiting import TIMEOUT_S
 from tests.tui import test_main_uses
 from tests.tui.test_input_bytes import assert_quits_normally, start
-from tests.waiting import TIMEOUT_S
 
 __all__ = ["start"]
 

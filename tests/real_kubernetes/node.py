@@ -9,8 +9,8 @@ from contextlib import suppress
 import yaml
 
 from learnetcd.stepping.prompt.kubeadm import pki
-from tests.processes import OPENER, environment, free_ports
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OPENER, environment, free_ports
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 ADDRESS = "10.0.0.10"
 """It appears only in files. Every program gets the loopback address instead."""

@@ -12,10 +12,10 @@ from learnetcd.stepping.session.real.kubernetes import KubernetesSession
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
-from tests.paths import ROOT
 from tests.real_kubernetes.programs import Kubectl
 from tests.stepping.session.live import WALL_MS
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.paths import ROOT
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 CREATE = ("create", "configmap", "hello")
 WAITING = f"$ kubectl {' '.join(CREATE)}   (waiting)"

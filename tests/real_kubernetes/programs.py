@@ -10,8 +10,8 @@ from typing import Any
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.server.local.control_plane import ControlPlane
 from learnetcd.stepping.session.real.kubernetes import KubernetesSession
-from tests.processes import environment
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import environment
+from tests.support.waiting import TIMEOUT_S
 
 CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 

@@ -8,9 +8,9 @@ import pytest
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl.running import run
-from tests.processes import OURS
 from tests.real_kubernetes.programs import CONFIG_MAPS, apiserver
-from tests.waiting import wait_until
+from tests.support.processes import OURS
+from tests.support.waiting import wait_until
 
 
 @pytest.fixture(scope="module")

@@ -6,9 +6,9 @@ from contextlib import suppress
 
 import yaml
 
-from tests.processes import OPENER, OURS, Process, environment, free_ports
 from tests.real_kubernetes.programs import apiserver
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OPENER, OURS, Process, environment, free_ports
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 ADDRESS = "192.0.2.1"
 """kubeadm wants an address that is not loopback. It appears only in files, and is replaced."""

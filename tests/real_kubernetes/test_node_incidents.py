@@ -16,7 +16,7 @@ from learnetcd.stepping.simulator.language.library import load_scene
 from tests.real_kubernetes.node import PODS, Node
 from tests.stepping.prompt.kubeadm import repairs
 from tests.stepping.prompt.kubeadm.repairs import BACKUP, ETCD, NEW, SET_FLAG, SET_VOLUME, UNPACK
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 ETCDCTL = f"etcdctl --endpoints=https://127.0.0.1:2379 {repairs.TLS}"
 STORED = f"{ETCDCTL} get /registry/deployments/default/ --prefix --keys-only"

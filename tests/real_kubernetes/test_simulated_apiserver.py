@@ -11,9 +11,9 @@ from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.stepping.simulator.kubernetes.errors import ApiError
 from learnetcd.stepping.simulator.kubernetes.objects import ApiObject, key_of
 from learnetcd_lessons.checks.kubernetes import start_apiserver
-from tests.paths import ROOT
 from tests.real_kubernetes.programs import requests_of
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.paths import ROOT
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 """No controller touches these, so every request for them comes from the test."""

@@ -15,9 +15,9 @@ from learnetcd.etcd.server.local.control_plane import ControlPlane
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
 from learnetcd.stepping.session.real.kubernetes import DEFAULT_PREFIXES
 from learnetcd.stepping.stage import Stage
-from tests.processes import environment, free_url
 from tests.real_kubernetes.programs import requests_of
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import environment, free_url
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 def writes_of(session):

@@ -3,9 +3,9 @@
 import json
 import subprocess
 
-from tests.processes import environment, free_ports
+from tests.support.processes import environment, free_ports
+from tests.support.waiting import TIMEOUT_S
 from tests.util.test_yaml_files import VALUES
-from tests.waiting import TIMEOUT_S
 
 
 def test_kubectl_reads_the_same_values(tmp_path):

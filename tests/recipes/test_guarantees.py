@@ -10,7 +10,7 @@ from learnetcd.etcd.net.http_client import NoResponseError
 from learnetcd.recipes.demo.demos import DEMOS
 from learnetcd.stepping.cluster.programs.transport import SimulatedTransport
 from tests.recipes.test_plays import APIS, RECOVERY_S, run_demo
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 
 SEEDS = range(10 if IS_LONG else 1)
 STRIDE = 1 if IS_LONG else 7

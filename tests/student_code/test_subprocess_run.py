@@ -9,8 +9,8 @@ import pytest
 from learnetcd.checks.jobs import runner
 from learnetcd.errors import UserError
 from learnetcd.student_code import trial
-from tests.processes import thread_states
-from tests.waiting import WaitTimeoutError, elapsed, wait_until
+from tests.support.processes import thread_states
+from tests.support.waiting import WaitTimeoutError, elapsed, wait_until
 
 PART = "\ndef grant_vote(voter, request):\n    return False\n"
 

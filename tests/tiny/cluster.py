@@ -7,8 +7,8 @@ import sys
 from http.client import HTTPConnection
 from pathlib import Path
 
-from tests.processes import free_ports, url_of
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import free_ports, url_of
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 TINY = (sys.executable, "-m", "learnetcd.tiny")
 

@@ -13,9 +13,9 @@ import pytest
 
 from learnetcd.checks.jepsen_history import check_history
 from learnetcd.tiny.member import SNAPSHOT_COUNT
-from tests.processes import url_of
+from tests.support.processes import url_of
+from tests.support.waiting import wait_until
 from tests.tiny.cluster import TinyCluster, request
-from tests.waiting import wait_until
 
 
 @pytest.fixture

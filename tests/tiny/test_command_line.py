@@ -11,10 +11,10 @@ import pytest
 
 from learnetcd import tiny
 from learnetcd.tiny import codec, store
-from tests.paths import ROOT
-from tests.processes import free_port_range, free_url, url_of
+from tests.support.paths import ROOT
+from tests.support.processes import free_port_range, free_url, url_of
+from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tiny.cluster import TINY, request
-from tests.waiting import TIMEOUT_S, wait_until
 
 FOLDER = Path(tiny.__file__).parent
 

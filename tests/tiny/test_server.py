@@ -11,8 +11,8 @@ import pytest
 from tests.etcd.conformance.cases import V2_CASES
 from tests.etcd.conformance.player import Player
 from tests.etcd.conformance.servers import SocketServer
+from tests.support.waiting import TIMEOUT_S
 from tests.tiny.cluster import TinyCluster, request
-from tests.waiting import TIMEOUT_S
 
 CASES = """
     set-new set-empty-value set-no-value set-query-value set-plus-is-space set-64k-value

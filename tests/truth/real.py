@@ -7,10 +7,10 @@ import signal
 import subprocess
 
 from learnetcd.etcd.api_v2.member_changes import CONNECTED_S
-from tests.processes import OPENER, Process, environment, free_ports, url_of
+from tests.support.processes import OPENER, Process, environment, free_ports, url_of
+from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 from tests.truth.relays import Relays
 from tests.truth.table import FOUNDERS, FailedError, result_in
-from tests.waiting import TIMEOUT_S, elapsed, wait_until
 
 ETCD = ("env", "GOMAXPROCS=1", "etcd", "--heartbeat-interval=200")
 """With these settings, an idle member needs less CPU time."""

@@ -7,11 +7,11 @@ from contextlib import closing
 from http.client import HTTPConnection
 from random import choice, uniform
 
-from tests.processes import thread_states
+from tests.support.processes import thread_states
+from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.truth.races import read
 from tests.truth.real import RealEtcd
 from tests.truth.table import FailedError
-from tests.waiting import TIMEOUT_S, wait_until
 
 
 class Connection:

@@ -8,8 +8,8 @@ from random import Random
 import trio
 
 from learnetcd.checks.fault_injection.network import RelayNetwork
-from tests.paths import ROOT
-from tests.processes import free_ports, url_of
+from tests.support.paths import ROOT
+from tests.support.processes import free_ports, url_of
 
 
 class Relays:

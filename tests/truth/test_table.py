@@ -9,7 +9,7 @@ from itertools import cycle, product
 import pytest
 
 from learnetcd import LiveCluster
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 from tests.truth import table
 from tests.truth.differences import DIFFERENCES, expected_column
 from tests.truth.front_ends import FRONT_ENDS, send_from_python

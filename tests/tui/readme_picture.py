@@ -16,8 +16,8 @@ from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from learnetcd_tui.app.run_application import RunApplication
-from tests.paths import ROOT
 from tests.stepping.tiny_cluster.copies import act, play_until
+from tests.support.paths import ROOT
 from tests.tui import screen_helpers
 
 PICTURE = ROOT / "tui" / "first-election.svg"

@@ -7,7 +7,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
-from tests.stored import assert_stored
+from tests.support.stored import assert_stored
 
 SNAPSHOTS = Path(__file__).parent / "snapshots"
 

@@ -8,7 +8,7 @@ import pytest
 from learnetcd.stepping.stage.model.board import Board
 from learnetcd_tui.stage.board import draw_board
 from learnetcd_tui.theme import ASCII
-from tests.sample_boards import LOST_UPDATE, SAMPLES, open_lost_update, texts_on, with_every_text
+from tests.samples.boards import LOST_UPDATE, SAMPLES, open_lost_update, texts_on, with_every_text
 from tests.tui.screen_helpers import SMALL, new_app
 from tests.tui.terminal_user import use
 

@@ -30,7 +30,7 @@ from learnetcd.views.data_files.report import report_lines
 from learnetcd_tui.data_files_app import DataFilesApplication
 from learnetcd_tui.stage.data_files import DataFilesPlayer
 from learnetcd_tui.stage.picture import draw_picture
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 from tests.tui.terminal_user import screen_after, use
 
 VECTORS = ROOT / "tests/vectors"

@@ -11,8 +11,8 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.stepping.code_view import edits
 from learnetcd_tui import main as tui
-from tests.paths import ROOT
 from tests.stepping.tiny_cluster.test_replay import save
+from tests.support.paths import ROOT
 from tests.tui.test_input_bytes import assert_quits_normally, start
 
 __all__ = ["start"]

@@ -13,8 +13,8 @@ from learnetcd.cli import main
 from learnetcd.errors import UserError
 from learnetcd.etcd.net.credentials import Credentials
 from learnetcd_tui import attach_options, options
-from tests.certificates import pki
 from tests.stepping.session.real.test_attached import NonEtcdHandler, mock_server
+from tests.support.certificates import pki
 
 pytestmark = pytest.mark.outside
 

@@ -13,7 +13,7 @@ from textual.drivers.linux_driver import LinuxDriver
 from learnetcd_tui.composed_text import TextSplitter
 from learnetcd_tui.console.editor import FileArea
 from learnetcd_tui.terminal_app import TerminalApp
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 from tests.tui.terminal_user import key_events, use
 from tests.tui.test_terminal import PtyApplication
 

@@ -14,9 +14,9 @@ from learnetcd_tui.app.commands import TABS, Commands
 from learnetcd_tui.app.stage_app import COMMON_KEYS
 from learnetcd_tui.stage.session_player import SessionPlayer
 from tests.stepping.stage.beat_lookup import latest_beat
+from tests.support.waiting import eventually
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
 from tests.tui.terminal_user import screen_after, use
-from tests.waiting import eventually
 
 
 def footer(user):

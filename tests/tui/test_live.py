@@ -23,10 +23,10 @@ from learnetcd_tui.app import Application
 from learnetcd_tui.stage.session_player import SessionPlayer
 from tests.stepping.session.live import Curl, choose_ports, ready_session, step_until
 from tests.stepping.stage.beat_lookup import latest_beat
+from tests.support.waiting import TIMEOUT_S, eventually, wait_until
 from tests.tui.tabs_host import page_text, subject_of
 from tests.tui.terminal_user import use
 from tests.tui.test_terminal import COMMAND, PtyApplication, Tmux, is_alive
-from tests.waiting import TIMEOUT_S, eventually, wait_until
 
 
 @pytest.fixture

@@ -10,9 +10,9 @@ from urllib.request import Request
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.jupyter.notebook import file_name
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
-from tests.processes import OPENER, free_port_range
+from tests.support.processes import OPENER, free_port_range
+from tests.support.waiting import TIMEOUT_S
 from tests.tui.test_input_bytes import assert_quits_normally, start
-from tests.waiting import TIMEOUT_S
 
 __all__ = ["start"]
 

@@ -8,7 +8,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.keys import HIDDEN, KEYS
 from learnetcd_tui.narrate import narrate
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 BOXES = set("─━│┃═╪▶▸▲█▣▪")
 

@@ -18,7 +18,7 @@ from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.timers import unled_members
 from learnetcd_tui.theme import to_ascii
 from tests.lectures.helpers import lecture_app, start_presentation
-from tests.sample_logs import stage_right_after
+from tests.samples.logs import stage_right_after
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
 from tests.tui.terminal_user import screen_after, use
 

@@ -13,8 +13,8 @@ from learnetcd_lessons.terminal import pages
 from learnetcd_tui.app import Application
 from learnetcd_tui.stage.timing import duration_s
 from tests.lectures.helpers import lecture_app, start_presentation
-from tests.shipped import drawn_runs
-from tests.tiers import IS_LONG
+from tests.samples.shipped import drawn_runs
+from tests.suite.tiers import IS_LONG
 from tests.tui.terminal_user import use
 
 SMALL, LARGE = (80, 24), (120, 40)

@@ -5,9 +5,10 @@ import re
 import pytest
 
 from learnetcd_tui.guide import Guide, GuidePage
-from tests.paths import ROOT
 from tests.stepping.stage.beat_lookup import latest_beat
-from tests.stored import assert_stored
+from tests.support.paths import ROOT
+from tests.support.stored import assert_stored
+from tests.support.waiting import eventually
 from tests.tui.screen_helpers import (
     ELECTION,
     LARGE,
@@ -19,7 +20,6 @@ from tests.tui.screen_helpers import (
 )
 from tests.tui.tabs_host import page_text, subject_of
 from tests.tui.terminal_user import screen_after, use
-from tests.waiting import eventually
 
 WRITE = (*ELECTION, "P", "enter", "right", "right")
 

@@ -10,9 +10,9 @@ from learnetcd.views.controller.keys import KEYS
 from learnetcd_tui.app import stage_app
 from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
 from learnetcd_tui.stage.diagram.row import draw_row
+from tests.support.waiting import eventually
 from tests.tui.screen_helpers import ELECTION, new_app
 from tests.tui.terminal_user import use
-from tests.waiting import eventually
 
 
 def test_finished_rows_are_not_drawn_again():

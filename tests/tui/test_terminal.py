@@ -18,9 +18,9 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui import app
 from learnetcd_tui.recovery import save_recovery_file
-from tests import cpu_time
+from tests.suite import cpu_time
+from tests.support.waiting import TIMEOUT_S, eventually, wait_until
 from tests.tui.terminal_user import use
-from tests.waiting import TIMEOUT_S, eventually, wait_until
 
 COMMAND = [sys.executable, "-m", "learnetcd", "tui"]
 

@@ -17,8 +17,8 @@ from learnetcd_tui.saved_state import Preferences
 from learnetcd_tui.stage import tiny_tour
 from learnetcd_tui.tabs.code import draw_code
 from learnetcd_tui.tabs.pane import DetailsPane
-from tests.paths import ROOT
 from tests.stepping.tiny_cluster.copies import act
+from tests.support.paths import ROOT
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
 

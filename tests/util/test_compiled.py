@@ -14,7 +14,7 @@ from learnetcd.etcd.store_v2 import event_json
 from learnetcd.stepping.simulator import machine
 from learnetcd.stepping.simulator.invariants import stores
 from learnetcd.util import compiled
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ import pytest
 from learnetcd.util import extras, platforms
 from learnetcd.util.extras import install_command
 from learnetcd.views import widgets
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 EXTRAS = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"][
     "optional-dependencies"

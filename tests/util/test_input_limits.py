@@ -24,7 +24,7 @@ from learnetcd_lessons.assignments.handout import read_handout
 from learnetcd_lessons.belief_test.answers import Answers
 from learnetcd_lessons.grading.folder import PROGRESS_FILE
 from learnetcd_lessons.grading.progress import Progress
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 DEEP = "[" * 3_000 + "]" * 3_000
 ASSIGNMENT = 'seed = "0123456789abcdef"\nstudents = "class.csv"\n[points]\n"13.a" = 1\n'

@@ -5,7 +5,7 @@ import re
 import sys
 
 from learnetcd.util.progress import ERASE, show_elapsed, with_progress
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 
 class Terminal(io.StringIO):

@@ -12,7 +12,7 @@ from learnetcd.util.text import (
     returns_printable,
     text_to_bytes,
 )
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 
 @pytest.mark.parametrize(

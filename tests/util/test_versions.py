@@ -11,7 +11,7 @@ from learnetcd.stepping.simulator import share
 from learnetcd.stepping.simulator.recording import make_recording
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.util.versions import upgrade_advice
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 SETUP = Setup.parse(["members 3"])
 NEW_SETUP = SimpleNamespace(lines=lambda: [*SETUP.lines(), "knob teleport on"])

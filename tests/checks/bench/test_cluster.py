@@ -8,7 +8,7 @@ import pytest
 from learnetcd.checks.bench import cluster, servers
 from learnetcd.errors import UserError
 from tests.etcd.conformance.clusters import STABLE_LEADER
-from tests.processes import OURS
+from tests.support.processes import OURS
 
 
 def test_every_cluster_benchmark_is_measured(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):

@@ -9,7 +9,7 @@ from learnetcd.checks.bench import servers, stalls
 from learnetcd.etcd.raft.config import SERVER_SETTINGS
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from tests.etcd.server.replay_helpers import replay_member
-from tests.processes import OURS, Process
+from tests.support.processes import OURS, Process
 
 
 def test_each_request_is_measured_next_to_etcd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):

@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd.checks.bench import versions
 from learnetcd.cli import main
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 def test_against_runs_the_other_checkout_and_reports_ratios(

@@ -18,8 +18,8 @@ from learnetcd.etcd.server.local.local_member import LocalMember
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.storage import create, open_storage
 from learnetcd.etcd.wire.etcdserverpb import Metadata
-from tests.processes import free_ports
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import free_ports
+from tests.support.waiting import TIMEOUT_S
 
 URLS = {"m1": "http://127.0.0.1:1001", "m2": "http://127.0.0.1:1002"}
 

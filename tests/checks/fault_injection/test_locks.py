@@ -13,8 +13,8 @@ from learnetcd.etcd.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequ
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl.test_v3_locks import start_ctl
 from tests.etcd.server.v3.json_calls import PendingCall, call, grant, queue, wait_for_queue
-from tests.processes import OURS
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS
+from tests.support.waiting import TIMEOUT_S
 
 FOREVER = ("--", "sh", "-c", "echo $ETCD_LOCK_KEY; exec cat")
 """A command that holds the lock until its input ends."""

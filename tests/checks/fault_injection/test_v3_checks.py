@@ -30,7 +30,7 @@ from learnetcd.client.v3.requests import Key, delete, get, put
 from learnetcd.client.v3.results import Change, Pair
 from learnetcd.etcd.net.http_client import HttpClient
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutResponse, TxnRequest
-from tests.processes import OURS, Process
+from tests.support.processes import OURS, Process
 
 ALL = get("", prefix=True)
 SWAP = TxnRequest(

@@ -7,8 +7,8 @@ import threading
 import urllib.request
 from http.client import HTTPException
 
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 RESTARTS, WRITERS = 4, 4
 

@@ -8,7 +8,7 @@ from learnetcd.checks.raft_lab import film, runner
 from learnetcd.checks.raft_lab.guard import Program
 from learnetcd_lessons.content.editor import EDITS
 from learnetcd_lessons.grading import edited_raft
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 ORIGINAL = (ROOT / "learnetcd/tiny/raft.py").read_text("utf-8")
 VOTE = "granted = can_vote and up_to_date"

@@ -3,7 +3,7 @@
 import gc
 
 from learnetcd.checks.raft_lab.guard import Program
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 def test_garbage_is_collected_only_between_calls():

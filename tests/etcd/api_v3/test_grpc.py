@@ -12,7 +12,7 @@ from learnetcd.etcd.wire.rpcpb import errors
 from learnetcd.etcd.wire.rpcpb.auth import AuthUserAddResponse
 from learnetcd.etcd.wire.rpcpb.errors import Code, RpcError, Status
 from learnetcd.etcd.wire.rpcpb.kv import CompactionResponse
-from tests.v3_messages import OUR_CLASSES
+from tests.support.v3_messages import OUR_CLASSES
 
 # --- paths --------------------------------------------------------------------------------------
 

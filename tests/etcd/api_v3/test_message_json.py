@@ -18,7 +18,7 @@ from learnetcd.etcd.wire.rpcpb.kv import (
 )
 from learnetcd.etcd.wire.rpcpb.lease import LeaseKeepAliveRequest
 from learnetcd.etcd.wire.rpcpb.maintenance import HashResponse
-from tests.v3_messages import OUR_CLASSES, google_classes, random_message
+from tests.support.v3_messages import OUR_CLASSES, google_classes, random_message
 
 
 @pytest.mark.parametrize("name", google_classes())

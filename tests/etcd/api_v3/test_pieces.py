@@ -8,7 +8,7 @@ from learnetcd.etcd.api_v3 import pieces
 from learnetcd.etcd.api_v3.message_json import to_json
 from learnetcd.etcd.wire.rpcpb.kv import RangeResponse, ResponseOp, TxnResponse
 from learnetcd.etcd.wire.rpcpb.values import KeyValue, ResponseHeader
-from tests.v3_messages import OUR_CLASSES, random_message
+from tests.support.v3_messages import OUR_CLASSES, random_message
 
 
 def both_encodings(message):

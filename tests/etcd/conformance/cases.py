@@ -12,8 +12,8 @@ import pytest
 from tests.etcd.conformance.clusters import Cluster
 from tests.etcd.conformance.player import Case, Player
 from tests.etcd.conformance.servers import OPTIONS, PROXIES, SocketServer
-from tests.processes import Process
-from tests.waiting import wait_until
+from tests.support.processes import Process
+from tests.support.waiting import wait_until
 
 V2_CASES: list[Case] = json.loads(
     Path(__file__).with_name("http_v2_cases.json").read_text(encoding="utf-8")

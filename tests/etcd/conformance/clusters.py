@@ -17,9 +17,9 @@ from tests.etcd.conformance.exchange import (
     RawResponse,
     ReadTimeoutError,
 )
-from tests.late_runs import ShortTimers
-from tests.processes import OPENER, Process, free_ports, url_of
-from tests.waiting import TIMEOUT_S, elapsed, wait_until
+from tests.support.late_runs import ShortTimers
+from tests.support.processes import OPENER, Process, free_ports, url_of
+from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 
 CONNECTED_FOR_S = 5
 """etcd rejects membership changes until all members have been connected for this long."""

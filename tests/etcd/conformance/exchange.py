@@ -3,7 +3,7 @@
 import socket
 from dataclasses import dataclass, field
 
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 
 class ConnectionClosedError(Exception):

@@ -14,8 +14,8 @@ from tests.etcd.conformance.exchange import RawResponse
 from tests.etcd.conformance.normalise import Normaliser, strip_scheme
 from tests.etcd.conformance.responses import ResponseNormaliser, value_types, with_slack
 from tests.etcd.conformance.templates import Templates
-from tests.late_runs import LateRunError, ShortTimers
-from tests.waiting import TIMEOUT_S
+from tests.support.late_runs import LateRunError, ShortTimers
+from tests.support.waiting import TIMEOUT_S
 
 FORM = "application/x-www-form-urlencoded"
 COMPARED_HEADERS = ("content-type", "allow", "location", "www-authenticate")

@@ -13,8 +13,8 @@ from tests.etcd.conformance.exchange import (
     ReadTimeoutError,
 )
 from tests.etcd.conformance.normalise import named_addresses
-from tests.processes import OPENER, Process, free_ports
-from tests.waiting import TIMEOUT_S, WaitTimeoutError, elapsed, wait_until
+from tests.support.processes import OPENER, Process, free_ports
+from tests.support.waiting import TIMEOUT_S, WaitTimeoutError, elapsed, wait_until
 
 OPTIONS: dict[str, tuple[str, ...]] = {
     "main": (),

@@ -7,7 +7,7 @@ the outcome of one. `tests/oracle` plays the same cases on the real etcd.
 import pytest
 
 from tests.etcd.conformance.cases import V2_CASES, Case, run_cases, selected_cases
-from tests.processes import OURS
+from tests.support.processes import OURS
 
 
 @pytest.fixture(scope="module")

@@ -4,7 +4,7 @@ import pytest
 
 from tests.etcd.conformance.cases import selected_cases
 from tests.etcd.conformance.v3_cases import CASES, Case, run_v3_cases
-from tests.processes import OURS
+from tests.support.processes import OURS
 
 DIFFERS = {"member-learner": "step 5"}
 """A learner with a new address is still listed as a learner; etcd forgets it."""

@@ -20,9 +20,9 @@ from typing import Any
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster, wait_until_a_change_is_applied
 from tests.etcd.conformance.normalise import named_addresses
 from tests.etcd.conformance.templates import Templates
-from tests.late_runs import LateRunError
-from tests.processes import free_ports
-from tests.waiting import TIMEOUT_S, WaitTimeoutError, elapsed, wait_until
+from tests.support.late_runs import LateRunError
+from tests.support.processes import free_ports
+from tests.support.waiting import TIMEOUT_S, WaitTimeoutError, elapsed, wait_until
 
 Case = dict[str, Any]
 Step = dict[str, Any]

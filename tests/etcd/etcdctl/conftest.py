@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from tests.etcd.conformance.clusters import Cluster
-from tests.processes import OURS
+from tests.support.processes import OURS
 
 
 @pytest.fixture(scope="module")

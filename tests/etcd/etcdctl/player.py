@@ -13,13 +13,13 @@ from typing import Any, Protocol
 from urllib.parse import urlencode
 from urllib.request import ProxyHandler, Request, build_opener
 
-from tests.certificates import pki
 from tests.etcd.conformance.clusters import wait_until_a_change_is_applied
 from tests.etcd.conformance.normalise import Normaliser, named_addresses, replace_member_ids
 from tests.etcd.conformance.templates import Templates
-from tests.paths import ROOT
-from tests.processes import PATIENT_V2, free_ports, is_asleep
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.certificates import pki
+from tests.support.paths import ROOT
+from tests.support.processes import PATIENT_V2, free_ports, is_asleep
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 FILE = ROOT / "tests" / "etcd" / "conformance" / "ctl_cases.json"
 

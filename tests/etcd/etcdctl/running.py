@@ -14,7 +14,7 @@ from learnetcd import cli
 from learnetcd.etcd.etcdctl import endpoints, settings
 from learnetcd.etcd.etcdctl.v3.settings import variable_of
 from tests.etcd.etcdctl.player import ROOT
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 UNREACHABLE_URL = "http://127.0.0.1:1"
 """In place of the usual addresses: at those, this machine may have an etcd of its own."""

@@ -27,8 +27,8 @@ from learnetcd.etcd.store_v2.tree import find, node_of
 from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeRequest, PutRequest
 from tests.etcd.etcdctl.running import run
-from tests.paths import OLD_DB
-from tests.processes import OURS, Process
+from tests.support.paths import OLD_DB
+from tests.support.processes import OURS, Process
 
 ME = ClusterMember(identity.member_id(["http://a:1"], "t"), "a", ("http://a:1",))
 OTHER = ClusterMember(identity.member_id(["http://b:1"], "t"), "b", ("http://b:1",))

@@ -8,7 +8,7 @@ from learnetcd.etcd.etcdctl import line
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.client import EndpointClient
 from learnetcd.etcd.etcdctl.v3 import line as v3_line
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 @pytest.fixture

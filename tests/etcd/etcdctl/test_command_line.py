@@ -21,10 +21,10 @@ from learnetcd.etcd.etcdctl.help import program_help, verb_help
 from learnetcd.etcd.etcdctl.line import parse_flags
 from learnetcd.etcd.etcdctl.settings import GLOBAL_FLAGS
 from learnetcd.etcd.etcdctl.verbs import VERBS, find
-from tests.certificates import pki
 from tests.etcd.etcdctl import v2_tutorial
 from tests.etcd.etcdctl.running import environment, run
-from tests.waiting import TIMEOUT_S
+from tests.support.certificates import pki
+from tests.support.waiting import TIMEOUT_S
 
 UNREACHABLE_URL = "http://127.0.0.1:1"
 

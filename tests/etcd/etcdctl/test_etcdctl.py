@@ -14,8 +14,8 @@ from learnetcd.etcd.etcdctl.v3.lookup import split_verb
 from learnetcd.etcd.etcdctl.v3.programs import ETCDCTL, PROGRAMS
 from learnetcd.stepping.session.command_lines import request_of
 from tests.etcd.etcdctl.running import UNREACHABLE_URL, environment, interrupt, run, run_program
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 @pytest.fixture

@@ -13,10 +13,10 @@ from contextlib import ExitStack
 
 import pytest
 
-from tests.certificates import pki
 from tests.etcd.etcdctl.running import UNREACHABLE_URL, environment, run_program
-from tests.processes import OURS, Process, free_ports, url_of
-from tests.waiting import TIMEOUT_S
+from tests.support.certificates import pki
+from tests.support.processes import OURS, Process, free_ports, url_of
+from tests.support.waiting import TIMEOUT_S
 
 SETUP = f"""\
 shopt -s expand_aliases; set -e

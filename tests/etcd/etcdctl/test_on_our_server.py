@@ -4,7 +4,6 @@ import shutil
 
 import pytest
 
-from tests.certificates import SecureCluster
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl import accounts, v2_tutorial
 from tests.etcd.etcdctl.player import (
@@ -16,7 +15,8 @@ from tests.etcd.etcdctl.player import (
     Player,
 )
 from tests.etcd.etcdctl.running import CTL, run_in_process
-from tests.processes import OURS
+from tests.support.certificates import SecureCluster
+from tests.support.processes import OURS
 
 
 @pytest.mark.parametrize("name", ONE_MEMBER)

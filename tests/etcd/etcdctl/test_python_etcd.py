@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 import etcd
 import pytest
 
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 
 @pytest.fixture

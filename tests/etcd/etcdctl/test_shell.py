@@ -16,7 +16,7 @@ from learnetcd.etcd.etcdctl.client import EndpointClient
 from learnetcd.etcd.etcdctl.completion import SCRIPTS, candidates
 from learnetcd.etcd.etcdctl.exchange import Response
 from tests.etcd.etcdctl.running import CTL, environment, run
-from tests.processes import OURS, Process
+from tests.support.processes import OURS, Process
 
 
 @pytest.fixture

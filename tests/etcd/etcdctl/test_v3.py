@@ -8,13 +8,13 @@ import pytest
 
 from learnetcd.etcd.etcdctl.v3.hints import UNSUPPORTED_VERBS, V3_EQUIVALENTS, V3_FLAG_NAMES
 from learnetcd.etcd.etcdctl.v3.verbs import VERBS, find
-from tests.certificates import SecureCluster, pki
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl import running
 from tests.etcd.etcdctl.player import run_in_subprocess
 from tests.etcd.etcdctl.running import CTL, environment, interrupt, run_in_process
 from tests.etcd.etcdctl.v3_player import CASES, Player
-from tests.processes import OURS, free_ports
+from tests.support.certificates import SecureCluster, pki
+from tests.support.processes import OURS, free_ports
 
 
 def run(*args, stdin=b"", **variables):

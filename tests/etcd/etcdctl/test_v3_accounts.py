@@ -7,11 +7,11 @@ from urllib.request import Request
 
 import pytest
 
-from tests.certificates import SecureCluster, pki
 from tests.etcd.etcdctl.running import run
 from tests.etcd.etcdctl.test_v3_locks import start_ctl
-from tests.processes import OPENER, OURS
-from tests.waiting import wait_until
+from tests.support.certificates import SecureCluster, pki
+from tests.support.processes import OPENER, OURS
+from tests.support.waiting import wait_until
 
 ROOT, ALICE = "--user=root:secret", "--user=alice:wonderland"
 

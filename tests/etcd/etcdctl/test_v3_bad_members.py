@@ -13,8 +13,8 @@ from learnetcd.etcd.etcdctl.v3.programs import ETCDCTL
 from tests.etcd.etcdctl.running import UNREACHABLE_URL, run_program
 from tests.etcd.etcdctl.test_bad_servers import http_response, stub_server
 from tests.etcd.etcdctl.test_etcdctl import start_in_background
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S
 
 VERSION = http_response("200 OK", b'{"etcdserver":"3.4.23"}')
 WRITES = [

@@ -13,7 +13,7 @@ from learnetcd.etcd.etcdctl.v3.explain import LOCK_QUEUE
 from learnetcd.etcd.etcdctl.v3.settings import settings
 from learnetcd.etcd.wire.rpcpb.lock import LockRequest, LockResponse
 from tests.etcd.etcdctl.running import CTL, PATIENT, environment, interrupt, run
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 @pytest.fixture

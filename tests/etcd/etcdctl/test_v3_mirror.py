@@ -9,7 +9,7 @@ import pytest
 
 from learnetcd.etcd.etcdctl.v3.commands import check
 from tests.etcd.etcdctl.running import CTL, UNREACHABLE_URL, environment, interrupt, run
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 @pytest.fixture

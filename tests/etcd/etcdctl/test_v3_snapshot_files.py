@@ -12,8 +12,8 @@ from learnetcd.etcd.storage import backend
 from learnetcd.etcd.store_v3 import Mvcc
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from tests.etcd.etcdctl.running import run
-from tests.paths import VECTORS
-from tests.processes import OURS, Process
+from tests.support.paths import VECTORS
+from tests.support.processes import OURS, Process
 
 KEYS_OF_3_5 = json.loads((VECTORS / "etcd-3.5.json").read_text())
 GET_ALL = ("get", "", "--prefix", "-w", "json")

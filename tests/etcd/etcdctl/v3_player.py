@@ -20,10 +20,10 @@ from tests.etcd.conformance.normalise import named_addresses
 from tests.etcd.conformance.templates import Templates
 from tests.etcd.etcdctl.player import Runner, run_in_subprocess
 from tests.etcd.etcdctl.running import interrupt
-from tests.late_runs import SHORT_S, LateRunError
-from tests.paths import ROOT
-from tests.processes import PATIENT_V3, Process, free_ports
-from tests.waiting import TIMEOUT_S, elapsed, wait_until
+from tests.support.late_runs import SHORT_S, LateRunError
+from tests.support.paths import ROOT
+from tests.support.processes import PATIENT_V3, Process, free_ports
+from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 
 FILE = ROOT / "tests/etcd/conformance/v3_ctl_cases.json"
 CASES = {case["name"]: case for case in json.loads(FILE.read_text(encoding="utf-8"))["cases"]}

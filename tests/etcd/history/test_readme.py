@@ -2,7 +2,7 @@
 
 import re
 
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 def test_every_listed_test_exists():

@@ -14,8 +14,8 @@ from learnetcd.etcd.wire.rpcpb.lock import LockRequest
 from tests.etcd.conformance.clusters import Cluster, wait_until_a_change_is_applied
 from tests.etcd.etcdctl.running import run
 from tests.etcd.history.clusters import txn
-from tests.processes import OPENER, OURS, Process
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OPENER, OURS, Process
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.outside
 

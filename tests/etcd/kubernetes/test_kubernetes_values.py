@@ -18,7 +18,7 @@ from learnetcd.etcd.member.api_v3.v3_descriptions import (
 )
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from learnetcd.etcd.wire.rpcpb.values import Event, EventType, KeyValue
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 VECTORS = {
     b64decode(vector["key"]): vector | {"value": b64decode(vector["value"])}

@@ -35,7 +35,7 @@ from learnetcd.etcd.storage.scan import scan
 from learnetcd.etcd.store_v2 import EtcdError
 from learnetcd.etcd.store_v2.snapshot_json import decode_store, snapshot_json
 from learnetcd.etcd.wire import raftpb, snappb
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 SINGLE_MEMBER = ClusterMember(0x8E9E05C52164694D, "a", ("http://localhost:2380",))
 THREE_MEMBERS = [

@@ -21,7 +21,7 @@ from learnetcd.etcd.member.command import (
 from learnetcd.etcd.member.request import AuthRequest, ClusterRequest, KeyRequest, Method, ReadKind
 from learnetcd.etcd.store_v2.path import clean
 from learnetcd.etcd.wire import etcdserverpb
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 ANY_TEXT = st.text(st.characters(), max_size=20)  # what a terminal gives need not be valid text
 SECOND = 1_000_000_000

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from learnetcd.etcd.member.identity import added_member_id, cluster_id, first_request_id, member_id
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 VECTORS = json.loads((VECTORS / "ids.json").read_text())
 

@@ -14,7 +14,7 @@ from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
 from learnetcd.etcd.raft.messages import ForwardProposal, Message
 from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.storage.mapping import from_entry
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 RECORDING = json.loads((VECTORS / "conversation.json").read_text(encoding="utf-8"))
 IDS = sorted(int(member["id"], 16) for member in RECORDING["members"].values())

@@ -25,7 +25,7 @@ from learnetcd.etcd.raft.entry import Snapshot
 from learnetcd.etcd.raft.messages import Heartbeat, InstallSnapshot
 from learnetcd.etcd.store_v2.store import Store
 from learnetcd.etcd.wire import raftpb
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 STREAMS = VECTORS / "streams"
 CLUSTER = 0xCAFE

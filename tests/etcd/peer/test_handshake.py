@@ -12,7 +12,7 @@ from learnetcd.etcd.peer.handshake import (
     identify_caller,
     parse_id,
 )
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 STREAMS = VECTORS / "streams"
 LOCAL = LocalIdentity(0x541C5A6EABD4D647, 0x47DC6EB88D49713A, ("http://127.0.0.1:24425",))

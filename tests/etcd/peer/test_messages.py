@@ -30,7 +30,7 @@ from learnetcd.etcd.raft.messages import (
 from learnetcd.etcd.store_v2.store import Store
 from learnetcd.etcd.wire import raftpb
 from learnetcd.etcd.wire.protobuf import MalformedMessageError
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 RECORDED = json.loads((VECTORS / "messages.json").read_text(encoding="utf-8"))
 

@@ -18,7 +18,7 @@ from learnetcd.etcd.peer.streams import (
 from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.raft.messages import AppendEntries, Heartbeat
 from learnetcd.etcd.wire.protobuf import MalformedMessageError
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 STREAMS = VECTORS / "streams"
 MESSAGE_STREAMS = ["message-0", "message-1", "message-2"]

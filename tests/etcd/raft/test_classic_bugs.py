@@ -124,7 +124,7 @@ from tests.etcd.raft.network import (
     stored_state,
     vote_request,
 )
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 def test_b11_a_follower_commits_only_what_the_message_verified():

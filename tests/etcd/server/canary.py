@@ -13,8 +13,8 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from urllib.error import URLError
 
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S
 
 EXAMPLES = int(os.environ.get("LEARNETCD_FUZZ_EXAMPLES", "200"))
 CANARY = "/canary"

@@ -11,7 +11,7 @@ from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urlsplit
 
-from tests.waiting import TIMEOUT_S, elapsed, wait_until
+from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 
 
 class ForwardProxy(ThreadingHTTPServer):

@@ -11,7 +11,7 @@ from learnetcd.etcd.member.request import KeyRequest, MemberResponse, Method, Ou
 from learnetcd.etcd.server.http.server import HttpServer
 from learnetcd.etcd.store_v2.errors import RAFT_INTERNAL, EtcdError
 from tests.etcd.server.in_process import InProcessServer, server_test_decorator
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 EVENT: Any = "event"  # the server hands it on, and does not look at it
 DONE = MemberResponse(Outcome.DONE)

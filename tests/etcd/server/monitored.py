@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
-from tests.processes import OPENER, Process
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OPENER, Process
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 DASHBOARD_METRICS = """
 etcd_debugging_mvcc_db_total_size_in_bytes  etcd_disk_backend_commit_duration_seconds_count

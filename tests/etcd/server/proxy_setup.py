@@ -17,7 +17,7 @@ from learnetcd.etcd.server.http.server import HttpServer, listen
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.server.v2proxy.director import Director
 from learnetcd.etcd.server.v2proxy.proxy import Proxy
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 FLOOD_BYTES = 12 << 20
 """More than the sockets on the way take if the client does not read."""

@@ -23,8 +23,8 @@ from learnetcd.etcd.storage.memory_files import MemoryFiles
 from learnetcd.etcd.store_v3.account_rules import Caller
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from tests.etcd.server.recorded_files import RecordingFiles
-from tests.processes import free_url
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.processes import free_url
+from tests.support.waiting import TIMEOUT_S, eventually
 
 
 class RecordedMember:

@@ -9,8 +9,8 @@ from learnetcd.etcd.api_v2.http import HttpRequest, HttpResponse
 from learnetcd.etcd.net.http_client import HttpClient
 from learnetcd.etcd.net.tls import Tls, TlsFiles
 from learnetcd.etcd.server.http.server import HttpServer, as_tls_listener, listen
-from tests.certificates import pki
-from tests.waiting import TIMEOUT_S
+from tests.support.certificates import pki
+from tests.support.waiting import TIMEOUT_S
 
 LARGE = 3 << 20
 

@@ -18,8 +18,8 @@ from hypothesis import strategies as st
 from learnetcd.etcd.peer import delivery, messages
 from learnetcd.etcd.wire.protobuf import MalformedMessageError
 from tests.etcd.server.canary import CANARY, EXAMPLES, canary_server, cpu_time_s, exchange
-from tests.processes import Process
-from tests.waiting import wait_until
+from tests.support.processes import Process
+from tests.support.waiting import wait_until
 
 MAX_FORM_BYTES = 10 * 1024 * 1024
 

@@ -21,11 +21,11 @@ from learnetcd.etcd.api_v3.services import GATEWAY, METHODS, Method
 from learnetcd.etcd.server.secure.certificates import server_flags
 from learnetcd.etcd.wire import varint
 from learnetcd.etcd.wire.protobuf import MalformedMessageError
-from tests.certificates import client_context, pki
 from tests.etcd.server.canary import EXAMPLES, canary_server, exchange, must_survive, send_and_read
 from tests.etcd.server.v3.test_unusual_requests import random_message
-from tests.processes import Process, free_ports
-from tests.waiting import TIMEOUT_S
+from tests.support.certificates import client_context, pki
+from tests.support.processes import Process, free_ports
+from tests.support.waiting import TIMEOUT_S
 
 VERSION = b"GET /version HTTP/1.1\r\nHost: a\r\n\r\n"
 START = frames.PREFACE + frame(frames.SETTINGS, 0, 0)

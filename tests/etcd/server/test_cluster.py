@@ -28,8 +28,8 @@ from learnetcd.etcd.server.observe.recording import record_nothing
 from learnetcd.etcd.server.options.settings import InitialMember, Settings
 from learnetcd.etcd.server.ports import open_ports
 from learnetcd.etcd.storage.real_files import RealFiles
-from tests.processes import free_url
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.processes import free_url
+from tests.support.waiting import TIMEOUT_S, eventually
 
 
 def settings_of_three(folder, **overrides):

@@ -23,8 +23,8 @@ from learnetcd.etcd.wire.rpcpb.kv import PutRequest, RangeRequest
 from tests.etcd.server import http_clients
 from tests.etcd.server.v3 import grpc_clients
 from tests.etcd.server.v3.grpc_clients import PUT, RANGE
-from tests.processes import Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import Process
+from tests.support.waiting import TIMEOUT_S
 
 
 def raise_bug(*arguments: object) -> NoReturn:

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S
 
 PUT = json.dumps({"key": "YQ==", "value": "MQ=="})
 USER = json.dumps({"user": "root", "password": "secret"})

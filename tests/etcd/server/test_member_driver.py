@@ -37,7 +37,7 @@ from learnetcd.etcd.storage import storage
 from learnetcd.etcd.storage.errors import DiskFailedError
 from learnetcd.etcd.storage.memory_files import Fault, MemoryFiles
 from learnetcd.etcd.wire.etcdserverpb import Metadata
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 ONLY_MEMBER = ClusterMember(7, "infra0", ("http://127.0.0.1:2380",))
 CONFIG = replace(PROFILES["etcd-3.3"], tick_ms=10, request_timeout_ms=1000 * TIMEOUT_S)

@@ -12,7 +12,7 @@ from tests.etcd.server.monitored import (
     wait_for,
     wait_for_values,
 )
-from tests.processes import OURS
+from tests.support.processes import OURS
 
 
 def test_metrics_follow_a_workload_and_the_loss_of_a_member(tmp_path: Path):

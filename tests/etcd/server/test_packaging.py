@@ -11,8 +11,8 @@ from learnetcd.etcd.server.notify import notify_systemd_ready
 from learnetcd.etcd.server.options.configuration import read_settings
 from learnetcd.etcd.server.options.environment_file import from_environment_file
 from learnetcd.etcd.server.options.settings import Settings
-from tests.paths import ROOT
-from tests.waiting import TIMEOUT_S
+from tests.support.paths import ROOT
+from tests.support.waiting import TIMEOUT_S
 
 PACKAGING = ROOT / "packaging"
 

@@ -41,7 +41,7 @@ from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, PutRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
 from tests.etcd.server.recorded_cluster import recorded_cluster
 from tests.etcd.server.recorded_files import RecordingFiles, replay
-from tests.waiting import eventually
+from tests.support.waiting import eventually
 
 SEGMENT_BYTES = 2048
 VARIANTS = {

@@ -20,8 +20,8 @@ from learnetcd.stepping.session.real.member_status import status_of
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.recording import Recording
 from tests.etcd.server.test_server import with_server
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S, eventually
 
 SECRETS = ("swordfish", "open-sesame")
 ROOT = "root:swordfish"

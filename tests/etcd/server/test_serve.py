@@ -18,8 +18,8 @@ from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.real_files import RealFiles
 from learnetcd.etcd.storage.recovery import recover
-from tests.processes import OURS, Process, listen_flags, serve
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import OURS, Process, listen_flags, serve
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 Start = Callable[..., Process]
 

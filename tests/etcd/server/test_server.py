@@ -17,8 +17,8 @@ from learnetcd.etcd.server.gates import Gates
 from learnetcd.etcd.server.observe.trace_stream import Formatters
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.server.server import serve
-from tests.processes import free_url
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.processes import free_url
+from tests.support.waiting import TIMEOUT_S, eventually
 
 PUT = b"PUT /v2/keys/x HTTP/1.1\r\nHost: h\r\nContent-Length: 7\r\n\r\nvalue=1"
 

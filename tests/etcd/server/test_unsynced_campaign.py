@@ -13,9 +13,9 @@ from urllib.request import Request
 import pytest
 
 from learnetcd.etcd.server.local.local_member import Address, local_members
-from tests.paths import ROOT
-from tests.processes import OPENER, environment, free_ports, free_url, url_of
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.paths import ROOT
+from tests.support.processes import OPENER, environment, free_ports, free_url, url_of
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.plain("replaces a setting, and the server's fsync")
 

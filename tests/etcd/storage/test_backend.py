@@ -31,7 +31,7 @@ from learnetcd.etcd.wire.etcdserverpb import Request
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
 from tests.etcd.storage.workload import ROOT
-from tests.paths import OLD_DB, VECTORS
+from tests.support.paths import OLD_DB, VECTORS
 
 SINGLE = VECTORS / "single"
 DB = f"{ROOT}/member/snap/db"

@@ -21,7 +21,6 @@ from learnetcd.etcd.storage.real_files import RealFiles
 from learnetcd.etcd.storage.record import MAX_DATA
 from learnetcd.etcd.storage.scan import scan
 from learnetcd.etcd.storage.window import could_share_one_sync, last_window
-from tests import paths
 from tests.etcd.storage.workload import (
     METADATA,
     ROOT,
@@ -30,6 +29,7 @@ from tests.etcd.storage.workload import (
     full_workload,
     text_entry,
 )
+from tests.support import paths
 
 
 def test_an_entry_that_could_never_be_read_again_is_not_written():

@@ -10,7 +10,7 @@ from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.real_files import RealFile, RealFiles
 from learnetcd.etcd.storage.recovery import recover
 from tests.etcd.storage.workload import METADATA, SEGMENT_BYTES, snapshot_at, text_entry
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from learnetcd.etcd.storage.record import pack_record, unpack_record
 from learnetcd.etcd.storage.recovery import recover
 from learnetcd.etcd.storage.scan import scan
 from learnetcd.etcd.wire import etcdserverpb, raftpb, walpb
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 DATA_DIRS = [VECTORS / "single", VECTORS / "cluster" / "a", VECTORS / "cluster" / "c"]
 MESSAGES = {

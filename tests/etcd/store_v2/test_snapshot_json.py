@@ -15,7 +15,7 @@ from learnetcd.etcd.store_v2.snapshot_json import (
     snapshot_json,
 )
 from learnetcd.etcd.wire import raftpb, snappb
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 SNAPSHOTS = sorted(VECTORS.glob("*/**/*.snap"))
 

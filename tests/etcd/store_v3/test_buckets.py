@@ -9,7 +9,7 @@ from learnetcd.etcd.storage.memory_files import MemoryFiles
 from learnetcd.etcd.store_v3.buckets import STORE_BUCKETS, BucketWrite, changes, load
 from learnetcd.etcd.store_v3.hash_kv import hash_kv
 from learnetcd.etcd.wire.rpcpb.maintenance import AlarmMember, AlarmType
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 FILES = [
     "mvcc.db.gz",

@@ -9,7 +9,7 @@ from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from tests.etcd.conformance.templates import Templates
 from tests.etcd.store_v3.gateway_json import parse_message, to_gateway_json
 from tests.etcd.store_v3.member import CALLS, FakeMember
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 FILE = ROOT / "tests/etcd/conformance/v3_gateway_cases.json"
 CASES = {case["name"]: case for case in json.loads(FILE.read_text(encoding="utf-8"))["cases"]}

@@ -6,7 +6,7 @@ from learnetcd.etcd.store_v3.hash_kv import hash_kv
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from tests.etcd.store_v3.gateway_json import parse_message
 from tests.etcd.store_v3.member import CALLS, FakeMember
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 RECORDED = json.loads((VECTORS / "mvcc.json").read_text(encoding="utf-8"))
 

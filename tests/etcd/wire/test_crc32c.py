@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from learnetcd.etcd.wire import crc32c
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 VECTORS = json.loads((VECTORS / "crc32c.json").read_text(encoding="utf-8"))
 

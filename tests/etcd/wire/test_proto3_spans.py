@@ -4,7 +4,7 @@ from random import Random
 
 from learnetcd.etcd.wire.proto3_spans import spans
 from learnetcd.etcd.wire.rpcpb.kv import Compare, CompareTarget, PutRequest, TxnRequest
-from tests.v3_messages import OUR_CLASSES, random_message
+from tests.support.v3_messages import OUR_CLASSES, random_message
 
 
 def test_the_spans_of_any_message_cover_its_bytes_in_their_order():

@@ -29,7 +29,7 @@ from learnetcd.etcd.wire.rpcpb.lease import Lease
 from learnetcd.etcd.wire.rpcpb.maintenance import AlarmMember, AlarmResponse, AlarmType
 from learnetcd.etcd.wire.rpcpb.values import Event, EventType, KeyValue, ResponseHeader
 from learnetcd.etcd.wire.rpcpb.watch import FilterType, WatchCreateRequest
-from tests.v3_messages import OUR_CLASSES, google_classes, random_message
+from tests.support.v3_messages import OUR_CLASSES, google_classes, random_message
 
 RECORDED_MESSAGES = [
     (

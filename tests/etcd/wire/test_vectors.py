@@ -5,7 +5,7 @@ import json
 import pytest
 
 from learnetcd.etcd.wire import etcdserverpb, raftpb, snappb
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 MESSAGES = json.loads((VECTORS / "messages.json").read_text(encoding="utf-8"))
 

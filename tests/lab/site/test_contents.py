@@ -19,7 +19,7 @@ from learnetcd_lessons.content.unnumbered import PAGES
 from learnetcd_lessons.search.entries import course_index
 from tests.book.links import ONLY_ON_THE_SITE, Page, broken_links, read_pages, resolve, size_of
 from tests.lessons.search_queries import LOG_LINES, OTHERS, REPORTED, SECTIONS, UNRELATED
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 @pytest.fixture(scope="module")

@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd import Cluster, events
 from learnetcd.stepping.cluster.hooks import EVENT_TYPES
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 PAGE = (ROOT / "docs/python.md").read_text(encoding="utf-8")
 

@@ -13,7 +13,7 @@ from learnetcd.tiny import server
 from learnetcd.tiny import wal as tiny_wal
 from learnetcd.tiny.member import Member
 from learnetcd.tiny.store import Store
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.outside
 

@@ -19,7 +19,7 @@ from learnetcd.views.pages import Subject
 from learnetcd.views.pages.page import Code, Page, Paragraph
 from learnetcd.views.pages.stages import code_of_selected_stage
 from learnetcd_tui.tabs.layout import lay_out
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 pytestmark = [pytest.mark.plain("the compiled core cannot be traced"), pytest.mark.outside]
 

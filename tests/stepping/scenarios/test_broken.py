@@ -12,7 +12,7 @@ from learnetcd.checks.mutation.mutants import MUTANTS
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.stepping.simulator.language.library import load_scene, scene_names
 from learnetcd.stepping.simulator.language.scene_runner import play, with_broken_rule
-from tests.tiers import IS_LONG, sample_by_name
+from tests.suite.tiers import IS_LONG, sample_by_name
 
 SCRIPT = Path(__file__).parent / "broken_members.py"
 PAIRS = [(name, broken) for name in scene_names() for broken in load_scene(name).fails_under]

@@ -4,7 +4,7 @@ import re
 
 from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd.stepping.simulator.language.scene_runner import play
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 
 def test_the_manuals_scenes_pass():

@@ -26,7 +26,7 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd_lectures import lecture
 from learnetcd_lectures.rehearsal import rehearse
 from tests.lectures.helpers import rehearsed_lecture
-from tests.stored import IS_REWRITING, REWRITE
+from tests.support.stored import IS_REWRITING, REWRITE
 
 OLD_QUOTE = "| S2 has won term 1, thanks to S1, S2."
 SCENE = f"claim: S2 wins.\n\ntime out S2\nrun until S2 leads\n{OLD_QUOTE}\n? S2 leads\n"

@@ -18,7 +18,7 @@ from learnetcd.stepping.simulator.language.scene_header import TOPICS
 from learnetcd.stepping.simulator.language.scene_runner import play, start_scene
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.stepping.simulator.timeline import Timeline
-from tests.stored import IS_REWRITING
+from tests.support.stored import IS_REWRITING
 
 FOLDER = Path(learnetcd.stepping.simulator.__file__).parent / "scenes"
 CHAPTERS = Path(learnetcd_lessons.__file__).parent / "chapters"

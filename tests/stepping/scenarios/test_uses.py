@@ -8,7 +8,7 @@ from learnetcd.stepping.simulator.language.scene_index import USES
 from learnetcd.stepping.stage import Stage
 from learnetcd.util.search import search
 from tests.lessons.test_chapter_scenes import problems
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 WORDS = (
     "service discovery",

@@ -13,7 +13,7 @@ from learnetcd.stepping.session.real.live import LiveSession
 from learnetcd.stepping.session.real.real_scene import real_scene
 from learnetcd.stepping.session.session import Session, StepSize
 from tests.stepping.session.live import WALL_MS, choose_ports
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 SUCCESSFUL_WRITE = """
     P 1 x=1         || F t1 ... [] · L t1 v2 c0 [] · ...

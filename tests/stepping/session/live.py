@@ -12,8 +12,8 @@ from learnetcd.etcd.server.stepped import held_folder
 from learnetcd.stepping.session.real import live
 from learnetcd.stepping.session.real.live import LiveSession
 from learnetcd.stepping.session.session import StepSize
-from tests.processes import free_ports, url_of
-from tests.waiting import TIMEOUT_S, elapsed, wait_until
+from tests.support.processes import free_ports, url_of
+from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 
 WALL_MS = 1_784_793_600_000
 

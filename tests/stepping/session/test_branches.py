@@ -8,7 +8,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator.language import scene_runner
 from learnetcd.stepping.simulator.language.library import load_scene
-from tests.tiers import sample_by_name
+from tests.suite.tiers import sample_by_name
 
 
 def test_an_action_in_the_past_starts_a_branch_named_after_it(elected: Session):

@@ -12,7 +12,7 @@ from learnetcd.stepping.simulator.log_tables.outlook import current_logs
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.target import Target
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 FIGURE_8 = [(1, 2, 4), (1, 2), (1, 2), (1,), (1, 3)]
 

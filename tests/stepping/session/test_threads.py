@@ -4,7 +4,7 @@ import threading
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session, StepSize
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 
 def in_threads(*functions) -> list[BaseException]:

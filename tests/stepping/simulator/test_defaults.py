@@ -23,7 +23,7 @@ from learnetcd.stepping.simulator.decisions import Crash
 from learnetcd.stepping.simulator.defaults import default_setup, with_timeouts
 from learnetcd.stepping.simulator.setup import FIDELITY, Setup
 from learnetcd.stepping.simulator.world import World
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 TIMERS = [(default_setup(), True), (default_setup(profile="etcd-3.3"), False), (Setup(), False)]
 

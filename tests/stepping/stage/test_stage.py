@@ -17,8 +17,8 @@ from learnetcd.stepping.stage import CLIENT, Beat, Frame, Stage, to_json
 from learnetcd.stepping.stage.beats import titles
 from learnetcd.stepping.stage.frames import VIOLATIONS
 from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
-from tests.paths import ROOT
-from tests.tiers import sample_by_name
+from tests.suite.tiers import sample_by_name
+from tests.support.paths import ROOT
 
 
 def step_until(stage: Stage, kind: str, presses: int = 10) -> list[Beat]:

@@ -18,7 +18,7 @@ from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
 from learnetcd.util.debuggers import refusing_breakpoints
 from tests.stepping.tiny_cluster.copies import copy_with, play_until
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 VOTE = 'can_vote = self.voted_for in ("", candidate)'
 PROGRAM = """\

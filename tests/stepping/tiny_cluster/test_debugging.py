@@ -12,7 +12,7 @@ from learnetcd.stepping.tiny_cluster.host import THREAD_NAME
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.tiny.raft import Raft
 from tests.stepping.tiny_cluster.copies import act, copy_with
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 IMPORTS = "import logging, os, shutil, sys\nfrom pathlib import Path\n"
 START = "self.store = Store()"

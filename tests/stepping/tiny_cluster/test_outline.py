@@ -12,7 +12,7 @@ from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd.views.controller.target import Target
 from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 
 WAKES = "execute() wakes the client handler"
 

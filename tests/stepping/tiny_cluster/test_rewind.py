@@ -6,7 +6,7 @@ from dataclasses import replace
 from learnetcd.checks.bench import tiny
 from learnetcd.stepping.tiny_cluster.run import open_run
 from tests.stepping.tiny_cluster.copies import act, play_until
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 
 
 def appearance(moment):

@@ -26,9 +26,9 @@ from learnetcd.etcd.wire import crc32c, raftpb, snappb
 from learnetcd.views.data_files.contents import read_data_files
 from learnetcd.views.data_files.paths import locate
 from tests.oracle.damage import overwrite, post
-from tests.paths import VECTORS
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.paths import VECTORS
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S
 
 STARTS = "No damage found. etcd can start"
 EVERY_KEY = {"key": "AA==", "range_end": "AA=="}

@@ -3,7 +3,7 @@
 from learnetcd.cli import main
 from learnetcd.cli.simulate import VALUES_SHOWN
 from tests.oracle.damage import post
-from tests.processes import OURS, Process
+from tests.support.processes import OURS, Process
 
 SESAME = "c2VzYW1l"
 

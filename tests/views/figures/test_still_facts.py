@@ -16,8 +16,8 @@ from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.slides.deck import draw_slides
 from tests.lectures.helpers import rehearsed_lecture
-from tests.renderers import still_words
-from tests.shipped import RUNS
+from tests.samples.renderers import still_words
+from tests.samples.shipped import RUNS
 
 
 def after(*lines, members=3):

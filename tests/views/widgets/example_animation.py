@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 from learnetcd.stepping.stage import Beat
 from learnetcd.views.figures.stage.stage_animation import animate_beats
 from learnetcd_book import start_page
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 PICTURE = ROOT / "docs" / "stage.svg"
 REFRESH = "run `make stored`"

@@ -20,7 +20,7 @@ from learnetcd.views.figures.stage.stage_still import (
     select_key_beats,
     thumbnail,
 )
-from tests.sample_boards import SAMPLES, open_lost_update, texts_on, with_every_text
+from tests.samples.boards import SAMPLES, open_lost_update, texts_on, with_every_text
 
 SVG = "{http://www.w3.org/2000/svg}"
 

@@ -28,7 +28,7 @@ from learnetcd.stepping.stage.pictures.keys.versions import key_text, value_text
 from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played
-from tests.shipped import drawn_names, drawn_scenes
+from tests.samples.shipped import drawn_names, drawn_scenes
 
 SEEDS = range(int(os.environ.get("LEARNETCD_MIXED_SEEDS", "1")))
 MOVES = 4

@@ -5,7 +5,7 @@ import socket
 from learnetcd.views.widgets import LiveCluster
 from learnetcd.views.widgets import live as page
 from tests.stepping.session.live import Curl, choose_ports, step_until
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 
 def is_open(url: str) -> bool:

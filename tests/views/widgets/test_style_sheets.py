@@ -5,7 +5,7 @@ import tinycss2
 
 from learnetcd.views.widgets.scripts import source_of
 from learnetcd.views.widgets.styles import page_style_sheet
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 SHEETS = {"widget.css": page_style_sheet(), "still.css": source_of("still.css")} | {
     path.name: path.read_text("utf-8")

@@ -22,8 +22,8 @@ from learnetcd.etcd.server.bootstrap.preflight import find_cluster
 from learnetcd.etcd.server.options.settings import InitialMember, Settings
 from tests.etcd.server.forwarding import ForwardProxy, running_forward_proxy
 from tests.etcd.server.secured_server import file, files, running_tls_server
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S, elapsed, eventually
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S, elapsed, eventually
 
 
 @pytest.fixture(scope="module")

@@ -12,7 +12,7 @@ from learnetcd.etcd.server.gates import Gates
 from learnetcd.etcd.server.http import explain_header
 from learnetcd.etcd.tracing import discard
 from tests.etcd.server.test_server import connect, with_server
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 EXPLAIN = "X-Learnetcd-Explain: yes\r\n"
 

@@ -12,7 +12,7 @@ from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.server.http import connection
 from learnetcd.etcd.server.http import server as http_server
 from tests.etcd.server.http_clients import DONE, run
-from tests.waiting import TIMEOUT_S, elapsed, eventually, wait_until
+from tests.support.waiting import TIMEOUT_S, elapsed, eventually, wait_until
 
 # -- one request after the other ---------------------------------------------------------------
 

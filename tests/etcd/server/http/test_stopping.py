@@ -16,7 +16,7 @@ from tests.etcd.server.http_clients import (
     WAITING,
     run,
 )
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 # -- stopping ----------------------------------------------------------------------------------
 

@@ -6,7 +6,7 @@ import trio.testing
 from learnetcd.etcd.api_v2.http import HttpRequest, HttpResponse
 from learnetcd.etcd.server.http.responder import Stream
 from tests.etcd.server.http_clients import EVENT, WAITING, run
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 # -- watching ----------------------------------------------------------------------------------
 

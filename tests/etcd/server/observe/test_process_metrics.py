@@ -10,8 +10,8 @@ from urllib.request import Request
 import pytest
 
 from learnetcd.etcd.server.observe import process_metrics
-from tests.processes import OPENER, OURS, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OPENER, OURS, Process
+from tests.support.waiting import TIMEOUT_S
 
 
 @pytest.fixture

@@ -28,7 +28,7 @@ from learnetcd.etcd.tracing import discard
 from learnetcd.etcd.tracing.storage import LogSynced
 from learnetcd.stepping.session.real.member_status import status_of
 from tests.etcd.server.test_server import with_server
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 

@@ -14,8 +14,8 @@ from learnetcd.etcd.server.options.setting_sources import FlagUsageError
 from learnetcd.etcd.server.options.settings import Settings
 from tests.etcd.server.secured_server import file
 from tests.etcd.server.settings_helpers import settings_of
-from tests.processes import OURS, Process, free_ports, url_of
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, Process, free_ports, url_of
+from tests.support.waiting import TIMEOUT_S
 
 WITH_EFFECT = {
     "--enable-grpc-gateway=false": {"enable_grpc_gateway": False},

@@ -18,7 +18,7 @@ from learnetcd.etcd.server.v3.member_requests import execute
 from learnetcd.etcd.wire.rpcpb.errors import COMPACTED, RpcError
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest, RangeRequest
 from tests.etcd.server.test_server import with_server
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 MINUTE_MS = HOUR_MS // 60
 

@@ -9,7 +9,6 @@ from hypothesis import strategies as st
 
 from learnetcd.etcd.net.http_client import HttpClient
 from learnetcd.etcd.net.tls import SecuredSocket, Tls, server_context
-from tests.certificates import client_context
 from tests.etcd.server.secured_server import (
     LARGE,
     MUTUAL,
@@ -18,7 +17,8 @@ from tests.etcd.server.secured_server import (
     files,
     with_tls_server,
 )
-from tests.waiting import TIMEOUT_S
+from tests.support.certificates import client_context
+from tests.support.waiting import TIMEOUT_S
 
 
 def test_large_bodies_pass_both_ways_on_one_reused_connection():

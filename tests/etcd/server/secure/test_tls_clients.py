@@ -12,7 +12,6 @@ import trio
 from learnetcd.etcd.net import tls
 from learnetcd.etcd.net.http_client import HttpClient
 from learnetcd.etcd.net.tls import Tls, TlsFiles, UntrustedCertificateError, is_issued_for
-from tests.certificates import client_context, revocation_list
 from tests.etcd.server.secured_server import (
     MUTUAL,
     TlsTestServer,
@@ -21,7 +20,8 @@ from tests.etcd.server.secured_server import (
     running_tls_server,
     with_tls_server,
 )
-from tests.waiting import TIMEOUT_S
+from tests.support.certificates import client_context, revocation_list
+from tests.support.waiting import TIMEOUT_S
 
 
 def test_a_certificate_names_its_client():

@@ -15,7 +15,6 @@ from learnetcd.etcd.net.http_client import HttpClient, NoResponseError
 from learnetcd.etcd.net.tls import Tls, TlsFiles
 from learnetcd.etcd.server.v3.grpc_connection import GrpcConnection
 from learnetcd.etcd.server.v3.service import Service
-from tests.certificates import client_context
 from tests.etcd.server.secured_server import (
     MUTUAL,
     TlsTestServer,
@@ -24,7 +23,8 @@ from tests.etcd.server.secured_server import (
     files,
     with_tls_server,
 )
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.certificates import client_context
+from tests.support.waiting import TIMEOUT_S, eventually
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from tests.etcd.server.secured_server import (
     running_tls_server,
     with_tls_server,
 )
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 
 @pytest.mark.parametrize("certificate", ["other", "expired", "elsewhere", "client"])

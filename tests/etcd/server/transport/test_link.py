@@ -20,7 +20,7 @@ from learnetcd.etcd.storage.backend import MemoryDatabase
 from learnetcd.etcd.storage.bolt.meta import newest_meta
 from learnetcd.etcd.storage.bolt.read_transaction import ReadTransaction
 from learnetcd.etcd.store_v2.store import Store
-from tests.waiting import TIMEOUT_S, elapsed, eventually
+from tests.support.waiting import TIMEOUT_S, elapsed, eventually
 
 
 class FakeHost:

@@ -15,7 +15,7 @@ from learnetcd.etcd.server.options.settings import InitialMember, Settings
 from learnetcd.etcd.server.v2proxy import director, proxy
 from learnetcd.etcd.server.v2proxy.director import Director
 from tests.etcd.server.proxy_setup import FakeEndpoint, with_proxy
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 # -- members that fail ------------------------------------------------------------------------
 

@@ -14,7 +14,7 @@ from learnetcd.etcd.server.http.server import listen
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.server.v2proxy import proxy
 from tests.etcd.server.proxy_setup import FLOOD_BYTES, send_and_read_until, with_proxy
-from tests.waiting import eventually
+from tests.support.waiting import eventually
 
 # -- what is passed on ------------------------------------------------------------------------
 

@@ -30,7 +30,7 @@ from learnetcd.etcd.wire.rpcpb.kv import PutRequest, PutResponse, RangeRequest, 
 from learnetcd.etcd.wire.rpcpb.values import KeyValue, ResponseHeader
 from learnetcd.etcd.wire.rpcpb.watch import WatchRequest, WatchResponse
 from tests.etcd.server.in_process import InProcessServer, server_test_decorator
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 RANGE, PUT, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.KV/Put", "/etcdserverpb.Watch/Watch"
 

@@ -8,7 +8,7 @@ from learnetcd.etcd.api_v3.lock_queue import read_queue
 from learnetcd.etcd.api_v3.message_json import from_json, read_message, to_json
 from learnetcd.etcd.wire.rpcpb.kv import RangeResponse
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 class PendingCall:

@@ -19,7 +19,7 @@ from tests.etcd.server.v3.grpc_clients import (
     range_response_bytes,
     run,
 )
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 LARGE = 3_000_000
 

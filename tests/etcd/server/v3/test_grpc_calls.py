@@ -20,7 +20,7 @@ from learnetcd.etcd.wire.rpcpb.kv import PutRequest, PutResponse, RangeRequest
 from learnetcd.etcd.wire.rpcpb.values import ResponseHeader
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
 from tests.etcd.server.v3.grpc_clients import PUT, RANGE, WATCH, range_response_bytes, run
-from tests.waiting import TIMEOUT_S, elapsed, eventually
+from tests.support.waiting import TIMEOUT_S, elapsed, eventually
 
 
 async def skip_flush() -> None:

@@ -17,7 +17,7 @@ from hyperframe.frame import SettingsFrame
 from learnetcd.etcd.server.v3 import grpc_connection
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest, RangeRequest
 from tests.etcd.server.v3.grpc_clients import PUT, RANGE, WATCH, GrpcTestClient, run
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 # --- the connection -----------------------------------------------------------------------------
 

@@ -18,7 +18,7 @@ from learnetcd.etcd.wire.rpcpb.errors import STOPPED, Code
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest, PutResponse, RangeRequest, RangeResponse
 from tests.etcd.server.test_member_driver import DrivenMember, knows_a_leader
 from tests.etcd.server.v3.grpc_clients import PUT, RANGE, GrpcInProcess
-from tests.waiting import eventually
+from tests.support.waiting import eventually
 
 
 class MemberInProcess(GrpcInProcess):

@@ -27,7 +27,7 @@ from tests.etcd.server.v3.grpc_clients import (
     GrpcTestClient,
     range_response_bytes,
 )
-from tests.waiting import eventually
+from tests.support.waiting import eventually
 
 EVENT = object()
 

@@ -31,7 +31,7 @@ from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeReques
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest
 from tests.etcd.server.test_member_driver import DrivenMember, held, run, wait_for_response
 from tests.etcd.server.v3.test_watch import AnonymousAuth, FakeWatchCall
-from tests.waiting import TIMEOUT_S, eventually
+from tests.support.waiting import TIMEOUT_S, eventually
 
 STEP = 50
 KEYS = [b"k%03d" % number for number in range(200)]

@@ -19,7 +19,7 @@ from learnetcd.etcd.server.v3.grpc_call import GrpcCall
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest, RangeRequest, RangeResponse
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest
-from tests.processes import OURS, Process
+from tests.support.processes import OURS, Process
 
 VALUE = b"x" * 20_000
 KEYS = [b"k%02d" % number for number in range(30)]

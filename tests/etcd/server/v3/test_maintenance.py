@@ -18,8 +18,8 @@ from learnetcd.etcd.wire.rpcpb.maintenance import (
     StatusResponse,
 )
 from tests.etcd.server.v3.json_calls import call
-from tests.processes import OURS, Process
-from tests.waiting import wait_until
+from tests.support.processes import OURS, Process
+from tests.support.waiting import wait_until
 
 MB = 1_000_000
 

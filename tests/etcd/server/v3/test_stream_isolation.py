@@ -26,7 +26,7 @@ from tests.etcd.server.v3.grpc_clients import (
     range_response_bytes,
     run,
 )
-from tests.waiting import TIMEOUT_S, elapsed, eventually
+from tests.support.waiting import TIMEOUT_S, elapsed, eventually
 
 
 async def assert_watch_works(client: GrpcTestClient, watch: int) -> None:

@@ -19,8 +19,8 @@ from learnetcd.etcd.server.http.explain_header import REQUEST_HEADER
 from learnetcd.etcd.server.v3.gateway import BLOCKING_METHODS
 from learnetcd.etcd.wire.proto3 import CODECS, Message, Presence, Row, Scalar
 from learnetcd.stepping.session.session import Session, Subject
-from tests.processes import OURS, Process
-from tests.waiting import TIMEOUT_S
+from tests.support.processes import OURS, Process
+from tests.support.waiting import TIMEOUT_S
 
 
 @contextmanager

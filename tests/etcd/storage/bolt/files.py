@@ -6,7 +6,7 @@ import json
 from learnetcd.etcd.storage.bolt.bolt_file import BoltFile
 from learnetcd.etcd.storage.bolt.meta import PAGE_BYTES, Meta
 from learnetcd.etcd.storage.memory_files import MemoryFiles
-from tests.paths import VECTORS
+from tests.support.paths import VECTORS
 
 BOLT = VECTORS / "bolt"
 ETCD_FILES = json.loads((BOLT / "files.json").read_text(encoding="utf-8"))

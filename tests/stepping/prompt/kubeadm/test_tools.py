@@ -25,7 +25,7 @@ from tests.stepping.prompt.kubeadm.repairs import (
     play,
 )
 from tests.stepping.prompt.shell.test_options import NEED_A_NODE
-from tests.waiting import TIMEOUT_S
+from tests.support.waiting import TIMEOUT_S
 
 TEXT = manifest.original("etcd")
 OPTION_LINES = [

@@ -24,13 +24,13 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import ACTIONS, Controller
 from learnetcd.views.pages.catalog import SECTIONS
 from learnetcd_tui.app import Application
-from tests.certificates import pki
 from tests.etcd.etcdctl.running import run
 from tests.etcd.server.monitored import samples_of
-from tests.processes import OURS, Process, environment, free_ports, url_of
+from tests.support.certificates import pki
+from tests.support.processes import OURS, Process, environment, free_ports, url_of
+from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tui.tabs_host import page_text, subject_of
 from tests.tui.terminal_user import screen_after
-from tests.waiting import TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.outside
 

@@ -22,7 +22,7 @@ from tests.stepping.session.real.test_attached import (
     narration_text,
     wait,
 )
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.outside
 

@@ -22,7 +22,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import TellUnreachable
 from learnetcd.stepping.stage import Stage
 from tests.stepping.session.live import WALL_MS, Curl, choose_ports, put, step_until
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.outside
 

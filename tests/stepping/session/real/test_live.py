@@ -18,7 +18,7 @@ from learnetcd.stepping.simulator.decisions import ImpossibleDecisionError
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.views.figures.canvas import symbols
 from tests.stepping.session.live import Curl, put, ready_session, step_until
-from tests.waiting import elapsed, wait_until
+from tests.support.waiting import elapsed, wait_until
 
 pytestmark = pytest.mark.outside
 

@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd.stepping.session.session import StepSize
 from tests.stepping.session.live import Curl, put, ready_session, step_until
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.outside
 

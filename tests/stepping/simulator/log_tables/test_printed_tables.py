@@ -6,7 +6,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.simulator.log_tables.table import parse_stored_table, parse_table
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 THREE_MEMBERS = [
     "S1: <1,1,add> <2,1,cmp> <3,2,ret>\nS2: <1,1,add> <2,1,cmp>\nS3: <1,1,add> <2,3,mov>",

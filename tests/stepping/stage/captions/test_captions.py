@@ -10,7 +10,7 @@ from learnetcd.stepping.session.session import Session, Subject
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
-from tests.stored import assert_stored
+from tests.support.stored import assert_stored
 
 WRITTEN = "elect S1; put S1 x=old; run 500 ms"
 TWO_SIDES = "elect S1; partition 1|23; put S1 x=1; elect S2; put S2 x=2; run 100 ms"

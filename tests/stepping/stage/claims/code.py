@@ -10,8 +10,8 @@ import re
 
 from learnetcd.views.pages import code
 from learnetcd.views.pages.page import Code, Page
-from tests.paths import ROOT
 from tests.stepping.stage.claims.moment import moment_at
+from tests.support.paths import ROOT
 
 MEMBERS = r"S\d(?:(?:, | and )S\d)*"
 

@@ -16,7 +16,7 @@ from learnetcd.stepping.stage.pictures.memory.board import DiskDrawing
 from learnetcd.stepping.stage.steps.memory import Memory
 from learnetcd_lectures.catalogue import lecture_names
 from tests.lectures.helpers import rehearsed_lecture
-from tests.shipped import drawn_scenes
+from tests.samples.shipped import drawn_scenes
 from tests.stepping.stage.claims.audit import Audit, FalseClaimError
 from tests.stepping.stage.claims.explorer import Explorer
 from tests.stepping.stage.claims.frames import check_animations

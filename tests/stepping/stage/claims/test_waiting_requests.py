@@ -13,9 +13,9 @@ from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.menu import menu_items
 from learnetcd.views.controller.menu.search import find_items
 from learnetcd_lessons.terminal.pages import played
-from tests.board_checks import defects
-from tests.paths import ROOT
-from tests.tiers import IS_LONG
+from tests.samples.board_checks import defects
+from tests.suite.tiers import IS_LONG
+from tests.support.paths import ROOT
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd.stepping.stage import Beat, Frame, Stage
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
-from tests.sample_logs import shown_indexes
+from tests.samples.logs import shown_indexes
 
 
 def first_beat(stage: Stage, kind: str) -> Beat:

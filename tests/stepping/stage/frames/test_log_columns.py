@@ -18,7 +18,7 @@ from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.logs import draw_entries, draw_logs
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.timing import duration_s
-from tests.sample_logs import (
+from tests.samples.logs import (
     backlog,
     puts,
     repair_beats,

@@ -14,7 +14,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.focus.remarks import remark_after
 from learnetcd.stepping.stage.frames import frame_from_view
-from tests.renderers import still_words
+from tests.samples.renderers import still_words
 from tests.stepping.stage.claims.reader import Reader
 
 

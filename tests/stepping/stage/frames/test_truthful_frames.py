@@ -5,7 +5,7 @@ from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.diagram.model import Note
 from learnetcd_tui.stage.picture import draw_picture
 from learnetcd_tui.stage.player import Player
-from tests.sample_logs import stage_right_after
+from tests.samples.logs import stage_right_after
 
 LEADER = ("elect S1", "settle")
 

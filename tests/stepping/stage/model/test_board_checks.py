@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from learnetcd.stepping.stage.model.board import Board, BoardArrow, BoardRow, Tile
-from tests.board_checks import defects
+from tests.samples.board_checks import defects
 
 
 def test_each_kind_of_defect_is_found():

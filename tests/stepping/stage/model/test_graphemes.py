@@ -16,7 +16,7 @@ from learnetcd_tui.canvas import fit, split_to_width, width_of, wrap
 from learnetcd_tui.shell_input import mask_controls
 from learnetcd_tui.stage.picture import draw_picture
 from learnetcd_tui.stage.player import Player
-from tests.sample_writes import Write, stage_with
+from tests.samples.writes import Write, stage_with
 
 FAMILY = "👨\u200d👩\u200d👧"
 SCOTLAND = "🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f"

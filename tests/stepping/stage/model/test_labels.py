@@ -19,7 +19,7 @@ from learnetcd.views.figures.stage.board_routes import place_labels, route_arrow
 from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd_tui.stage.picture import draw_picture
 from learnetcd_tui.stage.player import Player
-from tests.sample_writes import (
+from tests.samples.writes import (
     KEYS,
     MARKS,
     PICTURES,

@@ -11,7 +11,7 @@ from learnetcd.stepping.stage.model.board import Board
 from learnetcd.stepping.stage.pictures.catalog import PICTURES
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
-from tests.shipped import drawn_scenes
+from tests.samples.shipped import drawn_scenes
 
 
 def decisive_board(stage: Stage) -> Board:

@@ -19,7 +19,7 @@ from learnetcd.views.figures.stage.board_routes import marker_x
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 from learnetcd_tui.stage.board_layout import lay_out
-from tests.shipped import drawn_scenes
+from tests.samples.shipped import drawn_scenes
 
 
 def boards_of(chapter: int, scene: str) -> list[Board]:

@@ -16,7 +16,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from tests.stepping.stage.claims.frames import check_animations
 from tests.stepping.stage.claims.reasons import check_reasons
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 
 
 def stage_of(cluster):

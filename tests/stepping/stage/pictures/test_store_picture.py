@@ -13,8 +13,8 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import Submit
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.model.board import Board, BoardRow
-from tests.board_checks import defects_of_run
-from tests.tiers import IS_LONG
+from tests.samples.board_checks import defects_of_run
+from tests.suite.tiers import IS_LONG
 
 HEADER = "title: A test\nclaim: It works.\npicture: store\n"
 LOCK = "v3 txn S1 if version(lock)=0 then put lock={} lease:{}"

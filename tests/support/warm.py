@@ -24,7 +24,7 @@ from pathlib import Path
 from types import ModuleType, SimpleNamespace
 
 from learnetcd.etcd.server import clock
-from tests.waiting import wait_until
+from tests.support.waiting import wait_until
 
 _context = get_context("forkserver")
 _context.set_forkserver_preload(["learnetcd.cli", "learnetcd.cli.serve", __name__])

@@ -21,7 +21,7 @@ from learnetcd.etcd.wire.rpcpb import (
     values,
     watch,
 )
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 TYPES = {"b": "BYTES", "s": "STRING", "i": "INT64", "u": "UINT64", "u32": "UINT32", "t": "BOOL"}
 FIELD = re.compile(r"(\d+) (\w+) (\*?)(E\{.*?\}|\w+)( \|)?(?:, |$)")

@@ -30,8 +30,8 @@ from urllib.error import HTTPError
 from urllib.parse import urlencode
 from urllib.request import ProxyHandler, Request, build_opener
 
-from tests.waiting import TIMEOUT_S, wait_until
-from tests.warm import WarmProcess
+from tests.support.waiting import TIMEOUT_S, wait_until
+from tests.support.warm import WarmProcess
 
 OURS = (sys.executable, "-m", "learnetcd", "serve")
 REAL = ("etcd", "--enable-v2")

@@ -1,6 +1,6 @@
 """Print the test folders that a change can affect, for `make affected`.
 
-    python -m tests.affected HEAD~3
+    python -m tests.suite.affected HEAD~3
 
 The rule goes by folder: a change affects its own tests, and those of whatever is built on it.
 """
@@ -10,7 +10,7 @@ import sys
 import tomllib
 from pathlib import PurePosixPath
 
-from tests.paths import ROOT
+from tests.support.paths import ROOT
 
 TESTS = ROOT / "tests"
 SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["pytest"]

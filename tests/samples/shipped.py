@@ -17,7 +17,7 @@ from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played, played_round
 from tests.lectures.helpers import rehearsed_lecture
-from tests.tiers import IS_LONG
+from tests.suite.tiers import IS_LONG
 
 COVERING = (
     *("connection-refused", "grow-from-one", "joint-commit", "lease-pause", "old-snapshot"),

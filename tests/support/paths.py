@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-ROOT = Path(__file__).parents[1]
+ROOT = Path(__file__).parents[2]
 """The root of the checkout."""
 
 VECTORS = ROOT / "tests" / "vectors"

@@ -162,7 +162,7 @@ SAMPLED_BY_NAME = {
 }
 """The same for tests of scenes, where a new scene must not change which others CI runs."""
 
-PERIODIC_LINES = Path(__file__).with_name("periodic.txt").read_text(encoding="utf-8").splitlines()
+PERIODIC_LINES = (Path(__file__).parents[1] / "periodic.txt").read_text("utf-8").splitlines()
 PERIODIC = tuple(line for line in PERIODIC_LINES if line and not line.startswith(("#", "!")))
 NOT_PERIODIC = tuple(line.removeprefix("!") for line in PERIODIC_LINES if line.startswith("!"))
 

@@ -16,8 +16,8 @@ from learnetcd.etcd.server.secure.certificates import (
     make_authority,
     make_certificate,
 )
-from tests.processes import FAST_PASSWORDS, environment, free_ports, url_of
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.support.processes import FAST_PASSWORDS, environment, free_ports, url_of
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 
 @cache

@@ -11,7 +11,7 @@ import math
 import time
 from collections.abc import Iterable
 
-from tests.warm import WarmProcess
+from tests.support.warm import WarmProcess
 
 SHORT_S = 10
 """A stall may outlast a timer that is shorter than this."""
