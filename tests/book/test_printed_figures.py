@@ -113,16 +113,21 @@ def test_a_chapters_last_page_has_more_than_a_few_lines(typeset):
 @pytest.mark.parametrize(
     "block",
     [
-        f"#exercise([], [], [], [{filler('first', 100)}{filler('last', 200)}], [])",
         markup.listing("first\n" + "line\n" * 25 + "last"),
         markup.blocks("|head|\n|-|\n|first|\n" + "|row|\n" * 15 + "|last|"),
         markup.blocks("|head|\n|-|\n|first|\n" + f"|{'word ' * 150}|\n" * 3 + "|last|"),
     ],
-    ids=["exercise", "listing", "many rows", "tall rows"],
+    ids=["listing", "many rows", "tall rows"],
 )
 def test_a_long_block_flows_around_a_floating_figure(typeset, block):
     reader, _ = typeset(filler("before", 500) + figure("alpha", 220) + block)
     assert order(reader, "alpha", "first", "last") == [["first"], ["alpha", "last"]]
+
+
+def test_a_floating_figure_does_not_cut_an_exercise_in_two(typeset):
+    exercise = f"#exercise([], [], [], [{filler('first', 100)}{filler('last', 200)}], [])"
+    reader, _ = typeset(filler("before", 500) + figure("alpha", 220) + exercise)
+    assert order(reader, "alpha", "first", "last") == [[], ["alpha", "first", "last"]]
 
 
 def test_a_transcript_breaks_between_its_commands(typeset):
@@ -211,7 +216,7 @@ def test_an_exercise_does_not_overflow_the_room_below_a_floating_figure(typeset)
     questions = "".join(f"#prediction(1, [{name}], [{lines}])" for name in names)
     exercise = f"#exercise([Exercise], [], [], [{questions}], [])"
     reader, _ = typeset(filler("before", 500) + figure("alpha", PAGE_HEIGHT - 110) + exercise)
-    assert order(reader, "alpha", *names) == [names[:1], ["alpha"], names[1:]]
+    assert order(reader, "alpha", *names) == [[], ["alpha"], names]
 
 
 @pytest.mark.parametrize(
@@ -257,7 +262,7 @@ def test_a_picture_that_has_only_a_title_is_described_by_its_labels(typeset):
 @pytest.mark.parametrize(
     ("number", "scene", "shown", "absent"),
     [
-        (2, "write-and-read", "Step 5.", "Step 4."),
+        (2, "write-and-read", "Step 2.", "Step 3."),
         (12, "snapshot-and-replay", "beside a member: its log", "a ring"),
         (14, "joint-commit", ">enter joint<", "…<"),
         (20, "registry-full", "the quota in use", "the time left"),
