@@ -355,7 +355,9 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
     known = {str(member): member for member in sorted(members)}
     names = ", ".join(f"S{member}" for member in known)
     if unknown := [digit for digit in re.findall(r"\d", text) if digit not in known]:
-        raise UserError(f"{text!r} names S{unknown[0]}, but the members are {names}.")
+        raise UserError(
+            f"{text!r} names S{unknown[0]}, but the members are {names}. Use groups such as 1|23."
+        )
     links: set[Link] = set()
     for word in _split_partitions(text):
         groups = re.split("[|>]", word)
