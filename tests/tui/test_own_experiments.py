@@ -40,7 +40,7 @@ def test_a_read_that_overtakes_a_commit_says_why_it_may():
     async def scenario(user):
         await user.type(*SLOW_INSIDE, *PUT, "G", "enter")
         assert "a read index: the last entry" in user.screen
-        await user.type("right", "right", "?")
+        await user.type("right", "right", "?", "?")  # in Inside, Code comes before Why
         assert "responds to get x: x=1" in user.screen
         assert "The read arrived before x=2 was committed" in user.screen
 
@@ -68,10 +68,14 @@ def test_an_idle_cluster_suggests_nothing_beside_an_instruction(keys):
     assert "Try" not in screen
 
 
-def test_requests_without_a_card_share_one_row():
+def test_the_map_counts_the_requests_that_it_has_no_room_for():
     screen = screen_after(new_app(), *SLOW_INSIDE, *PUT * 6, "G", "enter", *PUT, size=SMALL)
-    assert re.findall(r"(\d+) more waiting", screen) == ["4"]
-    assert "3 of them" in screen
+    picture = "\n".join(screen.splitlines()[:-3])
+    requests = re.findall(r"^ │ (put x=\d|get x) ", picture, re.MULTILINE)
+    assert requests == ["put x=6", "put x=7", "get x", "put x=8"]
+    waits = re.findall(r"(put x=\d|get x) waits for (a read index|a majority) +│", picture)
+    assert waits == [("get x", "a read index"), ("put x=8", "a majority")]
+    assert re.findall(r"\+(\d+) more", picture) == ["6", "4"]  # of the eight waits and requests
 
 
 def test_a_search_for_etcds_rules_leads_to_the_profiles():

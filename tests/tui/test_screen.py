@@ -210,7 +210,7 @@ def test_a_frame_that_is_due_after_the_screens_have_closed_does_nothing():
 
 def test_a_click_on_a_box_selects_its_stage_until_the_picture_changes():
     async def scenario(user):
-        await user.type(*ELECTION, "P", "enter", "tab")
+        await user.type(*ELECTION, "P", "enter", "tab", "right")
         assert "? for the code behind this one" in user.screen
         await user.click("1 receive")
         await user.type("?")
@@ -223,7 +223,7 @@ def test_a_click_on_a_box_selects_its_stage_until_the_picture_changes():
 
 def test_the_arrows_keep_a_stages_code_open_when_it_needs_no_scrolling():
     async def scenario(user):
-        await user.type(*ELECTION, "P", "enter", "tab", "?")
+        await user.type(*ELECTION, "P", "enter", "tab", "right", "?")
         assert "Press ↓ to select a part" in user.screen
         await user.type("?")
         assert "? for the code" not in user.screen
