@@ -23,6 +23,7 @@ MAX_ARRIVALS = 4
 """More than these would only crowd the ring, as when six followers learn of a commit."""
 
 REJECTIONS = ("crossed-ballot", "reject")
+REPLIES = ("ballot", "ack", *REJECTIONS)
 
 
 def at_receiver(message: Message) -> Message:
@@ -36,13 +37,14 @@ def arrivals(beat: Beat, preferred: Collection[str]) -> tuple[Message, ...]:
         member.id: member.term for member in beat.after.members if member.was_leader and member.up
     }
     delivered = [flight.message for flight in beat.flights if flight.fate == "arrives"]
-    # In `all-crash`, S1's vote would give way to its next message to S3.
+    # The last on each link wins, so the preferred go last: a vote outlasts what follows it.
     delivered.sort(key=lambda message: _is_among(message, preferred))
     last = {(message.sender, message.receiver): message for message in delivered}
     messages = []
     for link, message in last.items():
         message = _labeled(message, beat)
-        # In `transfer`, S1 gets a vote request. In `partial`, S3 gets a rejection that says why.
+        # What reaches a deposed leader shows the new term (`transfer`), unless it is a rejection
+        # that already says why (`partial`).
         if message.receiver in deposed and message.purpose != "old-term":
             term = Gist("term", deposed[message.receiver])  # it made the leader step down
             message = replace(message, label=term.on_ring, purpose="")
@@ -55,43 +57,58 @@ def deciding_arrivals(
     beat: Beat, arrived: Sequence[Message], subjects: Collection[str]
 ) -> tuple[Message, ...]:
     """The delivered messages among the subjects, unless the ring already shows their effect."""
-    causes = [message for message in arrived if _is_among(message, subjects)]
-    # Show all of a kind or none. If three members time out at once, the subjects name only three of
-    # the six rejections.
-    causes = [
-        message for message in arrived if any(_is_like_cause(message, cause) for cause in causes)
-    ]
-    # In `grow-from-one`, S2 rejects a request and then catches up within one beat.
-    causes = [cause for cause in causes if not _is_resolved_rejection(cause, beat)]
+    causes = _causes_among(arrived, subjects, beat)
     traveling = [message for message in beat.after.messages if _is_among(message, subjects)]
-    sent = {flight.message.id for flight in beat.flights if flight.start == 0}
-    # In `one-write`, S2 sends x=3 to S1 again.
-    if beat.topic == "resend":  # the caption is about the entry, so keep it despite its response
-        sent.clear()
-    responders = {message.sender for message in traveling if message.id in sent}
-    replies = [cause for cause in causes if cause.kind in ("ballot", "ack", *REJECTIONS)]
-    # In `fig8-own-entry`, S2's rejection stands for the request that it rejects.
-    covered = {(reply.receiver, reply.sender) for reply in replies}
-    covered |= {(message.sender, message.receiver) for message in traveling if not message.label}
-    # In `fig8`, S2's acknowledgment of c stands for c.
-    acks = (
-        message for message in beat.after.messages if message.kind == "ack" and message.id in sent
-    )
-    covered |= {(ack.receiver, ack.sender) for ack in acks}
+    departed = _newly_in_flight(beat)
+    # A member's response replaces what it has received, as votes replace the requests for them.
+    responders = {message.sender for message in departed if _is_among(message, subjects)}
+    covered = _covered_links(causes, traveling, departed)
     busy = {(message.sender, message.receiver) for message in beat.after.messages if message.label}
 
     def is_needed(message: Message) -> bool:
-        is_link_busy = (message.receiver, message.sender) in busy
-        # In any first election, the votes replace the requests for them. The winning vote then
-        # gives way to the entry that the new leader sends over the same link.
-        if message.receiver in responders or (message.kind == "ballot" and is_link_busy):
+        # The winning vote gives way to the entry that the new leader sends back over its link.
+        gives_way = message.kind == "ballot" and (message.receiver, message.sender) in busy
+        if message.receiver in responders or gives_way:
             return False
-        # Two rejections on one link would each stand for the other: `time out` all three members,
-        # `drop S3>S2`, two beats.
-        return message in replies or (message.sender, message.receiver) not in covered
+        # A reply is never covered, or two rejections that cross would each hide the other.
+        return message.kind in REPLIES or (message.sender, message.receiver) not in covered
 
     deciding = tuple(filter(is_needed, causes))
     return deciding if len(deciding) <= MAX_ARRIVALS else ()
+
+
+def _causes_among(
+    arrived: Sequence[Message], subjects: Collection[str], beat: Beat
+) -> list[Message]:
+    """The arrivals that the subjects name and all like them, but no rejection that is outdated."""
+    named = [message for message in arrived if _is_among(message, subjects)]
+    # Show all of a kind or none. If three members time out at once, the subjects name only three of
+    # the six rejections.
+    alike = (message for message in arrived if any(_is_like_cause(message, own) for own in named))
+    # A follower can reject a request and then catch up within one beat (`grow-from-one`).
+    return [message for message in alike if not _is_resolved_rejection(message, beat)]
+
+
+def _newly_in_flight(beat: Beat) -> list[Message]:
+    """The messages that left in this beat and are still traveling, which may replace arrivals."""
+    if beat.topic == "resend":  # the caption is about the entry, so its response replaces nothing
+        return []
+    sent = {flight.message.id for flight in beat.flights if flight.start == 0}  # at its sender
+    return [message for message in beat.after.messages if message.id in sent]
+
+
+def _covered_links(
+    causes: Sequence[Message], traveling: Sequence[Message], departed: Sequence[Message]
+) -> set[tuple[int, int]]:
+    """The (sender, receiver) of the requests for which another message on the ring stands.
+
+    That is a reply that has arrived (`fig8-own-entry`), an acknowledgment on its way back (`fig8`),
+    or a dot on the same link that the caption is about.
+    """
+    replies = [cause for cause in causes if cause.kind in REPLIES]
+    replies += (message for message in departed if message.kind == "ack")
+    answered = {(reply.receiver, reply.sender) for reply in replies}
+    return answered | {(dot.sender, dot.receiver) for dot in traveling if not dot.label}
 
 
 def with_labeled_subjects(beat: Beat) -> Beat:
@@ -119,22 +136,29 @@ def with_labeled_subjects(beat: Beat) -> Beat:
 
 
 def _labeled(message: Message, beat: Beat) -> Message:
-    """As in the diagram, a heartbeat with a purpose says so: `commit 2`."""
-    # After `elect S1; settle; put S1 x=1`, single steps reach a reply that acknowledges x=1 again.
+    """A message with a label. A heartbeat or its reply says what it achieves, if anything."""
+    # A heartbeat's reply can acknowledge entries again: `elect S1; settle; put S1 x=1`, then steps.
     if message.kind == "heartbeat-reply" and message.match_index:
         return replace(message, label=Gist("ack", message.match_index).on_ring)
-    if message.kind == "heartbeat":
-        changes = (item for item in beat.occurrences if isinstance(item, Change))
-        commits = {change.step for change in changes if change.kind == "learned-commit"}
-        for item in reversed(beat.occurrences):
-            if isinstance(item, Transit) and item.id == message.id:
-                # In `read-index`, a heartbeat is sent to confirm the leader. After any first
-                # election, one brings the commit. In `transfer`, the first ones only announce the
-                # leader.
-                knows_purpose = item.phase == "sent" or item.step in commits
-                if knows_purpose and item.content.purpose:
-                    return replace(message, label=item.label, purpose=item.content.purpose)
+    if message.kind == "heartbeat" and (transit := _transit_with_purpose(message, beat)):
+        return replace(message, label=transit.label, purpose=transit.content.purpose)
     return _spelled_out(message)
+
+
+def _transit_with_purpose(heartbeat: Message, beat: Beat) -> Transit | None:
+    """A heartbeat's latest transit that tells what it is for, as in the diagram: `commit 2`.
+
+    A purpose counts if the heartbeat was sent for it, as to confirm a read (`read-index`), or if a
+    member learns of a commit in that step. Others only announce the leader (`transfer`).
+    """
+    changes = (item for item in beat.occurrences if isinstance(item, Change))
+    commits = {change.step for change in changes if change.kind == "learned-commit"}
+    for item in reversed(beat.occurrences):
+        if isinstance(item, Transit) and item.id == heartbeat.id:
+            knows_purpose = item.phase == "sent" or item.step in commits
+            if knows_purpose and item.content.purpose:
+                return item
+    return None
 
 
 def _spelled_out(message: Message) -> Message:

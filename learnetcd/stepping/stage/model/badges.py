@@ -4,10 +4,14 @@
 
 The terminal, the player and the stills read them as properties of a `Frame`, and only lay them out.
 They are derived, so they stay true when a lecture or a partial beat changes the frame.
+
+A *meter* counts votes or copies toward a majority, and a *tally* is a meter of votes. A name in a
+comment, such as `fig8`, is a scene that shows the rule; commands reproduce it in a new run.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
@@ -59,21 +63,22 @@ def shown_votes(frame: Frame) -> tuple[int, ...]:
     terms = {member.term for member in frame.members if member.role == "candidate"}
     latest = max((member.term for member in frame.members), default=0)
     if tally := next((meter for meter in frame.meters if meter.kind == "votes"), None):
-        # In `fig8`, the votes stay while S1's tally shows that it has won term 1.
+        # Votes stay for as long as their tally does, even after the election is won (`fig8`).
         terms.add(tally.term)
         # A vote for the same member in another term would seem to be missing from the tally,
         # as S4's would when S3 starts term 7 in `no-majority`.
         voters = [
             voter for voter in voters if voter.voted_for != tally.owner or voter.term == tally.term
         ]
-    # `vote-memory` speaks of a vote in a finished election, and `vote-per-term` opens with an
-    # election that has no candidate left.
+    # Without a tally, the latest term's votes stay if the scene asks for that (`vote-memory`), or
+    # if nobody has won it, even though no candidate is left (`vote-per-term`).
     elif frame.keeps_votes or not _has_had_leader(frame, latest):
         terms.add(latest)
     return tuple(member.id for member in voters if member.term in terms)
 
 
 def _has_had_leader(frame: Frame, term: int) -> bool:
+    """Whether the frame has any sign that a member has won a term."""
     for member in frame.members:
         # The leader may have crashed (`first-leader`), or left only its entries (`all-crash`).
         has_won = member.role == "leader" or member.has_led or member.was_leader
@@ -84,10 +89,10 @@ def _has_had_leader(frame: Frame, term: int) -> bool:
 
 def tag_of(frame: Frame, member: Member) -> Tag | None:
     """The most important thing to say about a member, besides its role and its term."""
-    # In `fig8`, S1 still wears its crown after S3 has won term 2.
+    # A leader keeps its crown until it hears of its successor, so the tag must say so (`fig8`).
     if member.outdated:
         return Tag(member.id, "outdated", ("outdated",))
-    # In `first-leader`, the crashed S2 has this tag, but not throughout the next election.
+    # After the beat in which a member stops leading, this tag is redundant (`first-leader`).
     if member.was_leader or member.has_led:
         return Tag(member.id, "former", ("was leader",), is_redundant=not member.was_leader)
     if not member.voted_for or member.id not in frame.shown_votes:
@@ -100,7 +105,7 @@ def tag_of(frame: Frame, member: Member) -> Tag | None:
     is_covered = any(
         meter.owner == member.id or meter.term != member.term for meter in frame.meters
     )
-    # In `lost-vote`, S1 already leads term 1 when S3 runs for it.
+    # A crown implies the vote, even while a rival still runs for that term (`lost-vote`).
     is_redundant = is_covered or member.role == "leader"
     return Tag(member.id, "own-vote", ("voted for itself", f"voted {name}"), is_redundant)
 
@@ -108,11 +113,21 @@ def tag_of(frame: Frame, member: Member) -> Tag | None:
 def pending_in(frame: Frame, meter: Meter) -> list[Pending]:
     """The members that are still saving, those whose reply is in flight, and the silent ones."""
     pending = {id_: Pending(meter.heading, id_, "saving") for id_ in meter.saving}
+    for id_ in _repliers_in_flight(frame, meter):
+        pending[id_] = Pending(meter.heading, id_, "coming")
+    for id_ in _uncounted_holders(frame, meter):
+        pending.setdefault(id_, Pending(meter.heading, id_, "no ack"))
+    return list(pending.values())
+
+
+def _repliers_in_flight(frame: Frame, meter: Meter) -> Iterator[int]:
+    """The members whose vote or acknowledgment is on its way, and will count when it arrives."""
+    # Each tally of a joint configuration would name the other's voters too (`joint-elect`).
+    if meter.group:
+        return
     members = {member.id: member for member in frame.members}
-    reply = REPLIES.get(meter.kind), meter.owner
     for message in frame.messages:
-        # In `joint-elect`, each configuration's tally would name the other's voters too.
-        if meter.group or (message.kind, message.receiver) != reply:
+        if (message.kind, message.receiver) != (REPLIES.get(meter.kind), meter.owner):
             continue
         # A copy of a counted vote is not awaited: `time out S1`, a single step, `duplicate S2>S1`.
         is_open = message.sender not in (*meter.yes, *meter.no)
@@ -125,14 +140,14 @@ def pending_in(frame: Frame, meter: Meter) -> list[Pending]:
         # single step, `cut 2>1`.
         can_count = members[message.sender].role != "learner" and not frame.is_blocked(message)
         if is_open and is_current and can_count:
-            pending[message.sender] = Pending(meter.heading, message.sender, "coming")
-    for id_ in _uncounted_holders(frame, meter):
-        pending.setdefault(id_, Pending(meter.heading, id_, "no ack"))
-    return list(pending.values())
+            yield message.sender
 
 
 def _uncounted_holders(frame: Frame, meter: Meter) -> list[int]:
-    """The voters with an open count's entry on disk. A scene's captions explain those."""
+    """The voters that have an uncommitted entry on disk, although its leader has not counted them.
+
+    They are named only if the picture follows requests. Otherwise an author's caption does that.
+    """
     if meter.kind != "commit" or meter.reached or meter.group or not frame.follows_requests:
         return []
     owner = next(member for member in frame.members if member.id == meter.owner)
@@ -146,10 +161,10 @@ def _uncounted_holders(frame: Frame, meter: Meter) -> list[int]:
 
 def pending_slots(frame: Frame, meter: Meter) -> list[Pending]:
     """The pending members to draw. A scene's long meter omits the replies in the ring."""
-    # In `split`, S3 has won term 2 while S2's vote is still in flight.
+    # A meter with a majority awaits nobody, even if a vote is still in flight (`split`).
     if meter.reached:
         return []
-    # The tally of `no-majority` would name three members as coming.
+    # A long meter would be crowded with members that are coming (`no-majority`).
     is_followed = frame.follows_requests and meter.kind == "commit"
     names_all = meter.slots <= SHORT_METER_SLOTS or is_followed
     return [slot for slot in pending_in(frame, meter) if names_all or slot.reason == "saving"]
@@ -176,7 +191,7 @@ def extra_votes(frame: Frame, meter: Meter) -> tuple[int, ...]:
 def is_old_reply(frame: Frame, message: Message) -> bool:
     """Whether the sender or the receiver of a vote or an acknowledgment has left its term."""
     ends = (member for member in frame.members if member.id in (message.sender, message.receiver))
-    # In `match-index-reset`, S5's reply acknowledges no entry, and its label already is its term.
+    # A reply that acknowledges no entry already has its term as its label (`match-index-reset`).
     is_reply = message.kind == "ballot" or (message.kind == "ack" and message.match_index > 0)
     # A scene with `terms: hidden` has no term to compare, even if S1 times out twice in a row.
     return frame.shows_terms and is_reply and any(message.term < member.term for member in ends)
@@ -185,10 +200,10 @@ def is_old_reply(frame: Frame, message: Message) -> bool:
 def text_of(frame: Frame, message: Message) -> MessageText:
     """A message's label, with what has happened since it was sent."""
     label = message.label
-    # In `vote-resets-timer`, S2's vote of term 2 would seem to count in term 3.
+    # An old reply names its term, or it would seem to count in the new one (`vote-resets-timer`).
     if message.id in frame.old_replies or is_old_reply(frame, message):
         label = Label(label, abbreviation(", term ", ", t"), str(message.term))
-    # In `late-append`, the delayed copy would look like the one that is on its way.
+    # A held message is marked, or it would look like one that is on its way (`late-append`).
     if message.held:
         label = join_labels(filter(None, ("‖", label)), " ")
     has_crashed = any(
@@ -204,7 +219,7 @@ def text_of(frame: Frame, message: Message) -> MessageText:
 
 
 def _is_first_of_broadcast(frame: Frame, message: Message) -> bool:
-    """One remark serves all copies of a message, as in the sequence diagram (`lease-read`)."""
+    """Whether this is the first copy of a broadcast, which carries the remark for all."""
     for other in (*frame.arrived, *frame.messages):
         if (other.sender, other.label) == (message.sender, message.label):
             return other.id == message.id

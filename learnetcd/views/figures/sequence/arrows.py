@@ -116,12 +116,14 @@ def _best(options: Iterable[Option], hits: Callable[[Option], int]) -> Option:
 
 
 def _samples(points: Sequence[Point]) -> Iterator[Point]:
+    """Points at short intervals along a route, which can be tested for collisions."""
     for start, end in pairwise(points):
         count = int(dist(start, end) / 3) + 1
         yield from (interpolate(start, end, number / count) for number in range(count))
 
 
 def _hits(points: Iterable[Point], boxes: Sequence[PixelBox]) -> int:
+    """How often a point lies in a box."""
     return sum(
         abs(x - box.x) < box.width / 2 + 1 and abs(y - box.y) < box.height / 2
         for x, y in points
@@ -130,7 +132,7 @@ def _hits(points: Iterable[Point], boxes: Sequence[PixelBox]) -> int:
 
 
 def _draw(stroke: Stroke) -> Markup:
-    """An answer is dashed, and a lost message ends in a cross."""
+    """Draw an arrow. An answer is dashed, and a lost message ends in a cross."""
     *bends, (x, y) = stroke.points
     angle = atan2(y - bends[-1][1], x - bends[-1][0])
 

@@ -1,4 +1,17 @@
-"""Lays a sequence diagram out from the top down: its head, a band for each step, and its foot."""
+"""Lays a sequence diagram out from the top down: its head, a band for each step, and its foot.
+
+    add_head          the names and the roles
+    start_lifelines
+    add_band          once for each step: its caption, and its rows
+    finish            the lifelines, the arrows and the key
+
+`sheet.y` is the cursor: whatever is added goes there, and moves it down. Between these calls, the
+caller may add parts of its own, such as the logs. Notes are drawn at once. Arrows are only recorded
+as *strokes* until `finish`, because they must avoid notes that do not exist yet.
+
+An arrow ends on its row. A *slanted* one begins higher up, where its message left. A `Step` is a
+numbered step of the figure, whereas the `step` of a row or a mark is one of the simulator.
+"""
 
 from __future__ import annotations
 
@@ -36,10 +49,18 @@ from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Point
 
 FAN_SPREAD = 5.5
+"""The vertical distance between the tips of a broadcast's arrows."""
 ARRIVAL_GAP = 2.4
 SHORTFALL = 12
 """How far from its receiver an arrow ends if it arrives, and if it does not."""
 OWN_VOTE_WIDTH = 64
+"""Lanes must be wider than this for "votes for itself" to stand side by side."""
+DEPARTURE_HEIGHT = 13
+DEPARTURE_OFFSET = 8
+"""The height of a row in which slanted arrows begin, and how far below its top they do."""
+LABELED_HEADROOM = 9.5
+BARE_HEADROOM = 4
+"""The room above a row's arrows if a label needs it, and if not."""
 
 
 class Diagram:
@@ -48,7 +69,7 @@ class Diagram:
     def __init__(
         self, sheet: Sheet, lanes: Lanes, wording: Wording, slanted: Mapping[str, int], end: Frame
     ) -> None:
-        """`slanted` has the step in which each message left that begins above its row."""
+        """`slanted` maps the ID of each slanted arrow to the simulator's step in which it left."""
         self.sheet = sheet
         self.lanes = lanes
         self.names_bottom = 0.0
@@ -109,12 +130,15 @@ class Diagram:
         self.sheet.finish([*self._lifelines.draw(), *arrows])
 
     def _add_row(self, row: DiagramRow, step: Step) -> None:
+        """Draw a row's marks. One without any is a wait, a fold's summary, or a gap."""
         beat = step.beat
         middle = self.sheet.y + ROW_HEIGHT / 2
         match row.marks:
             case (Arrow(), *_):
                 self._add_arrows(row)
-                return  # an arrow may have been moved, along with its backdrop
+                # A row of arrows may have been moved from another moment. Its backdrop shows the
+                # roles of that moment, so the lifelines must not follow it.
+                return
             case (Note(), *_):
                 notes = [mark for mark in row.marks if isinstance(mark, Note)]
                 for side_by_side in self._arrange(notes, beat):
@@ -131,7 +155,7 @@ class Diagram:
         self._lifelines.show(row.backdrop, middle)
 
     def _add_gap(self, y: float) -> None:
-        """Roles change in the omitted rows, so their gap interrupts all lines."""
+        """Interrupt all lines where rows are omitted, since roles may change in those."""
         lanes = self.lanes
         gap = PixelBox(lanes.middle, y - 1, lanes.width * len(lanes.members), 10)
         self.sheet.shapes.append(rectangle(gap, self.sheet.paper_at(y)))
@@ -151,7 +175,7 @@ class Diagram:
         sheet.y += 6
 
     def _add_network(self, backdrop: Backdrop, *, heals: bool = False) -> PixelBox:
-        """Only words: a line across the lanes would seem to cut all of them."""
+        """Describe the network in a box. A line across the lanes would seem to cut them all."""
         words = network_words(backdrop, self.lanes.members, heals=heals)
         look = Look(FAULT if backdrop.cuts else INK, is_bold=True, dashes="3 1.5")
         x = self.lanes.middle
@@ -165,7 +189,7 @@ class Diagram:
         return box
 
     def _arrange(self, notes: list[Note], beat: Beat) -> list[list[Note]]:
-        """Notes share a row if each fits its lane, or may be abbreviated."""
+        """Divide notes into rows. They share one if each fits its lane, or may be abbreviated."""
 
         def fits(note: Note) -> bool:
             return self._look(note).fits(self._wording.of_note(note, beat), self.lanes.width)
@@ -178,6 +202,7 @@ class Diagram:
         return look_of(note, has_disk=self._wording.is_on_disk(note))
 
     def _add_notes(self, notes: Sequence[Note], beat: Beat) -> None:
+        """Draw one row of notes, and shorten those that would run into their neighbors."""
         for note in notes:
             words = self._wording.of_note(note, beat)
             self._describe(note, f"{self.lanes.names[note.party]}: {words}")
@@ -194,7 +219,7 @@ class Diagram:
             self._add_own_votes(candidates)
 
     def _add_own_votes(self, candidates: Sequence[Party]) -> None:
-        """A candidate's vote for itself is no message, but its tally includes it."""
+        """Note each candidate's vote for itself, which has no arrow but counts in its tally."""
         has_room = len(candidates) == 1 or self.lanes.width > OWN_VOTE_WIDTH
         words = "votes for itself" if has_room else "own vote"
         look = Look(VOTE, has_disk=self._wording.votes_are_saved)
@@ -220,17 +245,21 @@ class Diagram:
                 self.sheet.y = top
             self.sheet.add_remark(words, self.lanes.x_of_name(name))
 
-    def _add_departures(self, before: int) -> None:
+    def _add_departures(self, before_step: int) -> None:
         """Begin the slanted arrows that left before a step of the simulator."""
-        due = (id_ for id_, step in self._slanted.items() if step < before)
+
+        def row_of(id_: str) -> int:
+            """A crowded figure has one row for all, and any other has one for each step."""
+            return 0 if self._wording.abbreviates else self._slanted[id_]
+
+        due = (id_ for id_, step in self._slanted.items() if step < before_step)
         leaving = [id_ for id_ in due if id_ not in self._left_at]
-        # Where there is room, only the messages of one step share a row.
-        for _, ids in groupby(leaving, lambda id_: self._wording.abbreviates or self._slanted[id_]):
-            self._left_at |= dict.fromkeys(ids, self.sheet.y + 8)
-            self.sheet.y += 13
+        for _, ids in groupby(leaving, row_of):
+            self._left_at |= dict.fromkeys(ids, self.sheet.y + DEPARTURE_OFFSET)
+            self.sheet.y += DEPARTURE_HEIGHT
 
     def _add_arrows(self, row: DiagramRow) -> None:
-        """The messages of a broadcast fan out."""
+        """Place a row's arrows. A broadcast fans out on each side, with the shortest on top."""
 
         def reach(arrow: Arrow) -> float:
             return self.lanes.x[arrow.receiver] - self.lanes.x[arrow.sender]
@@ -240,8 +269,8 @@ class Diagram:
 
         arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
         # A slanted arrow has its label where it begins.
-        headroom = 4 if all(arrow.id in self._left_at for arrow in arrows) else 9.5
-        top = self.sheet.y + headroom
+        are_slanted = all(arrow.id in self._left_at for arrow in arrows)
+        top = self.sheet.y + (BARE_HEADROOM if are_slanted else LABELED_HEADROOM)
         for _, fan in groupby(sorted(arrows, key=side), side):
             for rank, arrow in enumerate(sorted(fan, key=lambda arrow: abs(reach(arrow)))):
                 y = top + rank * FAN_SPREAD
@@ -264,6 +293,7 @@ class Diagram:
         return x + copysign(gap, start_x - x), y
 
     def _add_arrow(self, arrow: Arrow, start: Point, end: Point) -> None:
+        """Record a stroke for `finish` to draw, and what the key must explain about it."""
         label = self._wording.of_arrow(arrow)
         ink = FAULT if arrow.id in self._wording.stale else INKS.get(arrow.kind, INK)
         self.strokes.append(Stroke(arrow, (start, end), label, ink))
@@ -273,5 +303,6 @@ class Diagram:
         self._describe(arrow, f"{link}: {label}{describe_fate(arrow)}")
 
     def _describe(self, mark: Mark, words: str) -> None:
+        """Record a mark in words, for a reader who cannot see the figure."""
         self.descriptions[mark] = words
         self.sheet.sentences.append(words if words.endswith("?") else f"{words}.")

@@ -24,15 +24,17 @@ class Fold(NamedTuple):
 
     summary: tuple[str, ...]
     last_step: int
+    """The simulator's step with which they end."""
     ends_at_ms: int
 
 
 class Step(NamedTuple):
-    """A beat of a scene. Its opening has the number 0."""
+    """A beat with its number in the figure. A scene's opening has the number 0."""
 
     number: int
     beat: Beat
     is_decisive: bool = False
+    """Whether it is emphasized, with a tint and a bold caption."""
     is_written: bool = True
     """Whether an author has chosen it."""
     is_current: bool = False
@@ -72,7 +74,7 @@ class Band(NamedTuple):
 def is_about_a_count(band: Band) -> bool:
     """Whether a written step is about a count that falls short."""
     kinds = {note.kind for note in band.notes}
-    if kinds & {"elected", "committed"}:  # these notes have their own
+    if kinds & {"elected", "committed"}:  # these notes state their own counts
         return False
     if "no-response" in kinds or mentions(Topic.MAJORITY, band.step.beat):
         return True

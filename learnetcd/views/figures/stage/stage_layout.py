@@ -5,6 +5,7 @@
                                                 | meters  |
 
 An image has a fixed size and runs no script, so this is a simpler form of `stage/layout.js`.
+Sizes are in pixels. Other figures also use `PixelBox`, and the estimates of a text's width.
 """
 
 from __future__ import annotations
@@ -25,23 +26,46 @@ CHARACTER_WIDTH = 7.9
 """The width of one character at 13 px."""
 LETTER_WIDTHS = {"ijl'|": 0.22, "ftI .,:;!/[]": 0.28, "r()-": 0.33, "cksvxyzJ": 0.5, "mwMW✕": 0.83}
 """The letters of Arial that are not of the usual width, in em."""
-METER_HEIGHT = 62
-METER_PITCH = 54
-MAX_NARROW_METERS = 3
-NOTE_HEIGHT = 15
-INDEX_HEIGHT = 20
-NAME_WIDTH = 34
-"""The room for the indexes above the logs, and for the members' names to their left."""
-LONG_ENTRY_CELLS = 24
-LONG_LOG = 5
+
+MIN_WIDE_WIDTH = 600
+NARROW_CLUSTER_HEIGHT = 270
 MIN_CLUSTER_WIDTH = 396
 """Logs with more entries than `LONG_LOG` leave three members only this much."""
+MEMBER_PADDING = 7
+"""Between a member's circle and the edge of its box."""
+RING_MARGIN = 26
+"""Above the highest circle of a ring, and below the lowest."""
+MAX_RING_ASPECT = 1.5
+"""A ring is at most this many times as wide as it is high."""
+CLIENT_SIZE = (104, 56)
+
+METER_HEIGHT = 62
+METER_PITCH = 54
+"""What each meter after the first adds to the height."""
+MAX_NARROW_METERS = 3
+
+INDEX_HEIGHT = 20
+"""The room for the indexes above the logs."""
+NAME_WIDTH = 34
+"""The room for the members' names, to the left of the logs."""
+LONG_ENTRY_CELLS = 24
+LONG_LOG = 5
+"""Longer entries, or more of them, get the logs a larger share of a wide image."""
 STORE_WIDTH = 106
 SHORT_LOG = 3
 """A narrow image has stores only beside this many short entries."""
-MIN_WIDE_WIDTH = 600
-NARROW_CLUSTER_HEIGHT = 270
+
+NOTE_HEIGHT = 15
+NOTE_PADDING = 5
+"""On each side of a note's text."""
+NOTE_GAP = 3
+"""Between a note and its member's box."""
+CROWN_HEIGHT = 14
+"""A note above a member leaves this much room for a crown."""
+NOTES_MARGIN = 20
+"""What a wide image adds at its bottom if any member has notes."""
 NOTE_COLUMNS = (30, 18, 12)
+"""The lengths at which a note can be wrapped, best first."""
 NOTE_SIDES = ((0, 1), (1, 0), (-1, 0), (0, -1))
 """Where a note can be, best first: below its member, to the right, to the left, or above."""
 
@@ -152,14 +176,14 @@ def _note_candidates(
     """Yield each way to place and wrap a member's notes, best first."""
     for columns, (dx, dy) in product(NOTE_COLUMNS, NOTE_SIDES):
         rows = [row for note in notes for row in wrap(note, columns)] or [""]
-        width = max(map(prose_width, rows)) + 10
+        width = max(map(prose_width, rows)) + 2 * NOTE_PADDING
         height = NOTE_HEIGHT * len(rows)
-        x = member.x + dx * ((member.width + width) / 2 + 3)
+        x = member.x + dx * ((member.width + width) / 2 + NOTE_GAP)
         if dx == 0:
             x = max(width / 2, min(x, right - width / 2))
-        y = member.y + dy * ((member.height + height) / 2 + 3)
+        y = member.y + dy * ((member.height + height) / 2 + NOTE_GAP)
         if dy < 0:
-            y -= 14  # above a crown
+            y -= CROWN_HEIGHT
         yield PixelBox(x, y, width, height), rows
 
 
@@ -199,7 +223,7 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     meters = _meters_area(panel, len(ids) if length else 0, is_narrow=is_narrow)
     height = panel.bottom
     if not is_narrow and any(member.notes for member in members):
-        height += 20
+        height += NOTES_MARGIN
     labels = {label for frame in frames for label in frame.labels}
     return RingLayout(
         width, height, radius, positions, first_log, meters, labels, cluster, has_stores
@@ -263,25 +287,26 @@ def _first_log(panel: _Panel, reserved: float) -> PixelBox:
 
 def _client_position(cluster: PixelBox, members: Sequence[PixelBox]) -> PixelBox:
     """The top left corner, or the middle of a large ring that reaches into that corner."""
-    corner = PixelBox(cluster.x - cluster.width / 2 + 58, 36, 104, 56)
+    corner = PixelBox(cluster.x - cluster.width / 2 + 58, 36, *CLIENT_SIZE)
     if len(members) > 3 and any(corner.overlaps(box) for box in members):
-        return corner.toward(cluster, 1)
+        return corner.toward(cluster, part=1)  # all the way
     return corner
 
 
 def ring(count: int, area: PixelBox, radius: float) -> list[PixelBox]:
     """The corners of a polygon that fills an area, clockwise from the top."""
-    size = 2 * radius + 14
-    margin = radius + 26
+    size = 2 * (radius + MEMBER_PADDING)
+    margin = radius + RING_MARGIN
     across = area.width - size - 12
     down = area.height - 2 * margin
     if count <= 2:
         offsets = [0.0] if count == 1 else [-0.5, 0.5]
         return [PixelBox(area.x + offset * across, area.y + 24, size, size) for offset in offsets]
+    # Place the corners on a unit circle, and stretch it until the outermost reach the margins.
     angles = [2 * math.pi * index / count for index in range(count)]
     right = max(map(math.sin, angles))
     bottom = max(1 - math.cos(angle) for angle in angles)
-    scale_x = min(across, down * 1.5) / 2 / right
+    scale_x = min(across, down * MAX_RING_ASPECT) / 2 / right
     scale_y = down / bottom
     return [
         PixelBox(

@@ -2,6 +2,9 @@
 
 Every panel drops the cards that its step does not concern. A *brief* panel drops all rows that its
 step does not concern, so the reader finds them in the panel above.
+
+What remains is adapted to paper: entries lose their ticks, a watcher's line gets a gap where it has
+missed events, and in a brief panel a card's text moves onto one line.
 """
 
 from __future__ import annotations
@@ -80,6 +83,7 @@ def _rows_with_content(board: Board) -> set[str]:
 
 
 def _with_only(rows: tuple[BoardRow, ...], board: Board) -> Board:
+    """The board with only these rows and the parts on them, adapted to paper."""
     kept = {row.id for row in rows}
     lines = (line for line in board.lines if line.row in kept)
     return replace(
@@ -109,7 +113,7 @@ def _with_gap(line: Line, board: Board) -> Iterator[Line]:
 
 
 def _without_tick(tile: Tile) -> Tile:
-    """Only some steps tick a committed entry. Side by side, that would look like a difference."""
+    """Remove an entry's tick. Only some steps have it, so panels would seem to differ."""
     if not tile.text.endswith(COMMITTED_MARK):
         return tile
     words = tile.text.removesuffix(COMMITTED_MARK)
@@ -121,8 +125,9 @@ def _on_one_line(row: BoardRow, board: Board) -> BoardRow:
     is_occupied = row.notes or board.end_columns(row) or board.lane_arrows(row)
     if not (row.card and row.card.lines) or row.card.ring or is_occupied:
         return row
-    is_crossed = any(arrow.target in {row.id for row in board.rows} for arrow in board.arrows)
-    if is_crossed or row.card.tone == "muted":  # a muted card's lines are one sentence
+    row_ids = {other.id for other in board.rows}
+    may_be_crossed = any(arrow.target in row_ids for arrow in board.arrows)
+    if may_be_crossed or row.card.tone == "muted":  # a muted card's lines are one sentence
         return row
     words = join_labels((line.text for line in row.card.lines), "; ")
     return replace(row, card=replace(row.card, lines=()), notes=(Text(words, row.card.tone),))

@@ -5,8 +5,12 @@
                ●────────▶│                      │  ╲─────▶│
 
 A row shows a message's arrival, and most arrows are level. One slants only if a level arrow would
-tell a wrong story, such as that S1 sent it after S2 had crashed. Each method of `_Traffic` that
-`is_late` calls is one such case.
+tell a wrong story, such as that S1 sent it after S2 had crashed. Such a message is *late*, and
+`_Traffic.is_late` lists the cases. A leader's entry that stays level may move up instead, above the
+fsync during which it traveled (`put_sends_before_saves`).
+
+In this module, `sent` and `end` are a message's departure and its arrival or loss. Their `step` is
+the simulator's, which orders them.
 """
 
 from __future__ import annotations
@@ -43,6 +47,7 @@ def put_sends_before_saves(bands: Sequence[Band], late: Sequence[Transit]) -> No
     """Move the level arrows of a leader's entry above its fsync, since they have left before it.
 
     The fsync usually ends before they arrive, so the leader would seem to wait for its disk.
+    This changes the rows of `bands` in place.
     """
     departures = sent_in(*(band.step.beat for band in bands))
     level = {sent.id: sent for sent in departures if sent not in late}
@@ -51,16 +56,18 @@ def put_sends_before_saves(bands: Sequence[Band], late: Sequence[Transit]) -> No
         save = row.marks[0]
         if not isinstance(save, Note) or save.kind != "saved" or band.step.is_current:
             continue
-        for home, copy in takewhile(partial(_has_left_before, save, level), places[position + 1 :]):
+        below = places[position + 1 :]
+        for entry_band, entry_row in takewhile(partial(_has_left_before, save, level), below):
             # An arrow that left during the flight would have to begin above the fsync too.
-            if not any(save.step <= sent.step < copy.marks[0].step for sent in late):
-                home.rows.remove(copy)
-                band.rows.insert(band.rows.index(row), copy)
+            if not any(save.step <= sent.step < entry_row.marks[0].step for sent in late):
+                entry_band.rows.remove(entry_row)
+                band.rows.insert(band.rows.index(row), entry_row)
 
 
 def _has_left_before(
     save: Note, level: Mapping[str, Transit], place: tuple[Band, DiagramRow]
 ) -> bool:
+    """Whether a row may move, and has an entry that the saver sent before its fsync ended."""
     band, row = place
     sent = level.get(row.marks[0].id)
     if sent is None or band.step.is_current or band.step.fold:
@@ -90,48 +97,56 @@ class _Traffic:
 
     def is_late(self, sent: Transit) -> bool:
         """Whether a message's arrow must begin above its row."""
+        is_delayed = sent.id in self._delayed
         end = self._ends.get(sent.id)
-        if end is None:
-            return sent.id in self._delayed or self._now_ms - sent.at_ms >= LONG_FLIGHT_MS
-        is_slow = end.at_ms - sent.at_ms >= PROMPT_FLIGHT_MS
-        if not is_slow and (sent.kind, end.phase) == ("heartbeat", "arrived"):
-            # One that left a moment before a heal would seem to pass through the partition.
-            return sent.id in self._delayed and self._has_sender_changed(sent, end)
-        if sent.id in self._delayed:
-            return True
-        if is_slow:
-            return self._spans_a_row(sent, end) or self._is_overtaken(sent, end)
-        # However prompt a snapshot is, its departure has a caption of its own.
-        if sent.kind == "snapshot":
-            return self._is_overtaken(sent, end)
-        return self._precedes_a_request(sent, end) or self._crosses_a_message(sent, end)
+        if end is None:  # still in flight
+            return is_delayed or self._now_ms - sent.at_ms >= LONG_FLIGHT_MS
+        if end.at_ms - sent.at_ms >= PROMPT_FLIGHT_MS:  # slow
+            return is_delayed or self._spans_a_row(sent, end) or self._is_overtaken(sent, end)
+        return self._is_late_though_prompt(sent, end)
+
+    def _is_late_though_prompt(self, sent: Transit, end: Transit) -> bool:
+        """Whether a fast message must slant all the same, which depends on its kind."""
+        is_delayed = sent.id in self._delayed
+        match sent.kind:
+            case "heartbeat" if end.phase == "arrived":
+                # Slanted, one that left just before a heal would seem to pass through the wall.
+                return is_delayed and self._has_sender_changed(sent, end)
+            case "snapshot":  # its departure has a caption of its own
+                return is_delayed or self._is_overtaken(sent, end)
+            case "other" if sent.causes:  # level, it would look like a reply to what it crossed
+                return is_delayed or self._crosses_a_message(sent, end)
+            case "other":  # an unprompted one, such as "take over", explains why a request waits
+                return is_delayed or self._precedes_a_request(sent, end)
+            case _:
+                return is_delayed
 
     def _has_sender_changed(self, sent: Transit, end: Transit) -> bool:
+        """Whether its sender gets a note, such as a crash, during the flight."""
         notes = (note for note in self._notes if sent.step < note.step < end.step)
         return any(note.party == sent.sender for note in notes)
 
     def _spans_a_row(self, sent: Transit, end: Transit) -> bool:
+        """Whether another row happens during the flight, and not just at either end of it."""
         during_ms = range(sent.at_ms + SIMULTANEOUS_MS, end.at_ms - SIMULTANEOUS_MS + 1)
         return any(at_ms in during_ms for at_ms in self._row_times_ms)
 
     def _is_overtaken(self, sent: Transit, end: Transit) -> bool:
+        """Whether a message that leaves later, on any link, ends sooner."""
         ends = (self._ends[other.id] for other in self._sent_meanwhile(sent, end))
         return any(sent.step < other.step < end.step for other in ends)
 
     def _precedes_a_request(self, sent: Transit, end: Transit) -> bool:
-        """An unprompted message, such as "take over", explains why the next request waits."""
-        if sent.kind != "other" or sent.causes:
-            return False
+        """Whether a client sends something during the flight. Only clients have names as IDs."""
         return any(isinstance(other.sender, str) for other in self._sent_meanwhile(sent, end))
 
     def _crosses_a_message(self, sent: Transit, end: Transit) -> bool:
-        """Below the message that it has crossed, it would look like the reply."""
-        if sent.kind != "other" or not sent.causes:
-            return False
+        """Whether a message in the opposite direction ends during the flight."""
         opposite = (sent.receiver, sent.sender)
         crossed = (other for other in self._ends.values() if other.link == opposite)
         return any(sent.step < other.step < end.step for other in crossed)
 
     def _sent_meanwhile(self, sent: Transit, end: Transit) -> list[Transit]:
+        """The drawn messages that leave during the flight, and whose ends are known."""
         later = (other for other in self.departures if sent.step < other.step < end.step)
         return [other for other in later if other.id in self._ends]

@@ -129,7 +129,7 @@ def _without_old_commits(steps: Sequence[Step]) -> Iterator[Step]:
 
 
 def _caption_of(step: Step) -> str:
-    """A restart's own caption counts entries, whose numbers include the hidden no-ops."""
+    """A step's caption, without waits, suggestions, or a count that includes hidden no-ops."""
     match changes_in(step.beat):
         case [Change(kind="started", party=int(member)), *_] if step.beat.kind == "restart":
             own = next(other for other in step.beat.after.members if other.id == member)
@@ -142,7 +142,7 @@ def _caption_of(step: Step) -> str:
 
 
 def _stands_alone(step: Step) -> bool:
-    """An author has already joined a written step's beats, and a board has joined its own."""
+    """Whether a player shows a step, or an author, a board or a fold has already joined it."""
     changes_board = step.beat.board is not None and not all(map(is_routine, step.beat.occurrences))
     return step.is_current or step.is_written or changes_board or bool(step.fold)
 
@@ -211,7 +211,7 @@ def _is_outcome(item: Occurrence) -> bool:
 
 
 def _stalls(beat: Beat, following: Step | None) -> bool:
-    """A count that falls short is an outcome too, if nothing more comes of it."""
+    """Whether a beat leaves a commit short of a majority, and nothing more comes of it."""
     is_last = following is None or following.beat.kind in {*CAUSES, "heartbeat", "response"}
     if not is_last or beat.kind not in ("ack", "lost"):
         return False

@@ -1,7 +1,12 @@
 """Rows: turns the story of each step into the rows beside its caption.
 
-The rows are those of the terminal's diagram, each with one mark. A step keeps those of its story,
-and the heartbeats whose loss explains a timeout. The step that a player is showing keeps all.
+The rows are those of the terminal's diagram, each with one mark. The *story* is the set of the IDs
+of the occurrences that matter (see `story`), and a mark has the ID of its occurrence.
+
+    a step                       keeps
+    that a player is showing     all rows
+    that an author has written   all, if it is about a no-op or a rejection, or would be empty
+    any other                    those of the story, and lost heartbeats that explain a timeout
 """
 
 from __future__ import annotations
@@ -46,38 +51,44 @@ def present_frame(steps: Sequence[Step]) -> Frame:
 
 
 def _traveling_writes(steps: Sequence[Step], present: Frame) -> set[str]:
-    """A write that is still traveling would otherwise seem not to have been sent."""
+    """The IDs of the writes and rejections that are in flight at the present moment.
+
+    They have had no effect yet, so the story may lack them, and they would seem not to be sent.
+    """
     traveling = {message.id for message in present.messages if message.kind in ("entry", "reject")}
     departures = sent_in(*(step.beat for step in steps))
     return {sent.id for sent in departures if sent.id in traveling and has_request(sent)}
 
 
 def _section(step: Step, story: Collection[str], everyone: Frame) -> BeatSection:
-    def singled_out(item: Occurrence) -> Occurrence:
-        """The rows count routine messages together, where those of the story would vanish."""
-        if isinstance(item, Transit) and item.is_routine and item.id in story:
-            return item._replace(is_routine=False, repeats=1)
-        return item
-
+    """A step as the input of `rows_by_beat`."""
     before = step.beat.before
-    occurrences = tuple(map(singled_out, step.beat.occurrences))
-    return BeatSection(
-        Backdrop.of(before).including(everyone), before.now_ms, occurrences, frozenset()
-    )
+    occurrences = tuple(_singled_out(item, story) for item in step.beat.occurrences)
+    backdrop = Backdrop.of(before).including(everyone)
+    return BeatSection(backdrop, before.now_ms, occurrences, held=frozenset())
 
 
-def _select(rows: Sequence[DiagramRow], step: Step, story: Collection[str]) -> list[DiagramRow]:
+def _singled_out(item: Occurrence, story: Collection[str]) -> Occurrence:
+    """Give a routine message of the story its own row, or it would be counted with the others."""
+    if isinstance(item, Transit) and item.is_routine and item.id in story:
+        return item._replace(is_routine=False, repeats=1)
+    return item
+
+
+def _select(rows: Sequence[DiagramRow], step: Step, wanted: Collection[str]) -> list[DiagramRow]:
+    """The rows that one step keeps. Those without a mark go, since `waits` adds its own."""
     marked = [row for row in rows if row.marks]
     if step.fold:
         marked = _without_folded(marked, step.fold)
-    if step.is_current or (step.is_written and _is_about_routine(step)):
+    if step.is_current or (step.is_written and _mentions_housekeeping(step)):
         return marked
     missed = _missed_heartbeats([row.marks[0] for row in marked], step.beat.before)
-    selected = [row for row in marked if row.marks[0].id in story or row.marks[0].id in missed]
+    selected = [row for row in marked if row.marks[0].id in wanted or row.marks[0].id in missed]
     return marked if step.is_written and not selected else selected
 
 
-def _is_about_routine(step: Step) -> bool:
+def _mentions_housekeeping(step: Step) -> bool:
+    """Whether a caption is about no-ops or rejections, many of which the story leaves out."""
     return mentions(Topic.NO_OP, step.beat) or mentions(Topic.REJECTION, step.beat)
 
 
@@ -98,7 +109,11 @@ def _missed_heartbeats(marks: Sequence[Mark], before: Frame) -> set[str]:
 
 
 def _without_folded(rows: Sequence[DiagramRow], fold: Fold) -> list[DiagramRow]:
-    """Of folded beats, only each member's last snapshot remains, which may yet be sent."""
+    """Drop the rows that a fold's summary stands for.
+
+    Two kinds remain, because later rows may depend on them: the messages that are still under way,
+    and each member's last snapshot, which may yet be sent.
+    """
     snapshots = {}
     later = []
     for row in rows:

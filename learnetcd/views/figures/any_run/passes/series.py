@@ -45,6 +45,7 @@ def _committed_until(step: Step, last_step: int) -> list[int]:
 
 
 def _without_series(band: Band, backlog: Collection[str]) -> Band:
+    """Drop a band's late copies, and all but the first of many requests that end alike."""
     rows = band.rows
     kept: list[DiagramRow] = []
     phrases = []

@@ -82,13 +82,14 @@ def _withheld_commits(step: Step) -> Iterator[str]:
 
 
 def _spare_votes(step: Step) -> Iterator[str]:
-    """A lost election has no effect that brings in its votes. A pre-vote would look like one."""
+    """The votes of a lost election, which no effect brings in. Pre-votes would look alike."""
     kinds = {change.kind for change in changes_in(step.beat)}
     if step.beat.kind == "timeout" and kinds.isdisjoint(("pre-campaigned", "campaigned")):
         yield from (sent.id for sent in sent_in(step.beat) if sent.kind == "ballot")
 
 
 def _captioned_messages(step: Step) -> Iterator[str]:
+    """The messages that a caption is about: those that are lost, and an author's subjects."""
     if step.beat.kind == "lost":
         heartbeats = ("heartbeat", "heartbeat-reply")
         yield from (lost.id for lost in _losses(step) if lost.kind not in heartbeats)
@@ -163,7 +164,7 @@ def _awaited_acknowledgments(items: Sequence[Occurrence]) -> Iterator[str]:
 
 
 def _decisive_no_ops(items: Sequence[Occurrence]) -> Iterator[str]:
-    """A no-op that follows an uncommitted write either commits it, or outranks it in elections."""
+    """The saves and commits of a no-op that commits an earlier write, or outranks it."""
     committed = 0
     uncommitted = 0  # the index of the last write whose fate is open
     decisive = set()
@@ -186,7 +187,7 @@ def _decisive_no_ops(items: Sequence[Occurrence]) -> Iterator[str]:
 
 
 def _uncommitted_no_ops(items: Sequence[Occurrence]) -> Iterator[str]:
-    """The copies of a no-op that its leader fails to commit still make some logs newer."""
+    """The saved copies of an uncommitted no-op, which make some logs newer in an election."""
     copies: list[Change] = []
     committed = 0
     for item in items:

@@ -13,6 +13,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from operator import attrgetter
+from typing import NamedTuple
 
 from learnetcd.stepping.labels import Label, fit_label
 from learnetcd.stepping.stage import Frame
@@ -43,6 +44,7 @@ NOUNS = {
     "txn": "transaction",
     "keep alive": "renewal",
 }
+"""What a summary calls a request, by its verb."""
 PREDICATES = {
     "ok": ("succeeds", "succeed"),
     "missing": ("finds no key", "find no key"),
@@ -50,7 +52,17 @@ PREDICATES = {
     "failed": ("fails", "fail"),
     "unknown": ("gets no response", "get no response"),
 }
+"""What it says of one request and of several, by their outcome."""
 SENT = ("is sent", "are sent")
+"""The predicate for requests that have no outcome within the fold."""
+
+
+class _Group(NamedTuple):
+    """Requests that one sentence counts, such as "3 more writes succeed"."""
+
+    noun: str
+    predicate: str
+    exchanges: list[Exchange]
 
 
 def fold_repetitions(drafts: Sequence[Draft]) -> list[Step]:
@@ -63,39 +75,39 @@ def fold_repetitions(drafts: Sequence[Draft]) -> list[Step]:
     position = 0
     for fold in sorted(folds, key=attrgetter("start")):
         steps += (draft.build() for draft in drafts[position : fold.start])
-        steps.append(_summarize(drafts, fold, exchanges, repeats=fold is not middle))
+        steps.append(_summarize(drafts, fold, exchanges, is_omitted=fold is middle))
         position = fold.stop
     steps += (draft.build() for draft in drafts[position:])
     return steps
 
 
 def _excess(drafts: Sequence[Draft], folds: Sequence[range]) -> range:
-    """The positions of the drafts for which even the folded figure has no room."""
+    """The positions of the middle drafts, for which even the folded figure has no room.
+
+    The range covers the drafts that are marked as omitted, and all unfolded causes but the first
+    and the last `MAX_CAUSES // 2`. It is usually empty.
+    """
     folded = {position for fold in folds for position in fold}
     causes = [at for at, draft in enumerate(drafts) if draft.kind in CAUSES and at not in folded]
-    ends = [at for at, draft in enumerate(drafts) if draft.kind == OMITTED]
+    omitted = [at for at, draft in enumerate(drafts) if draft.kind == OMITTED]
     if len(causes) > MAX_CAUSES:
-        ends += [causes[MAX_CAUSES // 2], causes[-MAX_CAUSES // 2] - 1]
-    return range(min(ends), max(ends) + 1) if ends else range(0)
+        omitted += [causes[MAX_CAUSES // 2], causes[-MAX_CAUSES // 2] - 1]
+    return range(min(omitted), max(omitted) + 1) if omitted else range(0)
 
 
 def _summarize(
-    drafts: Sequence[Draft], fold: range, exchanges: Sequence[Exchange], *, repeats: bool
+    drafts: Sequence[Draft], fold: range, exchanges: Sequence[Exchange], *, is_omitted: bool
 ) -> Step:
-    """Join the drafts at some positions. Only the first and the last are built."""
+    """Join a fold's drafts into one step, with a caption, and lines in place of their rows."""
     folded = drafts[fold.start : fold.stop]
-    first = folded[0].build().beat
+    first = folded[0].build().beat  # the drafts in between are never built
     last = folded[-1].build()
-    occurrences = tuple(item for draft in folded for item in draft.occurrences)
-    groups = _by_outcome(exchanges, fold)
-    counts = [f"{count(len(alike), f'more {noun}')} {verb}." for noun, verb, alike in groups]
-    caption = " ".join([*counts, *_count_others(folded, last.beat.after)])
-    lines = [_list_requests(alike, fold) for _, _, alike in groups] or ["and so on"]
-    if len(groups) > 1:
-        lines = [f"{len(alike)} {verb}: {_list_requests(alike, fold)}" for _, verb, alike in groups]
-    if not repeats:
-        caption = "The middle of this long run is left out."
-        lines = ["left out"]
+    if is_omitted:
+        caption, lines = "The middle of this long run is left out.", ["left out"]
+    else:
+        groups = _by_outcome(exchanges, fold)
+        caption = " ".join([*_count_requests(groups), *_count_others(folded, last.beat.after)])
+        lines = _list_groups(groups, fold)
     elapsed_ms = last.beat.after.now_ms - first.before.now_ms
     if elapsed_ms >= MIN_WAIT_MS:
         lines[-1] += f" ({elapsed_ms / 1000:.1f} s in all)"
@@ -105,35 +117,44 @@ def _summarize(
         caption=caption,
         first=first.first,
         before=first.before,
-        occurrences=occurrences,
+        occurrences=tuple(item for draft in folded for item in draft.occurrences),
     )
     return Step(
         last.number, beat, is_written=False, fold=Fold(tuple(lines), beat.last, beat.after.now_ms)
     )
 
 
-def _by_outcome(
-    exchanges: Sequence[Exchange], fold: range
-) -> list[tuple[str, str, list[Exchange]]]:
-    """The requests that begin or end in a fold, each group after its noun and its verb."""
-    groups: dict[tuple[str, tuple[str, str]], list[Exchange]] = {}
+def _by_outcome(exchanges: Sequence[Exchange], fold: range) -> list[_Group]:
+    """Group the requests that begin or end in a fold by what is said of them."""
+    groups: dict[tuple[str, str, str], list[Exchange]] = {}
     for exchange in exchanges:
         if exchange.first in fold or exchange.last in fold:
-            outcome = (
-                "missing"
-                if exchange.state == "ok" and exchange.result is NOT_FOUND
-                else exchange.state
-            )
-            verbs = PREDICATES.get(outcome, SENT) if exchange.last in fold else SENT
             noun = NOUNS.get(Label(exchange.request.label).verb, "request")
-            groups.setdefault((noun, verbs), []).append(exchange)
+            singular, plural = _predicates_of(exchange, fold)
+            groups.setdefault((noun, singular, plural), []).append(exchange)
     return [
-        (noun, singular if len(alike) == 1 else plural, alike)
-        for (noun, (singular, plural)), alike in groups.items()
+        _Group(noun, singular if len(alike) == 1 else plural, alike)
+        for (noun, singular, plural), alike in groups.items()
     ]
 
 
+def _predicates_of(exchange: Exchange, fold: range) -> tuple[str, str]:
+    """What has become of a request by the end of a fold, in the singular and the plural."""
+    if exchange.last not in fold:
+        return SENT
+    if exchange.state == "ok" and exchange.result is NOT_FOUND:
+        return PREDICATES["missing"]
+    return PREDICATES.get(exchange.state, SENT)
+
+
+def _count_requests(groups: Sequence[_Group]) -> Iterator[str]:
+    """The caption's sentence for each group."""
+    for noun, predicate, alike in groups:
+        yield f"{count(len(alike), f'more {noun}')} {predicate}."
+
+
 def _count_others(drafts: Sequence[Draft], end: Frame) -> Iterator[str]:
+    """The caption's sentences for notifications, lost messages and timeouts."""
     messages = (item for draft in drafts for item in draft.occurrences if isinstance(item, Transit))
     notifications = Counter(message.sender for message in messages if is_notification(message))
     for member in end.members:
@@ -146,6 +167,15 @@ def _count_others(drafts: Sequence[Draft], end: Frame) -> Iterator[str]:
         if number := timeouts[member.id]:
             times = count(number, "more time")
             yield f"{member.name} times out {times} without winning, and is in term {member.term}."
+
+
+def _list_groups(groups: Sequence[_Group], fold: range) -> list[str]:
+    """A line for each group. If there are several, each begins with its outcome: `2 fail: …`."""
+    if len(groups) <= 1:
+        return [_list_requests(groups[0].exchanges, fold) if groups else "and so on"]
+    return [
+        f"{len(alike)} {predicate}: {_list_requests(alike, fold)}" for _, predicate, alike in groups
+    ]
 
 
 def _list_requests(exchanges: Sequence[Exchange], fold: range) -> str:

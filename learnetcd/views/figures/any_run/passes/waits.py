@@ -52,7 +52,7 @@ def space_rows(
 
 
 def _move_leftovers(band: Band, previous: Band) -> None:
-    """A beat can begin with the last messages and fsyncs of the step before it."""
+    """Move up the rows at the top of a band that complete the previous caption's story."""
     if band.step.is_current or band.step.is_written or previous.step.is_current:
         return
     beat = band.step.beat
@@ -74,6 +74,7 @@ def _late_effects(step: Step, previous: Step) -> set[str]:
 
 
 def _move_up(band: Band, previous: Band, ids: Collection[str]) -> None:
+    """Move rows from the top of a band to the previous one, as long as they have one of `ids`."""
     while band.rows and any(mark.id in ids for mark in band.rows[0].marks):
         previous.rows.append(band.rows.pop(0))
 
@@ -81,14 +82,14 @@ def _move_up(band: Band, previous: Band, ids: Collection[str]) -> None:
 def _packed(
     rows: Sequence[DiagramRow], order: Sequence[int], late: Sequence[Transit]
 ) -> Iterator[DiagramRow]:
-    """Marks cannot share a row if a late arrow has to begin between them."""
+    """Put marks on shared rows, unless a late arrow has to begin between them."""
     for _, group in groupby(rows, lambda row: bisect_left(late, row.step, key=attrgetter("step"))):
         for row in pack(group, order, fans=True):
             yield from _split(row)
 
 
 def _split(row: DiagramRow) -> list[DiagramRow]:
-    """A lost arrow on top of a delivered one would look like a lost message that arrives."""
+    """Give each ending its own row, or a lost arrow on a delivered one would seem to arrive."""
     arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
     endings = ("arrives", "lost", *UNDER_WAY)
     groups = (tuple(arrow for arrow in arrows if arrow.ending == ending) for ending in endings)
@@ -107,6 +108,7 @@ class _Clock:
     def with_waits(
         self, rows: Sequence[DiagramRow], step: Step, backdrop: Backdrop
     ) -> Iterator[DiagramRow]:
+        """Yield a step's rows, each after a row for the wait before it, if that is long enough."""
         self._backdrop = backdrop
         if step.fold:  # its summary says how long it takes
             yield from self.wait_until(step.beat.before.now_ms, step.beat.first)
@@ -122,11 +124,12 @@ class _Clock:
         yield from self._depart_before(step.beat.last + 1)
 
     def wait_until(self, at_ms: int, step: int) -> Iterator[DiagramRow]:
+        """Advance to a time and a step of the simulator, and yield the rows for the wait."""
         yield from self._depart_before(step)
         yield from self._wait(at_ms, step)
 
     def _depart_before(self, step: int) -> Iterator[DiagramRow]:
-        """A message that leaves in the middle of a wait divides it."""
+        """Yield the waits up to the late departures before a step, each of which divides a wait."""
         while self._departures and self._departures[0].step < step:
             sent = self._departures.popleft()
             if sent.at_ms - self._now_ms >= MIN_DRAWN_WAIT_MS:
