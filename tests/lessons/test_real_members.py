@@ -142,12 +142,43 @@ def test_a_cell_that_bash_cannot_read_runs_nothing(shell, mistake):
     assert not (shell.members.folder / "file").exists()
 
 
-def test_a_members_line_sees_the_variables_but_has_its_own_directory(shell):
+def test_a_members_line_sees_the_variables_but_starts_in_the_sessions_folder(shell):
     cell = "DATA='my data'; mkdir inner; cd inner\nm1$ ETCD_NAME=oak etcd --data-dir \"$DATA\""
     *_, output = shell.run(cell)
     assert output == "(m1 is running)"
     assert (shell.members.folder / "my data/member").is_dir()
     assert "oak" in (shell.members.folder / "m1.log").read_text("utf-8")
+
+
+@pytest.mark.parametrize(("writer", "reader"), [("$", "m1$"), ("m1$", "$"), ("m1$", "m2$")])
+def test_all_terminals_share_the_working_directory(shell, writer, reader):
+    cell = f"{writer} mkdir inner; cd inner\n{writer} echo hello > file\n{reader} cat file"
+    *_, output = shell.run(cell)
+    assert output == "hello"
+
+
+def test_a_variable_from_an_earlier_line_does_not_conflict_with_a_members_flag(shell):
+    *_, output = shell.run("ETCD_NAME=oak\nm1$ etcd --name $ETCD_NAME")
+    assert output == "(m1 is running)"
+    assert (shell.members.folder / "oak.etcd/member").is_dir()
+
+
+def test_a_cd_in_a_members_terminal_does_not_move_its_data(shell):
+    *_, output = shell.run("m1$ mkdir inner; cd inner\nm1$ etcd")
+    assert output == "(m1 is running)"
+    assert (shell.members.folder / "default.etcd/member").is_dir()
+
+
+@pytest.mark.parametrize("call", ["wget -qO-", "true && A=1 ./etcdctl --endpoints", "./curl \\\n"])
+def test_a_client_without_a_launcher_gets_the_spare_port(shell, call):
+    for path in (shell.members.launcher_directory / "wget", "etcdctl", "curl"):
+        stand_in = shell.members.folder / path
+        stand_in.write_text('#!/bin/sh\nfor last; do :; done; echo "$last"\n')
+        stand_in.chmod(0o755)
+    url = shell.members.spare_url("m1")
+    printed = f"{url.rpartition(':')[0]}:2379"
+    *_, output = shell.run(f"{call} {printed}; echo {printed}")
+    assert output.split() == [url, printed]
 
 
 @pytest.mark.parametrize("prompt", ["$", "m1$"])

@@ -4,9 +4,9 @@ Each is a small script that starts the real program on spare ports. Ours get the
 `spare_ports`, as does any other Python program, and curl gets them from its option `--connect-to`.
 
 In a member's terminal, `etcd` only records how it was called. The member must outlive that line's
-shell, so `members` starts it afterwards, with the same flags, variables and directory.
+shell, so `members` starts it afterwards, with the same flags and variables.
 
-Left out: other programs, such as `wget` or `/usr/bin/etcdctl`, which use the ports as typed.
+Left out: other programs. `shell` replaces the ports in the arguments of a few, such as `wget`.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ done
 shift
 {{
     for name in $(compgen -e); do printf '%s=%s\0' "$name" "${{!name}}"; done
-    printf '%s\0' "" "$PWD" "$@"
+    printf '%s\0' "" "$@"
 }} > "${variable}"
 """
 CURL = r"""
@@ -64,7 +64,6 @@ class Start:
 
     flags: Sequence[str]
     environment: Mapping[str, str]
-    directory: Path
 
 
 def write_launchers(directory: Path, ports: Mapping[int, int], preset: str) -> list[Path]:
@@ -98,7 +97,6 @@ def take_start(start_file: Path) -> Start | None:
     *fields, _ = os.fsdecode(start_file.read_bytes()).split("\0")
     start_file.unlink()
     end = fields.index("")
-    directory, *flags = fields[end + 1 :]
     environment = dict(variable.split("=", 1) for variable in fields[:end])
     del environment[START_FILE_VARIABLE]
-    return Start(flags, environment, Path(directory))
+    return Start(fields[end + 1 :], environment)

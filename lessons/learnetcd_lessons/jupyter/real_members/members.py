@@ -30,6 +30,7 @@ PORTS = range(2379, 2397)
 """A client port and a peer port for each of m1 to m9."""
 OLD_CLIENT_PORT = 4001
 """A client of the v2 API tries this port too."""
+PORT = re.compile(r"(?<=:)\d+\b")
 KEYS = ("^C", "^\\", "^Z", "fg")
 START_TIMEOUT_S = 120
 RECOVERY_TIMEOUT_S = 15
@@ -69,7 +70,7 @@ class Members:
     def start_all(self) -> None:
         """Start the founding members, and make m1 the leader, as the chapters assume."""
         for name in self.founders:
-            self._spawn(name, Start((), self.environment(), self.folder))
+            self._spawn(name, Start((), self.environment()))
         if not _wait_until(self._make_m1_lead, START_TIMEOUT_S):
             raise UserError(
                 f"The members did not start in {START_TIMEOUT_S} s. Run the cell again."
@@ -155,7 +156,7 @@ class Members:
         with self._log_path(name).open("ab") as log:
             self.processes[name] = subprocess.Popen(
                 [*LEARNETCD_SERVE, *defaults, *start.flags],
-                cwd=start.directory,
+                cwd=self.folder,
                 env=start.environment,
                 stdin=subprocess.DEVNULL,
                 stdout=log,
@@ -181,6 +182,10 @@ class Members:
     def spare_url(self, name: str) -> str:
         """Return the URL at which a program that has no launcher reaches a member."""
         return localhost_url(self._ports[_client_port(name)])
+
+    def with_spare_ports(self, text: str) -> str:
+        """Replace each printed port that follows a colon."""
+        return PORT.sub(lambda port: str(self._ports.get(int(port[0]), port[0])), text)
 
     def _log_path(self, name: str) -> Path:
         return self.folder / f"{name}.log"

@@ -1,7 +1,8 @@
 """Run a cell's commands in bash, each to its end, next to real members.
 
-Each command gets a new bash, which loads the variables and functions that the last one saved. All
-terminals share those, but a member's terminal has a working directory of its own.
+Each command gets a new bash, which loads the variables, functions and working directory that the
+last one saved. All terminals share those. A member itself always starts in the session's folder, so
+that it finds its data again after a `cd`.
 
 Left out: commands that keep running beside later ones. The simulated prompt has those.
 """
@@ -12,12 +13,12 @@ import os
 import re
 import shlex
 from collections.abc import Iterator
+from dataclasses import replace
 
 from learnetcd.errors import UserError
 from learnetcd.student_code.subprocess_run import run_isolated
 from learnetcd.util.transcript_format import (
     INPUT,
-    OWN_TERMINAL,
     match_output,
     parse_steps,
     with_real_ids,
@@ -30,25 +31,28 @@ COMMAND_TIMEOUT_S = 30
 MAX_OUTPUT_CHARS = 20_000
 STARTS_MEMBER = re.compile(r"(etcd|learnetcd serve|learnetcd cluster)(\s|$)")
 ASKS_FOR_TEXT = re.compile(r"\s--?(h|help|version)\b")
+OTHER_CLIENT = re.compile(
+    r"(?:^|[|;&(])\s*(?:\w+=\S*\s+|(?:sudo|env|time|timeout \w+|do|then|if|until|while)\s+)*"
+    r"(?:(?:\S*/)?(?:wget|openssl)|\S*/(?:etcdctl|curl))\s(?:\\\n|[^|;&\n]|&(?=\w+=))*",
+    re.MULTILINE,
+)
+"""A call of a client that has no launcher, so that only its arguments can be redirected."""
 SETUP = """\
 _state={state}
-_directory=$_state/$1.directory
 source "$_state/variables"
-[[ -f $_directory ]] && source "$_directory"
 # Even after a change to PATH, the launchers' names must not find the machine's own programs.
 [[ $PATH == {launchers}:* ]] || PATH={launchers}:$PATH
 {functions}
 _save() {{
     unset {start_file_variable}
-    {{ export -p; declare -f; }} > "$_state/variables"
-    printf 'cd %q' "$PWD" > "$_directory"
+    {{ export -p; declare -f; printf 'cd %q' "$PWD"; }} > "$_state/variables"
 }}
 trap '_save 2> /dev/null' EXIT
 set -a
 # It has m1's spare port, because the printed one would lead other programs to the reader's etcd.
 ETCDCTL_ENDPOINTS=${{ETCDCTL_ENDPOINTS:-{preset}}}
 """
-"""Loads the state of the terminal $1, and saves it when the shell exits."""
+"""Loads the terminals' state, and saves it when the shell exits."""
 UNTIL_INTERRUPTED = """\
 eval {command} > {file} 2>&1 &
 until [[ -s {file} || $SECONDS -ge 20 ]]; do sleep 0.2; done
@@ -101,23 +105,25 @@ class Shell:
     def _execute(self, command: Command, typed: str) -> str:
         if typed in KEYS:
             return self.members.press(command.terminal, typed)
+        typed = OTHER_CLIENT.sub(lambda call: self.members.with_spare_ports(call[0]), typed)
         if command.is_interrupted:
             file = shlex.quote(str(self._state / "printed"))
             typed = UNTIL_INTERRUPTED.format(command=shlex.quote(typed), file=file)
         output = self._run_in_bash(command, typed)
         if start := take_start(self._state / "start"):
+            if STARTS_MEMBER.match(typed):
+                # The terminals share variables, so it would get those meant for another member.
+                start = replace(start, environment=self.members.environment())
             output += self.members.start(command.terminal, start)
         return output
 
     def _run_in_bash(self, command: Command, typed: str) -> str:
         environment = self.members.environment()
-        terminal = OWN_TERMINAL
         if command.is_for_member:
             environment[START_FILE_VARIABLE] = str(self._state / "start")
-            terminal = command.terminal
         # The command shares the first line, so that bash's errors have its own line numbers.
         # It is passed in UTF-8 whatever the locale, which may lack some of its characters.
-        script = f"source {shlex.quote(str(self._state / 'setup'))} {terminal}; "
+        script = f"source {shlex.quote(str(self._state / 'setup'))}; "
         script += os.fsdecode(typed.encode())
         stdin = "".join(f"{line}\n" for line in command.inputs).encode()
         result = run_isolated(
