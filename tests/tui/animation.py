@@ -20,8 +20,8 @@ from tests.tui.terminal_user import User
 
 KEY_NAMES = {"→": "right", "↑": "up", "↵": "enter", "Tab": "tab"}
 
-SIZE = (88, 28)
-"""Columns and rows: a page shows the SVG about 800 pixels wide, and the words can still be read."""
+SIZE = (120, 36)
+"""Columns and rows: enough for the panels, while the words can still be read at 800 pixels."""
 
 CELL_WIDTH, CELL_HEIGHT = 9.6, 19
 MARGIN = 12
@@ -125,7 +125,7 @@ def draw_segment(segment: Segment, column: int, row: int) -> list[str]:
     x, y = MARGIN + column * CELL_WIDTH, MARGIN + row * CELL_HEIGHT
     width = segment.cell_length * CELL_WIDTH
     if set(segment.text) in ({"█"}, {"▀"}):  # as glyphs, blocks would have seams
-        height = CELL_HEIGHT if "█" in segment.text else CELL_HEIGHT // 2
+        height = CELL_HEIGHT if "█" in segment.text else CELL_HEIGHT / 2
         top, fill = (y + height, background) if style.reverse else (y, colour)
         return [f'<rect x="{x:g}" y="{top}" width="{width:g}" height="{height}" fill="{fill}"/>']
     elements = []

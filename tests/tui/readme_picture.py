@@ -48,7 +48,7 @@ STILL_FRAME = 11
 INSIDE = [
     AnimationFrame("Tab", "Tab opens up the leader, with a box for each part.", seconds=3),
     AnimationFrame("→", "The HTTP server receives a write.", seconds=2),
-    AnimationFrame("?", "Below the lit box is its code.", seconds=3),
+    AnimationFrame("?", "Below the lit box is its code.", seconds=3, presses=2),
     AnimationFrame("→", "Raft appends the write to the log."),
     AnimationFrame("→", "The WAL saves it on disk."),
     AnimationFrame("→", "The followers save their copies.", seconds=3),
