@@ -72,6 +72,8 @@ def _has_left_before(
     sent = level.get(row.marks[0].id)
     if sent is None or band.step.is_current or band.step.fold:
         return False
+    if band.step.beat.kind == "lost":  # its caption is about that arrow
+        return False
     return (sent.kind, sent.sender) == ("entry", save.party) and sent.step < save.step
 
 
