@@ -1,10 +1,24 @@
-"""Relevance: which tallies and which client's request are shown beside a caption.
+"""Relevance: which meters, which request and which keys are shown beside a caption.
 
     S2 saves x=1 to disk and acknowledges it.
 
 Beside this caption, a frame keeps the leader's count of x=1, and the card of `put x=1`. It drops
 the count of an outdated leader's entry, and the votes of a candidate beyond a partition. Both
 editions apply these rules to their frames, so that no view has to choose.
+
+A *meter* is a count toward a majority, and the *tally* is the most relevant one. The client's
+*card* shows one request, the last of a frame's `clients`. A caption is *written* by a scene's
+author, or else *computed*. Each public function is a rule, and `order` applies them in this order:
+
+    with_named_client       a response's caption gets the card of the request that it names
+    with_mentioned_client   a written caption gets the card of the request that it mentions
+    with_relevant_meters    drops the meters that do not concern the caption
+    with_relevant_client    a computed caption gets the card of its request, or no card
+    with_client_at_stake    a written caption with no entry gets the card of the entry at stake
+    with_relevant_keys      the stores show the caption's key first
+    without_clutter         drops finished commits, and decides whether terms and votes are drawn
+
+A *rank* is a tuple of criteria, the most important first. The highest rank wins.
 """
 
 from __future__ import annotations
@@ -43,55 +57,65 @@ class _MeterChoice:
         names_votes = any(subject.startswith("meter-votes") for subject in focus.subjects)
         self._is_election = names_votes or has_only_votes
         is_violation = beat.kind == "violation" and not self._is_election
-        self._is_overview = beat.first > beat.last or is_violation
+        # The opening (`first > last`) shows the whole setting. So does a violation, unless
+        # it is about an election.
+        self._keeps_all = beat.first > beat.last or is_violation
         self._new_votes = _votes(beat.after, beat.focus) - _votes(beat.before, beat.focus)
 
     def select(self, frame: Frame) -> Frame:
         """The frame with only the relevant meters, in order."""
         ranked = sorted(frame.meters, key=self._rank, reverse=True)
-        if not self._is_overview:
+        if not self._keeps_all:
             ranked = [meter for meter in ranked if self._is_relevant(meter, frame)]
             if frame.follows_requests and ranked:
-                ranked = self._of_one_request(ranked)
+                ranked = self._of_one_kind(ranked)
         return replace(frame, meters=tuple(ranked))
 
     def _rank(self, meter: Meter) -> tuple[bool, bool, bool, int]:
+        """Prefer a named meter, then by its owner, then by its messages, then a later term."""
         is_named = meter.id in self._focus.subjects
-        is_focus = meter.owner in self._beat.focus
-        return is_named, is_focus, _has_traffic(meter, self._focus.messages), meter.term
+        is_owner_in_focus = meter.owner in self._beat.focus
+        return is_named, is_owner_in_focus, _has_traffic(meter, self._focus.messages), meter.term
 
-    def _of_one_request(self, ranked: list[Meter]) -> list[Meter]:
+    def _of_one_kind(self, ranked: list[Meter]) -> list[Meter]:
+        """Keep only the first meter's kind. Beside a response, a read's meters go first."""
         kinds = [meter.kind for meter in ranked]
         kind = "read" if "read" in kinds and self._beat.kind == "response" else kinds[0]
         return [meter for meter in ranked if meter.kind == kind]
 
     def _is_relevant(self, meter: Meter, frame: Frame) -> bool:
+        """Whether to keep a meter. The first rule that applies decides."""
         if self._always_matters(meter, frame):
             return True
         if self._is_over(meter, frame):
             return False
         if meter.kind == "commit":
-            return self._counts_subject(meter)
-        return (meter.owner, meter.term) in self._new_votes or self._takes_part(meter)
+            return self._is_relevant_commit(meter)
+        # An election matters if a member in focus has just voted in it, or its owner takes part.
+        return (meter.owner, meter.term) in self._new_votes or self._owner_takes_part(meter)
 
     def _always_matters(self, meter: Meter, frame: Frame) -> bool:
+        """Whether it is named, counts a read, or shows a split vote or two leaders of a term."""
         is_named = meter.id in self._focus.subjects
         return is_named or meter.kind == "read" or meter.is_split or _has_rival(meter, frame)
 
     def _is_over(self, meter: Meter, frame: Frame) -> bool:
+        """Whether its election was won before this beat, or its count can no longer help."""
         was_won = meter.kind == "votes" and meter.reached and meter in self._beat.before.meters
         return was_won or (frame.follows_requests and _is_hopeless(meter, frame))
 
-    def _counts_subject(self, meter: Meter) -> bool:
+    def _is_relevant_commit(self, meter: Meter) -> bool:
+        """Whether its leader has the caption's entry, or takes part if there is no such entry."""
         if self._focus.entries:
-            return _has_any(meter.owner, self._focus.entries, self._beat.after)
-        is_elsewhere = self._is_election or self._beat.kind == "request"
-        return not is_elsewhere and self._takes_part(meter)
+            return _log_has_any(meter.owner, self._focus.entries, self._beat.after)
+        has_other_topic = self._is_election or self._beat.kind == "request"
+        return not has_other_topic and self._owner_takes_part(meter)
 
-    def _takes_part(self, meter: Meter) -> bool:
+    def _owner_takes_part(self, meter: Meter) -> bool:
+        """Whether the caption is about the meter's owner, or about a message that it counts."""
         is_named = f"member-{meter.owner}" in self._focus.subjects
-        is_focus = meter.owner in self._beat.focus
-        return is_named or is_focus or _has_traffic(meter, self._focus.messages)
+        is_owner_in_focus = meter.owner in self._beat.focus
+        return is_named or is_owner_in_focus or _has_traffic(meter, self._focus.messages)
 
 
 def _votes(frame: Frame, voters: Collection[int]) -> set[tuple[int, int]]:
@@ -120,7 +144,7 @@ def _is_hopeless(meter: Meter, frame: Frame) -> bool:
     return meter.kind == "votes" and any(0 < meter.term <= leader.term for leader in leaders)
 
 
-def _has_any(owner: int, entries: Collection[Tile], frame: Frame) -> bool:
+def _log_has_any(owner: int, entries: Collection[Tile], frame: Frame) -> bool:
     """Whether a member's log has any of some entries. Another term makes it another entry."""
     logs = (member.log for member in frame.members if member.id == owner)
     own = {(tile.index, tile.term) for log in logs for tile in log}
@@ -159,26 +183,31 @@ def with_relevant_client(beat: Beat, focus: Focus) -> Beat:
     entries = focus.entries
     if beat.after.follows_requests and not entries:  # the card then follows the tally
         entries = _counted_entries(beat.after)
-    writes = {text for text in _texts(entries) if text.pairs or text.verb == "get"}
+    entry_texts = {text for text in _texts(entries) if text.pairs or text.verb == "get"}
     active = _active_requests(beat)
-    sent = active & {client.id for client in beat.after.clients if client.state == "waiting"}
+    just_sent = active & {client.id for client in beat.after.clients if client.state == "waiting"}
 
     def rank(client: Client, frame: Frame) -> tuple[bool, bool, bool, bool]:
+        """Prefer a named request, then an active one, then the entry's, then an open one."""
         is_named = f"client-{client.id}" in focus.subjects
-        is_waiting = client.state == "waiting" and not writes and not _is_left_behind(client, frame)
+        is_waiting = (
+            client.state == "waiting" and not entry_texts and not _is_left_behind(client, frame)
+        )
         is_open = client.state == "watching" or is_waiting
+        # A request that has succeeded is usually old, and then stays off the card.
         is_current = client.state != "ok" or focus.keeps_response or beat.after.is_at_risk
-        is_write = is_current and _entry_text(client) in writes
-        return is_named, client.id in active, is_write, is_open
+        matches_entry = is_current and _entry_text(client) in entry_texts
+        return is_named, client.id in active, matches_entry, is_open
 
     def select(frame: Frame) -> Frame:
         client = max(reversed(frame.clients), key=lambda client: rank(client, frame), default=None)
         # Until the caption's request is sent, an older one on the card would contradict it.
-        is_early = frame.follows_requests and sent - {client.id for client in frame.clients}
-        if client and any(rank(client, frame)) and (client.id in active or not is_early):
+        unsent = frame.follows_requests and just_sent - {client.id for client in frame.clients}
+        if client and any(rank(client, frame)) and (client.id in active or not unsent):
             return _with_card(frame, client)
         return replace(frame, shows_client=False)
 
+    # The opening (`first > last`) keeps its card.
     return map_frames(beat, select) if beat.first <= beat.last else beat
 
 
@@ -231,11 +260,14 @@ def with_mentioned_client(beat: Beat, focus: Focus) -> Beat:
     active = _active_requests(beat)
 
     def rank(client: Client) -> tuple[bool, bool, bool]:
+        """Prefer a named client's request, then an active one, then the entry's."""
+        # The default name, "client", is also an ordinary word in captions.
         is_named = client.name in words and client.name != "client"
-        is_write = _entry_text(client) in texts and Label(shown.request).verb != "get"
-        return is_named, client.id in active, is_write
+        # A read on the card is not replaced merely because the caption has an entry.
+        matches_entry = _entry_text(client) in texts and Label(shown.request).verb != "get"
+        return is_named, client.id in active, matches_entry
 
-    mentioned = max([shown, *reversed(focus.recent_requests())], key=rank)
+    mentioned = max([shown, *reversed(focus.recent_requests())], key=rank)  # `shown` wins a tie
     if mentioned.id == shown.id:
         return beat
     if mentioned.id in active:  # the earlier frames cannot have its response yet
@@ -244,6 +276,7 @@ def with_mentioned_client(beat: Beat, focus: Focus) -> Beat:
 
 
 def _with_card(frame: Frame, client: Client) -> Frame:
+    """The frame with a request on its card, which shows the last of its clients."""
     others = (other for other in frame.clients if other.id != client.id)
     return replace(frame, clients=(*others, client), shows_client=True)
 
@@ -262,6 +295,7 @@ def _active_requests(beat: Beat) -> set[int]:
 
 
 def _texts(entries: Collection[Tile]) -> set[Label]:
+    """The texts of some entries, for comparison with `_entry_text`."""
     return {Label(tile.text).without_options for tile in entries}
 
 
