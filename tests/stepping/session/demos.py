@@ -29,7 +29,7 @@ WRITE_TIMES_OUT = """
     space 8         || - ... · L t1 v2 c2 [x=1@1 x=2@1 x=3@1] · ...
 """
 TIMED_OUT_WRITE_COMMITS = """
-    U 1     || F t1 v2 c0 [x=1@1 x=2@1] · ...
+    U 1     || F t1 v2 c{stored} [x=1@1 x=2@1] · ...
     n; n    || ... · L t1 v2 c3 [x=1@1 x=2@1 x=3@1] · ...
     U 3; n  || ... · ... · F t1 v2 c3 [x=1@1 x=2@1 x=3@1]
 """
@@ -61,12 +61,15 @@ class Demo(ABC):
 
     extra_presses = 0
     """How often `n` may be pressed besides."""
+    stored_commit_index = 0
+    """What S1 finds on its disk when it restarts in demo 3. In the paper, the index is volatile."""
 
     def __init__(self, session: Session) -> None:
         self.session = session
 
     def play(self, script: str) -> None:
         """Press the keys of each line, and compare the state lines after the `||`."""
+        script = script.replace("{stored}", str(self.stored_commit_index))
         for line in filter(None, map(str.strip, script.splitlines())):
             keys, _, expected = line.partition("|| ")
             for key in keys.split(";"):
@@ -163,6 +166,7 @@ class LiveDemo(Demo):
     """
 
     extra_presses = 5
+    stored_commit_index = 2  # a server stores it in every profile, for recovery and backups
 
     session: LiveSession
 
