@@ -8,6 +8,7 @@ from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd_lessons.terminal.pages import played
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.stage_page import StagePage
+from tests.lab.test_class import LAID_OUT
 from tests.support.paths import ROOT
 
 SCENE = """\
@@ -137,6 +138,14 @@ def test_the_code_opens_beside_the_boxes_in_a_laptops_notebook(page: Page):
     view.press(*["Next"] * 7)
     expect(view.panel).to_contain_text("handle_key")
     expect(view.panel).to_be_in_viewport(ratio=0.99)
+
+    # A notice takes some of the picture's height, but does not move the code.
+    place = view.panel.bounding_box()["x"]
+    page.evaluate("window.isKernelDead = true")
+    view.press("Back")
+    expect(view.stage.get_by_role("alert")).to_contain_text("Python is not responding")
+    page.evaluate(LAID_OUT)
+    assert view.panel.bounding_box()["x"] == place > 0
 
 
 def test_a_phone_shows_the_whole_map_of_waiting_requests(page: Page):
