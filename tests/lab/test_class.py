@@ -190,6 +190,8 @@ def test_a_phone_shows_the_summary(lecture: LectureApp, phones: list[Page]):
     assert phone.evaluate(CUT_OFF, "#title, #points li") == []
     save_screenshot(phone, "phone summary")
     phone.get_by_role("button", name="Back").click()
+    expect(phone.get_by_role("heading", name="The three roles")).to_be_visible()
+    phone.get_by_role("button", name="Back").click()
     expect(phone.locator("#stage .leader .name")).to_have_text("S1")
     expect(phone.locator("#slide")).to_be_hidden()
     assert PAGE_ERRORS == []
