@@ -29,7 +29,7 @@ WRITE_TIMES_OUT = """
     space 8         || - ... · L t1 v2 c2 [x=1@1 x=2@1 x=3@1] · ...
 """
 TIMED_OUT_WRITE_COMMITS = """
-    U 1     || F t1 v2 c{stored} [x=1@1 x=2@1] · ...
+    U 1     || F t1 v2 cSTORED [x=1@1 x=2@1] · ...
     n; n    || ... · L t1 v2 c3 [x=1@1 x=2@1 x=3@1] · ...
     U 3; n  || ... · ... · F t1 v2 c3 [x=1@1 x=2@1 x=3@1]
 """
@@ -61,15 +61,14 @@ class Demo(ABC):
 
     extra_presses = 0
     """How often `n` may be pressed besides."""
-    stored_commit_index = 0
-    """What S1 finds on its disk when it restarts in demo 3. In the paper, the index is volatile."""
+    stored_commit_index = "0"
+    """A pattern for what S1 finds when it restarts in demo 3. The paper does not store it."""
 
     def __init__(self, session: Session) -> None:
         self.session = session
 
     def play(self, script: str) -> None:
         """Press the keys of each line, and compare the state lines after the `||`."""
-        script = script.replace("{stored}", str(self.stored_commit_index))
         for line in filter(None, map(str.strip, script.splitlines())):
             keys, _, expected = line.partition("|| ")
             for key in keys.split(";"):
@@ -86,6 +85,7 @@ class Demo(ABC):
     def matches(self, expected: str) -> bool:
         """Whether that is seen; nothing is always seen."""
         pattern = ".*".join(map(re.escape, expected.split("...")))
+        pattern = pattern.replace("STORED", self.stored_commit_index)
         return not expected or re.fullmatch(pattern, self.state_summary()) is not None
 
     def press(self, key: str, *args: str) -> None:
@@ -166,7 +166,8 @@ class LiveDemo(Demo):
     """
 
     extra_presses = 5
-    stored_commit_index = 2  # a server stores it in every profile, for recovery and backups
+    stored_commit_index = "[12]"
+    """A server stores it in every profile: 1 with x=2, and 2 a moment later in real time."""
 
     session: LiveSession
 
