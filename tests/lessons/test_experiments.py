@@ -293,7 +293,8 @@ def test_a_pause_shorter_than_the_ttl_can_give_a_lock_two_holders(results):
 
 def test_renewals_and_clocks_only_move_the_edge(results):
     run = results(15)
-    assert run.tried("renew_often").value == {2800: 0, 3700: len(run["overlaps"][3700])}
+    counts = re.findall(r"(\d+) ms: two holders in (\d+) of", run.tried("renew_often").printed)
+    assert counts == [("2800", "0"), ("3700", str(len(run["overlaps"][3700])))]
     assert run.tried("fast_clock").value > 0
 
 
