@@ -93,6 +93,9 @@ def test_a_follower_catches_up_through_the_students_compaction(run_cells, lesson
     chapter, exercise = exercise_by_id("12.6")
     my_etcd.add(lesson_folder, "12.6", chapter.attempt(exercise, "second.py"))
     assert "discarded.index" in (lesson_folder / "my_etcd/raft.py").read_text()
-    follower = run_cells(12)["S3"]
+    cluster = run_cells(12)
+    follower = cluster["S3"]
+    assert sorted(follower.store) == ["a", "b", "c"]  # the cell stops at the snapshot
+    cluster.run_until(lambda: "d" in follower.store)
     assert sorted(follower.store) == ["a", "b", "c", "d"]
     assert len(follower.log) == 1
