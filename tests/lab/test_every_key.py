@@ -22,7 +22,7 @@ NAMES = {
     **{label: label.title() for label in ("space", "enter", "home", "end", "tab", "shift+tab")},
 }
 
-NOT_IN_TINY = {*"SsmurLDVWlfM<>Z$cRQYAEg!J0OFBwxovbh*", "tab", "shift+tab"}
+NOT_IN_TINY = set("SsmurLDVWlfM<>Z$cRQYAEg!J0OFBwxovbh*")
 NOT_IN_BROWSER = set("jtq")
 BROWSER_SHORTCUTS = {"tab", "shift+tab", "Ctrl-P", "F1"}
 
@@ -165,11 +165,14 @@ def cases_for(edition, view):
     if edition == "tiny":
         cases |= {label: unavailable(label) for label in NOT_IN_TINY}
         cases["e"] = Case(lambda old, new: new.tab == "code" and new.text != old.text)
+        cases["tab"] = Case(lambda old, new: "[Cluster]" in old.text and "[Inside]" in new.text)
+        cases["shift+tab"] = Case(
+            lambda old, new: "[Inside]" in old.text and "[Cluster]" in new.text
+        )
     if view == "terminal":
         # There, the diagram is the main picture, and `c` stands for its capital.
         cases["p"] = Case(lambda old, new: new.view.picture == "raft" and not new.asks)
         if edition == "full":
-            # Tab would open Inside, which goes back to the write's first box.
             cases["p"] = cases["p"]._replace(before=("Shift+Tab",))
         return cases | {"c": cases["C"]}
     cases |= {label: unavailable(label) for label in NOT_IN_BROWSER}
