@@ -35,10 +35,12 @@ class Follower:
     name: ClassVar[str] = "follower"
     leader: int = NO_MEMBER
     """The leader of the current term, if known."""
+    must_take_over: bool = False
+    """Whether it has received TimeoutNow, but has yet to apply a membership change."""
 
     def fork(self) -> Follower:
         """Return an independent copy."""
-        return Follower(self.leader)
+        return Follower(self.leader, self.must_take_over)
 
 
 @fast_dataclass(slots=True)

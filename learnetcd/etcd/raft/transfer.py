@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.etcd.raft import election, replication
+from learnetcd.etcd.raft import election, membership, replication
 from learnetcd.etcd.raft.config import ReadOption
 from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.raft.messages import ForwardTransfer, TimeoutNow
@@ -85,7 +85,18 @@ def abort_transfer(raft: Raft) -> None:
 def handle_timeout_now(raft: Raft) -> None:
     """Handle TimeoutNow: start an election immediately, skipping the pre-vote."""
     if isinstance(raft.role, Follower):
-        election.start_election(raft, "it received TimeoutNow", transfer=True)
+        # A change waits for an fsync before it is applied, and meanwhile forbids an election. If
+        # the message were dropped for that, a transfer right after a removal would always fail.
+        must_wait = raft.config.durable_changes and membership.has_unapplied_change(raft)
+        raft.role.must_take_over = must_wait
+        if not must_wait:
+            election.start_election(raft, "it received TimeoutNow", transfer=True)
+
+
+def resume_takeover(raft: Raft) -> None:
+    """Handle a postponed TimeoutNow. That is safe, because the network could have delayed it."""
+    if isinstance(raft.role, Follower) and raft.role.must_take_over:
+        handle_timeout_now(raft)
 
 
 def forget_leader(raft: Raft) -> None:
