@@ -12,8 +12,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from dataclasses import dataclass
 from itertools import groupby, zip_longest
-from typing import NamedTuple
 
 from rich.cells import cell_len
 
@@ -31,7 +31,8 @@ CODE_WORD = re.compile(r"(?:[^\s,]|,\d)*,?\s*")
 """The same for code and output, which may also break after a comma, since JSON has no spaces."""
 
 
-class Span(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class Span:
     """A run of text in a single style."""
 
     text: str

@@ -167,9 +167,9 @@ def draw_table(rows: list[Row]) -> str:
     return picture(right, y + 8, "Commands and their effects", description, *parts)
 
 
-def cells_of(row: Row) -> tuple[tuple[str, ...], ...]:
+def cells_of(one: Row) -> tuple[tuple[str, ...], ...]:
     """Return the contents of a row's three cells."""
-    return (row.command,), row.store, (row.log,)
+    return (one.command,), one.store, (one.log,)
 
 
 def wrap_lines(said: Sequence[str], width: int) -> list[str]:
