@@ -30,6 +30,9 @@ class WriteWal:
 
     entries: tuple[Entry, ...]
     hard_state: HardState | None
+    barrier: bool = False
+    """Whether the hard state must reach the disk before any later entry. Otherwise, writes that
+    share a sync may be merged, with only their last hard state at the end."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -39,6 +39,9 @@ class Save:
     """Whether the batch needs an fsync before it counts as saved. A change to the commit index
     alone does not, because it can always be relearned."""
 
+    commits_change: bool = False
+    """Whether `hard_state` newly commits a membership change (see `Config.durable_changes`)."""
+
 
 @fast_dataclass(frozen=True, slots=True)
 class ReadReady:

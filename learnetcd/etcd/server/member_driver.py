@@ -192,8 +192,8 @@ class MemberDriver:
         match effect:
             case SendMessage():
                 self.send(effect.message)
-            case WriteWal():
-                self.storage.write(effect.entries, effect.hard_state)  # only buffers them
+            case WriteWal(entries, hard_state, barrier):
+                self.storage.write(entries, hard_state, barrier)  # only buffers them
             case SyncWal():
                 self._group_commit.request_sync(effect.batch)  # leads to the input `WalSynced`
             case Apply():  # leads to the input `ApplyDue`, usually at once

@@ -107,10 +107,12 @@ class Storage:
         """The v3 database. Write to it only through this class, which remembers a failure."""
         return self.databases.current
 
-    def write(self, entries: Sequence[Entry], hard_state: HardState | None = None) -> None:
+    def write(
+        self, entries: Sequence[Entry], hard_state: HardState | None = None, barrier: bool = False
+    ) -> None:
         """Append to the WAL. The data is not durable until the next `sync`."""
         state = None if hard_state is None else mapping.to_hard_state(hard_state)
-        self.wal.append(list(map(mapping.to_entry, entries)), state)
+        self.wal.append(list(map(mapping.to_entry, entries)), state, barrier)
 
     def write_atomically(
         self, entries: Sequence[Entry], hard_state: HardState, snapshot: Snapshot | None = None

@@ -113,14 +113,17 @@ class Wal:
     # --- public interface ------------------------------------------------------------------
 
     def append(
-        self, entries: Sequence[raftpb.Entry], hard_state: raftpb.HardState | None = None
+        self,
+        entries: Sequence[raftpb.Entry],
+        hard_state: raftpb.HardState | None = None,
+        barrier: bool = False,
     ) -> None:
         """Buffer a batch of entries, followed by the hard state if it changed."""
         self._raise_if_failed()
         if hard_state == raftpb.HardState():  # as in etcd, an empty state means "unchanged"
             hard_state = None
         if entries or hard_state is not None:
-            self._waiting.append(Window(entries=list(entries), hard_state=hard_state))
+            self._waiting.append(Window(None, list(entries), hard_state, barrier=barrier))
 
     def append_marker(self, name: SnapshotName) -> None:
         """Buffer the marker for a snapshot file, which must already be durable."""

@@ -81,16 +81,19 @@ class Window:
     entries: list[raftpb.Entry] = field(default_factory=list)
     hard_state: raftpb.HardState | None = None
     marker: SnapshotName | None = None
+    barrier: bool = False
+    """Whether `hard_state` must be durable before later entries, which then need another sync."""
 
     def try_merge(self, later: Window) -> bool:
         """Merge a later window into this one if possible, and return whether it was merged."""
-        if self.marker is not None:
+        if self.marker is not None or (self.barrier and later.entries):
             return False
         if later.entries and not self.entries:
             self.early_state, self.hard_state = self.hard_state, None
         self.entries += later.entries
         self.hard_state = later.hard_state or self.hard_state
         self.marker = later.marker
+        self.barrier = self.barrier or later.barrier
         return True
 
     def records(self) -> list[tuple[RecordType, bytes]]:

@@ -436,10 +436,12 @@ class World:
                 case SendMessage(message):
                     if not drops_external or message.receiver in self._machines:
                         self.network.send(message, now, step)
-                case WriteWal(entries, hard_state):
+                case WriteWal(entries, hard_state, barrier):
                     machine.disk.write(entries)
                     if hard_state is not None:
                         machine.disk.write((hard_state,))
+                        if barrier:
+                            machine.disk.add_barrier(hard_state)
                     if machine.disk_fault != SOUND:
                         machine.check_write()
                 case SyncWal(batch):

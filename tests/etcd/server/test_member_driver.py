@@ -30,12 +30,13 @@ from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.member.request import KeyRequest, MemberResponse, Method, Outcome, WatchRequest
 from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.etcd.raft.configuration import Configuration
-from learnetcd.etcd.raft.entry import NO_MEMBER, Snapshot
+from learnetcd.etcd.raft.entry import NO_MEMBER, Entry, HardState, Snapshot
 from learnetcd.etcd.server.gates import Gates
 from learnetcd.etcd.server.member_driver import MemberDriver
 from learnetcd.etcd.storage import storage
 from learnetcd.etcd.storage.errors import DiskFailedError
 from learnetcd.etcd.storage.memory_files import Fault, MemoryFiles
+from learnetcd.etcd.storage.scan import scan
 from learnetcd.etcd.wire.etcdserverpb import Metadata
 from tests.support.waiting import TIMEOUT_S, eventually
 
@@ -188,6 +189,20 @@ def test_writes_that_come_together_share_a_sync():
     run(test)
 
 
+def test_a_write_after_a_barrier_stays_behind_its_hard_state():
+    async def test(driven: DrivenMember) -> None:
+        raft = driven.driver.member.raft
+        first, second = (Entry(raft.log.last_index + step, raft.term) for step in (1, 2))
+        state = HardState(raft.term, raft.vote, first.index)
+        driven.driver._perform(WriteWal((first,), state, barrier=True))
+        driven.driver._perform(WriteWal((second,), None))
+        driven.storage.sync()
+
+    driven = run(test)
+    records = scan(driven.files, driven.storage.directory, 1 << 16).records
+    assert [record.type.name for record in records[-3:]] == ["ENTRY", "STATE", "ENTRY"]
+
+
 def test_writes_that_share_a_sync_are_acknowledged_in_one_batch():
     """One by one, each answer would wake its client, and the processor that it sleeps on."""
 
@@ -281,7 +296,7 @@ def test_snapshots_are_saved_one_at_a_time_in_order():
 
     async def test(driven: DrivenMember) -> None:
         driven.storage.save_snapshot = driven.storage.install_snapshot = save
-        driven.storage.write = lambda entries, state: done.append("written")
+        driven.storage.write = lambda *records: done.append("written")
         effects: list[Effect] = [
             SaveSnapshot(own_snapshot, True),
             SaveSnapshot(leader_snapshot, False),

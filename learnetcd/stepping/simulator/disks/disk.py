@@ -71,6 +71,10 @@ class Disk(Protocol):
         """Append records without syncing them. Raises `DiskWriteError` if the write fails."""
         ...
 
+    def add_barrier(self, state: HardState) -> None:
+        """Keep this written state ahead of all later entries (see `WriteWal.barrier`)."""
+        ...
+
     def sync(self, written: int) -> None:
         """Make the first `written` records durable."""
         ...
@@ -202,6 +206,9 @@ class BaseDisk:
     def write(self, records: Iterable[Record]) -> None:
         """Append records without syncing them."""
         self._records.extend(records)
+
+    def add_barrier(self, state: HardState) -> None:
+        """Do nothing, which suits a disk that never reorders records."""
 
     def sync(self, written: int) -> None:
         """Make the first `written` records durable."""

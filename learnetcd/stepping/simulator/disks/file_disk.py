@@ -74,6 +74,7 @@ class FileDisk(BaseDisk):
 
     __slots__ = (
         "_atomic_install",
+        "_barriers",
         "_cache",
         "_directory",
         "_files",
@@ -87,6 +88,7 @@ class FileDisk(BaseDisk):
         """Create a disk whose files hold the initial state `initial`."""
         super().__init__()
         self._atomic_install = atomic_install
+        self._barriers: frozenset[HardState] = frozenset()
         self._files = MemoryFiles()
         self._directory = Directory(f"S{member_id}.etcd")
         self._initial_snapshot = initial.snapshot
@@ -102,6 +104,10 @@ class FileDisk(BaseDisk):
         if initial.snapshot.index:
             self._write_and_sync([initial.snapshot], own=initial.snapshot)
         self._write_and_sync([*initial.entries, initial.hard_state])
+
+    def add_barrier(self, state: HardState) -> None:
+        """Keep this written state ahead of all later entries."""
+        self._barriers |= {state}
 
     def sync(self, written: int) -> None:
         """Make the first `written` records durable."""
@@ -123,7 +129,7 @@ class FileDisk(BaseDisk):
                 case Entry():
                     entries.append(record)
                 case HardState():
-                    storage.write(entries, record)
+                    storage.write(entries, record, record in self._barriers)
                     entries = []
                 case Snapshot():
                     storage.write(entries)
@@ -162,7 +168,7 @@ class FileDisk(BaseDisk):
         self._records.truncate(self.synced + 1)
         if torn and rest:
             tear = partial(self._tear_write, rest, torn)
-            self._files, survivors = self._cached((torn, *rest), tear)
+            self._files, survivors = self._cached((torn, self._barriers, *rest), tear)
             self._storage = self._recovered = None
             self.write(survivors)
             self._mark_durable(self.written)
@@ -270,6 +276,7 @@ class FileDisk(BaseDisk):
         """Return an independent copy."""
         copy = FileDisk.__new__(FileDisk)
         copy._atomic_install = self._atomic_install
+        copy._barriers = self._barriers
         copy._directory = self._directory
         copy._initial_snapshot = self._initial_snapshot
         copy._rules = self._rules
