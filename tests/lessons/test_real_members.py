@@ -169,16 +169,56 @@ def test_a_cd_in_a_members_terminal_does_not_move_its_data(shell):
     assert (shell.members.folder / "default.etcd/member").is_dir()
 
 
-@pytest.mark.parametrize("call", ["wget -qO-", "true && A=1 ./etcdctl --endpoints", "./curl \\\n"])
-def test_a_client_without_a_launcher_gets_the_spare_port(shell, call):
-    for path in (shell.members.launcher_directory / "wget", "etcdctl", "curl"):
-        stand_in = shell.members.folder / path
-        stand_in.write_text('#!/bin/sh\nfor last; do :; done; echo "$last"\n')
-        stand_in.chmod(0o755)
-    url = shell.members.spare_url("m1")
-    printed = f"{url.rpartition(':')[0]}:2379"
-    *_, output = shell.run(f"{call} {printed}; echo {printed}")
-    assert output.split() == [url, printed]
+@pytest.fixture
+def print_last(shell):
+    """Run a cell beside programs that print their last argument, or else the variable `URL`."""
+    clients = [".bin/wget", ".bin/client", "etcdctl", "client"]
+    scripts = dict.fromkeys(clients, 'last=$URL; for last; do :; done; echo "$last"')
+    scripts["script"] = 'true || etcdctl put db "$1"; echo "$1"'
+    for name, script in scripts.items():
+        program = shell.members.folder / name
+        program.write_text(f"#!/bin/sh\n{script}\n")
+        program.chmod(0o755)
+    return lambda cell: [*shell.run(cell.replace("ADDRESS", "localhost:2379"))][-1]
+
+
+@pytest.mark.parametrize(
+    "cell",
+    [
+        "wget -qO- ADDRESS",
+        "true && A=1 ./etcdctl put etcd --endpoints \\\n ADDRESS",
+        "client ADDRESS",
+        "timeout 60 client ADDRESS",
+        "sh -c 'client ADDRESS'",
+        "HERE=$PWD\n$HERE/client ADDRESS",
+        "HOST=localhost PORT=2379\nwget $HOST:$PORT",
+        "URL=ADDRESS\nclient",
+        "cp client copy && ./copy ADDRESS",
+        "for url in ADDRESS; do\n echo $(client $url)\ndone",
+    ],
+)
+def test_a_client_without_a_launcher_gets_the_spare_port(shell, print_last, cell):
+    assert print_last(cell) == f"localhost:{shell.members.spare_ports[2379]}"
+
+
+@pytest.mark.parametrize(
+    "cell",
+    [
+        "echo ADDRESS | grep ADDRESS | cat",
+        "echo x | sed s/x/ADDRESS/",
+        "client etcdctl put db ADDRESS",
+        "./script ADDRESS",
+        "URL=ADDRESS; client > /dev/null\necho $URL",
+        "mine() { echo $1; }\nmine ADDRESS",
+    ],
+)
+def test_an_address_that_is_data_keeps_its_port(print_last, cell):
+    assert print_last(cell) == "localhost:2379"
+
+
+def test_only_whole_ports_are_replaced(shell, print_last):
+    client, peer = (shell.members.spare_ports[port] for port in (2379, 2380))
+    assert print_last("client 'a:2379,b:23790 c:2380/2379'") == f"a:{client},b:23790 c:{peer}/2379"
 
 
 @pytest.mark.parametrize("prompt", ["$", "m1$"])

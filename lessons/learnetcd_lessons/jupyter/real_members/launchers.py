@@ -6,7 +6,7 @@ Each is a small script that starts the real program on spare ports. Ours get the
 In a member's terminal, `etcd` only records how it was called. The member must outlive that line's
 shell, so `members` starts it afterwards, with the same flags and variables.
 
-Left out: other programs. `shell` replaces the ports in the arguments of a few, such as `wget`.
+For programs such as `wget`, see `other_programs`.
 """
 
 from __future__ import annotations

@@ -30,7 +30,6 @@ PORTS = range(2379, 2397)
 """A client port and a peer port for each of m1 to m9."""
 OLD_CLIENT_PORT = 4001
 """A client of the v2 API tries this port too."""
-PORT = re.compile(r"(?<=:)\d+\b")
 KEYS = ("^C", "^\\", "^Z", "fg")
 START_TIMEOUT_S = 120
 RECOVERY_TIMEOUT_S = 15
@@ -57,11 +56,13 @@ class Members:
         """The founders' names, by their hexadecimal IDs."""
         self._reported_lines: dict[str, int] = {}
         printed_ports = [*PORTS, OLD_CLIENT_PORT]
-        self._ports = dict(zip(printed_ports, free_ports(len(printed_ports)), strict=True))
+        self.spare_ports = dict(zip(printed_ports, free_ports(len(printed_ports)), strict=True))
         folder = TemporaryFolder()
         self.folder = folder.path
         self.launcher_directory = self.folder / ".bin"
-        self.launchers = write_launchers(self.launcher_directory, self._ports, self.spare_url("m1"))
+        self.launchers = write_launchers(
+            self.launcher_directory, self.spare_ports, self.spare_url("m1")
+        )
         self._watchdog = subprocess.Popen(
             ["bash", "-c", WATCHDOG], stdin=subprocess.PIPE, bufsize=0, process_group=0
         )
@@ -181,11 +182,7 @@ class Members:
 
     def spare_url(self, name: str) -> str:
         """Return the URL at which a program that has no launcher reaches a member."""
-        return localhost_url(self._ports[_client_port(name)])
-
-    def with_spare_ports(self, text: str) -> str:
-        """Replace each printed port that follows a colon."""
-        return PORT.sub(lambda port: str(self._ports.get(int(port[0]), port[0])), text)
+        return localhost_url(self.spare_ports[_client_port(name)])
 
     def _log_path(self, name: str) -> Path:
         return self.folder / f"{name}.log"

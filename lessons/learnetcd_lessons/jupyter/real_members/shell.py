@@ -23,6 +23,7 @@ from learnetcd.util.transcript_format import (
     parse_steps,
     with_real_ids,
 )
+from learnetcd_lessons.jupyter.real_members import other_programs
 from learnetcd_lessons.jupyter.real_members.cell_commands import Command, parse_cell
 from learnetcd_lessons.jupyter.real_members.launchers import START_FILE_VARIABLE, take_start
 from learnetcd_lessons.jupyter.real_members.members import KEYS, Members
@@ -31,20 +32,17 @@ COMMAND_TIMEOUT_S = 30
 MAX_OUTPUT_CHARS = 20_000
 STARTS_MEMBER = re.compile(r"(etcd|learnetcd serve|learnetcd cluster)(\s|$)")
 ASKS_FOR_TEXT = re.compile(r"\s--?(h|help|version)\b")
-OTHER_CLIENT = re.compile(
-    r"(?:^|[|;&(])\s*(?:\w+=\S*\s+|(?:sudo|env|time|timeout \w+|do|then|if|until|while)\s+)*"
-    r"(?:(?:\S*/)?(?:wget|openssl)|\S*/(?:etcdctl|curl))\s(?:\\\n|[^|;&\n]|&(?=\w+=))*",
-    re.MULTILINE,
-)
-"""A call of a client that has no launcher, so that only its arguments can be redirected."""
 SETUP = """\
 _state={state}
 source "$_state/variables"
 # Even after a change to PATH, the launchers' names must not find the machine's own programs.
 [[ $PATH == {launchers}:* ]] || PATH={launchers}:$PATH
 {functions}
+{port_functions}
+source "$_state/programs"
 _save() {{
     unset {start_file_variable}
+    unset -f -- "${{_wrapped[@]}}" _replace_ports _keeps_ports _with_spare_ports
     {{ export -p; declare -f; printf 'cd %q' "$PWD"; }} > "$_state/variables"
 }}
 trap '_save 2> /dev/null' EXIT
@@ -79,6 +77,7 @@ class Shell:
             functions="\n".join(
                 f'{path.name}() {{ {shlex.quote(str(path))} "$@"; }}' for path in members.launchers
             ),
+            port_functions=other_programs.shell_functions(members.spare_ports),
             start_file_variable=START_FILE_VARIABLE,
             preset=shlex.quote(members.spare_url("m1")),
         )
@@ -105,7 +104,9 @@ class Shell:
     def _execute(self, command: Command, typed: str) -> str:
         if typed in KEYS:
             return self.members.press(command.terminal, typed)
-        typed = OTHER_CLIENT.sub(lambda call: self.members.with_spare_ports(call[0]), typed)
+        variables = (self._state / "variables").read_text("utf-8", "replace")
+        wrappers = other_programs.wrap_programs(typed, variables, self.members.spare_ports)
+        (self._state / "programs").write_text(wrappers, "utf-8")
         if command.is_interrupted:
             file = shlex.quote(str(self._state / "printed"))
             typed = UNTIL_INTERRUPTED.format(command=shlex.quote(typed), file=file)
