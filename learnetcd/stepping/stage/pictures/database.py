@@ -137,7 +137,8 @@ def describe(context: BeatContext) -> Caption | None:
         return None
     records = count(len(member.v3.store.keys.records), "record")
     size = member.v3.database_bytes
-    alarm = " The alarm blocks all writes." if member.v3.store.alarms else ""
+    # Not "all writes": under NOSPACE, deletes and compactions still work.
+    alarm = " The alarm blocks new data." if member.v3.store.alarms else ""
     sentence = f"{member_name(id_)}'s file has {size:,} bytes, and holds {records}.{alarm}"
     return Caption(sentence, FILE_SIZE)
 
