@@ -136,6 +136,8 @@ def require_empty_target(files: Files, target: Directory) -> None:
 def write(files: Files, target: Directory, stored: StoredState, database: bytes) -> None:
     """Write the data of a member under new ids."""
     original_entries = stored.entries
+    for description in filter(None, map(describe_membership, original_entries)):
+        log(f"ignoring {description}")
     if needs_new_snapshot(stored):
         stored = compact_without_members(stored)
     # Setting the lowest bit rules out the ID 0, which means "none".
@@ -196,16 +198,21 @@ def depends_on_v2_index(entry: Entry) -> bool:
 
 
 def entries_without_membership(entries: Sequence[Entry]) -> Iterator[Entry]:
-    """Yield the entries to keep, omitting membership entries and v3 requests."""
+    """Yield the entries to keep. The effect of a v3 request is already in the database."""
     for entry in entries:
-        if isinstance(entry.payload, ConfigChange):
-            log("ignoring EntryConfChange raft entry")
-        elif entry.payload and not is_v2(entry.payload):
-            pass  # its effect is already in the database
-        elif entry.payload and (path := attributes_path(entry.payload)):
-            log(f"ignoring member attribute update on {path}")
-        else:
+        if isinstance(entry.payload, ConfigChange) or describe_membership(entry):
+            continue
+        if not entry.payload or is_v2(entry.payload):
             yield entry
+
+
+def describe_membership(entry: Entry) -> str:
+    """Return etcdctl's words for an entry about a member, or "" for any other entry."""
+    if isinstance(entry.payload, ConfigChange):
+        return "EntryConfChange raft entry"
+    if entry.payload and is_v2(entry.payload) and (path := attributes_path(entry.payload)):
+        return f"member attribute update on {path}"
+    return ""
 
 
 def attributes_path(payload: bytes) -> str:
