@@ -22,7 +22,7 @@ from learnetcd_tui.terminal_app import TerminalApp
 POLLS_PER_SECOND = 5
 
 NO_CLASS = "No class has started yet. Start one with `learnetcd class election`."
-STOPPED = "This class is not running. Run `learnetcd class` to resume it."
+STOPPED = "This class is not running. To resume it, repeat the command that started it."
 KEYS = "These notes only follow: press keys in the lecture's terminal. q quits."
 
 
