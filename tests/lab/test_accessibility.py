@@ -24,6 +24,8 @@ AUDIT = """async (selector) => {
 KINDS = {
     "start": ("index.html", ".member.leader"),
     "course": ("course.html", ".own-files button"),
+    "first hour": ("00_etcd_in_one_hour.html", "h1"),
+    "teach": ("teach.html", "h1"),
     "evening": ("evening.html", ".evening-parts"),
     "part of the evening": ("evening/conflict.html", ".task .board"),
     "scene list": ("scenes/index.html", ".scene-cards"),

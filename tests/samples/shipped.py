@@ -35,6 +35,7 @@ COVERING = (
     "chapter 24: apply-queue",
     *("chapter 2: slow-disks", "chapter 19: out-of-space", "chapter 20: lost-update"),
     *("chapter 10: lost-server", "chapter 20: update-conflict", "exercise 3.1", "lecture election"),
+    *("chapter 19: hidden-slow-disk", "lecture raft-to-etcd"),
 )
 """`test_shipped_runs.py` fails if another run has an element that none of these has."""
 
