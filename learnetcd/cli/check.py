@@ -137,7 +137,7 @@ def run_swarm(args: Namespace) -> int:
     progress.end()
     print(format_swarm_progress(tally))
     if tally.found is None:
-        print("Every invariant held after every step, and every cluster recovered at the end.")
+        print("Every invariant held after every step, and every cluster that could recover did so.")
         return 0
     report_finding(tally.found, args.own)
     return 1

@@ -84,3 +84,11 @@ def test_a_cluster_of_two_may_get_stuck_only_if_its_leader_removes_itself(remove
     world, _ = start.reach()
     assert world.member(2).raft.configuration.voters == (1, 2), "S2 has missed the commit"
     assert is_unrecoverable(world, world.judge) == is_excused
+
+
+def test_a_later_leader_may_get_stuck_by_committing_its_own_removal():
+    commands = ["elect S1", "change S1 -S2", "run until S1 committed 2", "crash S1", "restart S1"]
+    commands += ["time out S2", "run until S2 committed 3", "cut 1|2", "run 50 ms"]
+    world, _ = StartState("two", default_setup(2), parse_commands(commands)).reach()
+    assert world.member(1).raft.configuration.voters == (1, 2), "S1 has forgotten its commit"
+    assert is_unrecoverable(world, world.judge)
