@@ -25,10 +25,10 @@ from learnetcd_lessons.jupyter.real_members import spare_ports
 START_FILE_VARIABLE = "LEARNETCD_START_FILE"
 """Is set in a member's terminal, and names the file in which `etcd` records its call."""
 ALIASES = {"etcd": "serve", "etcdctl": "etcdctl", "etcdutl": "etcdutl"}
-"""The subcommand of `learnetcd` that stands in for each of etcd's programs."""
+"""The subcommand of `learnetcd` that replaces each of etcd's programs."""
 LEARNETCD = r"""
 export PYTHONPATH={directory}${{PYTHONPATH:+:$PYTHONPATH}}
-# The preset is for other programs. Ours reach m1 by default, and would warn beside --endpoints.
+# The preset is for other programs. Ours reach m1 by default, and would warn with --endpoints.
 [[ $ETCDCTL_ENDPOINTS == {preset} ]] && unset ETCDCTL_ENDPOINTS
 starts_member=${variable}
 [[ $1 == serve || $1 == cluster ]] || starts_member=

@@ -1,10 +1,10 @@
-"""Lead programs that have no launcher, such as `wget`, to the members' spare ports.
+"""Redirect programs that have no launcher, such as `wget`, to the members' spare ports.
 
 We can't change how such a program connects, so we replace the printed ports in its arguments and
 variables. Each program that a command names becomes a shell function that does this. Bash thereby
 decides what is a call, and expands the arguments first.
 
-Left out: an address that a program reads from a file, or has built in.
+Left out: an address that a program reads from a file or stdin, or has built in.
 """
 
 from __future__ import annotations
