@@ -61,6 +61,8 @@ PURE = {
     "stepping.code_view",
     "stepping.repeat",
     "stepping.labels",
+    "stepping.tiny_frames",
+    "view_model",
     "stepping.cluster",
     "views.figures",
     "stepping.stage",
@@ -439,7 +441,7 @@ def test_each_module_of_the_tour_names_the_next():
     assert wrong_next_modules(ROOT) == []
 
 
-@pytest.mark.parametrize("group", ["", "etcd", "stepping", "views", "checks"])
+@pytest.mark.parametrize("group", ["", "etcd", "stepping", "view_model", "views", "checks"])
 def test_the_docstring_of_a_group_maps_its_packages(group):
     folder = ROOT / "learnetcd" / group
     docstring = ast.get_docstring(ast.parse((folder / "__init__.py").read_text("utf-8")))
@@ -535,7 +537,7 @@ def test_an_impure_import_in_a_pure_package_is_detected(tmp_path: Path, statemen
     assert len(impure_imports(tmp_path)) == 1
 
 
-@pytest.mark.parametrize(("name", "count"), [("model", 0), ("captions", 1), ("Beat", 1)])
+@pytest.mark.parametrize(("name", "count"), [("frames", 0), ("captions", 1), ("Stage", 1)])
 def test_an_import_of_a_later_part_of_the_stage_is_detected(tmp_path: Path, name: str, count: int):
     statement = f"from learnetcd.stepping.stage import {name}"
     write(tmp_path, "learnetcd/stepping/stage/frames/members.py", statement)

@@ -25,7 +25,7 @@ NOT_OURS = {
     "raw",  # Typst
 }
 
-QUOTED_PACKAGES = {"learnetcd.stepping.code_view.task_outline": "learnetcd.tiny"}
+QUOTED_PACKAGES = {"learnetcd.view_model.code.task_outline": "learnetcd.tiny"}
 """Modules whose examples show the functions of another package."""
 
 WRONG_ON_PURPOSE = (

@@ -7,14 +7,15 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.stepping.simulator.language import library
-from learnetcd.stepping.stage import Beat, Frame, Stage
-from learnetcd.stepping.stage.captions.nouns import names_in_frame, names_on_board
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.focus.nouns import names_in_frame, names_on_board
+from learnetcd.view_model.model import Beat, Frame
 from learnetcd.views.figures.exports import ExportRequest, export
-from learnetcd.views.figures.stage.stage_animation import MAX_BEATS, animate_beats
-from learnetcd.views.figures.stage.stage_still import film_strip, thumbnail
+from learnetcd.views.figures.images.stage_animation import MAX_BEATS, animate_beats
+from learnetcd.views.figures.previews import film_strip, thumbnail
 from learnetcd.views.figures.whole_scene.scene import is_about_messages, whole_scene
 from learnetcd.views.widgets.stage_page import render_beats_page
-from learnetcd_tui.stage.board import draw_board
+from learnetcd_tui.painters.board import draw_board
 from tests.lessons.test_chapter_scenes import SHOWN, problems
 from tests.samples.board_checks import defects_of_run
 from tests.samples.boards import texts_on

@@ -27,8 +27,8 @@ from learnetcd.stepping.simulator.log_tables.impossibility import ImpossibleLogs
 from learnetcd.stepping.simulator.log_tables.search import NoHistoryFoundError
 from learnetcd.stepping.simulator.log_tables.table import parse_table
 from learnetcd.stepping.simulator.share import read_code
-from learnetcd.stepping.stage import to_json
 from learnetcd.stepping.stage.pictures.log_table import table_grid
+from learnetcd.view_model.json_form import to_json
 from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd.views.widgets.playground_bridge import PlaygroundBridge
 from learnetcd.views.widgets.transcript import Transcript

@@ -15,9 +15,11 @@ from itertools import islice
 from typing import NamedTuple
 
 from learnetcd.etcd.tracing import Rule, member_name
-from learnetcd.stepping.code_view import CodeView, record, view_of
-from learnetcd.stepping.stage import Beat, Stage
+from learnetcd.stepping.code_view.conditions import find_check
+from learnetcd.stepping.stage import Stage
 from learnetcd.util.source_lookup import find_module_file
+from learnetcd.view_model.code import CodeView, record, view_of
+from learnetcd.view_model.model import Beat
 from learnetcd.views.figures.svg import element
 from learnetcd.views.widgets.stage_script import build_film_script, heading
 from learnetcd_book import frames
@@ -97,10 +99,10 @@ def _trace_beat(
     named = set(re.findall(r"S\d", beat.caption))
     last = min(beat.last, beat.first + MAX_SEARCHED_STEPS)
     for step in range(beat.first, last + 1):
-        with record([file], only=function) as calls:
+        with record([file], function, find_check) as calls:
             world.decide(timeline.decision(step))
         if needs_verdict:
-            calls = [call for call in calls if call.verdicts]
+            calls = [call for call in calls if call.checks]
         if not calls:
             continue
         members = {member_name(member) for member, _ in timeline.events(step)}

@@ -19,7 +19,7 @@ from itertools import groupby
 from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene, scene_names, scenes
 from learnetcd.stepping.simulator.language.scene_file import CAPTION, Scene
 from learnetcd.stepping.simulator.language.scene_header import Incident
-from learnetcd.stepping.stage.beats.titles import next_scene, title
+from learnetcd.stepping.stage.assembly.titles import next_scene, title
 from learnetcd.views.controller.start_here import START_HERE
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd_book import frames, indexes, teach_page

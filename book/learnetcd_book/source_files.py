@@ -12,7 +12,7 @@ from pathlib import Path
 
 from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene, scene_names
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.figures.stage.stage_still import thumbnail
+from learnetcd.views.figures.previews import thumbnail
 from learnetcd.views.widgets import scripts, styles
 from learnetcd_book import (
     api_reference,
@@ -193,7 +193,7 @@ def bundle_script(*, has_python: bool) -> str:
     if has_python:
         exports += ", Sandbox, drawClientGraph, duration, withCode"
         names = ["notices.js", "python.js", "work.js", "book.js", "playground.js"]
-    widget = f"const {{ {exports} }} = {scripts.script('stage/page.js')}.default;"
+    widget = f"const {{ {exports} }} = {scripts.script('player/page.js')}.default;"
     flag = f"const HAS_PYTHON = {json.dumps(has_python)};"
     version = f'const VERSION = "{build_version()}";'
     theme_scripts = [(HERE / "theme" / name).read_text(encoding="utf-8") for name in names]

@@ -383,11 +383,11 @@ RENAMED: dict[str, dict[str, str]] = {
         "PLAIN": "FAINT_MESSAGES",
         "look_of": "marker_color",
     },
-    "learnetcd.views.figures.stage.stage_animation": {
+    "learnetcd.views.figures.images.stage_animation": {
         "Film": "KeyframeAnimation",
         "Key": "Keyframe",
     },
-    "learnetcd.views.figures.stage.stage_sprites": {"Depth": "Layer"},
+    "learnetcd.views.figures.images.stage_sprites": {"Depth": "Layer"},
     "learnetcd.views.figures.svg": {
         "escaped": "escape_text",
         "fitted": "truncate_to_width",
@@ -575,7 +575,6 @@ RENAMED: dict[str, dict[str, str]] = {
     "learnetcd.views.controller.view_state": {
         "Source": "SourceExcerpt",
         "Answer": "Explanation",
-        "Card": "PredictionCard",
         "Sight": "ViewState",
         "Standing": "ClusterMode",
         "WhyAnswer": "Explanation",
@@ -623,7 +622,7 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "learnetcd.stepping.session.spans": {"Facts": "MemberProgress", "Walk": "SpanBuilder"},
     "learnetcd.stepping.stage.captions": {"Subject": "CaptionSubject", "Words": "BeatText"},
-    "learnetcd.stepping.stage.focus.background": {"Foreground": "BackgroundFilter"},
+    "learnetcd.stepping.stage.assembly.background": {"Foreground": "BackgroundFilter"},
     "learnetcd.views.figures.canvas.symbols": {"milliseconds": "format_ms"},
     "learnetcd.stepping.session.views": {"SignView": "MarkerView"},
     "learnetcd.stepping.session.views.run": {"SignView": "MarkerView"},

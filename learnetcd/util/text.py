@@ -284,3 +284,27 @@ def returns_printable(function: Callable[Params, str]) -> Callable[Params, str]:
         return printable(function(*args, **kwargs))
 
     return wrapper
+
+
+def member_name(member: int) -> str:
+    """Name a member as the simulator and the lessons do: S1, S2, ...
+
+    Real members have 64-bit IDs, which are abbreviated to their first four hexadecimal digits:
+    8e9e05c52164694d becomes S8e9e.
+    """
+    if member < 1 << 32:
+        return f"S{member}"
+    digits = f"{member:016x}"
+    return f"S{digits[:4]}"
+
+
+def describe_entries(first: int, last: int) -> str:
+    """Describe a range of entries: "entry 4", "entries 4 to 7", or "no entries"."""
+    if last < first:
+        return "no entries"
+    return f"entry {first}" if first == last else f"entries {first} to {last}"
+
+
+def format_ms(amount: int) -> str:
+    """Format a duration: `1,240 ms`."""
+    return f"{amount:,} ms"

@@ -1,11 +1,11 @@
 // What a lecturer does besides following the script: counting hands, trying an idea, and asking why.
 // Both the projector page and the presenter page have it.
 
-import { renderBlocks } from "../../learnetcd/views/widgets/stage/blocks.js";
-import { codeHeading } from "../../learnetcd/views/widgets/stage/code.js";
-import { isShortcut } from "../../learnetcd/views/widgets/stage/keys.js";
-import { button } from "../../learnetcd/views/widgets/stage/shapes.js";
-import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
+import { renderBlocks } from "../../learnetcd/views/widgets/player/blocks.js";
+import { codeHeading } from "../../learnetcd/views/widgets/player/code.js";
+import { isShortcut } from "../../learnetcd/views/widgets/player/keys.js";
+import { button } from "../../learnetcd/views/widgets/player/shapes.js";
+import { Stage } from "../../learnetcd/views/widgets/player/stage.js";
 import { abridgments } from "./abridging.js";
 import { element, send, shrinkToFit } from "./lecturer.js";
 import { Toolbar } from "./toolbar.js";

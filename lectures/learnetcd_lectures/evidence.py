@@ -12,13 +12,12 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import combinations
 
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.focus.key_messages import arrivals, with_labeled_subjects
-from learnetcd.stepping.stage.model import map_frames
-from learnetcd.stepping.stage.model.beat import Link, Message
-from learnetcd.stepping.stage.model.message_labels import Gist
-from learnetcd.stepping.stage.model.occurrences import Transit
-from learnetcd.stepping.stage.model.sentence import Sentence
+from learnetcd.view_model.focus.key_messages import arrivals, with_labeled_subjects
+from learnetcd.view_model.model import Beat, Frame, map_frames
+from learnetcd.view_model.model.beat import Link, Message
+from learnetcd.view_model.model.message_labels import Gist
+from learnetcd.view_model.model.occurrences import Transit
+from learnetcd.view_model.model.sentence import Sentence
 
 
 def with_evidence(beat: Beat) -> Beat:

@@ -1,6 +1,6 @@
 // What the projector page and the presenter page share: the secret, the connection and the clicker.
 
-import { isShortcut } from "../../learnetcd/views/widgets/stage/keys.js";
+import { isShortcut } from "../../learnetcd/views/widgets/player/keys.js";
 import { follow } from "./news.js";
 
 /** @typedef {"next" | "back" | "blank" | "address" | "switch" | "advance" | "why" | "close" | "return" | "code" | "edition" | PlayKey} Key */

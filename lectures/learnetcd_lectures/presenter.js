@@ -1,6 +1,6 @@
 // The presenter page: what the class sees, what comes next, what to say, and the answers so far.
 
-import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
+import { Stage } from "../../learnetcd/views/widgets/player/stage.js";
 import { askWhatIf, clickableStage, countHands, dialog, drawDetour } from "./detour.js";
 import { element, find, imageElement, lead, pointElements, press, send, shrinkToFit } from "./lecturer.js";
 

@@ -2,7 +2,7 @@
 // so that the student can step back. It shows the same stage as the projector.
 
 import { drawCard } from "./card.js";
-import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
+import { Stage } from "../../learnetcd/views/widgets/player/stage.js";
 import { AGAIN_MS, follow, SILENCE_MS } from "./news.js";
 
 const RETRYING = "Your answer has not been sent yet. Retrying…";

@@ -19,7 +19,7 @@ from secrets import token_urlsafe
 
 from learnetcd.etcd.api_v2.http import Headers, HttpRequest, HttpResponse
 from learnetcd.etcd.api_v2.responses import PLAIN_TEXT
-from learnetcd.stepping.stage.model.palette import PALETTE, Color
+from learnetcd.view_model.model.palette import PALETTE, Color
 from learnetcd.views.widgets.scripts import script
 from learnetcd.views.widgets.styles import page_style_sheet
 from learnetcd_lectures.figures.image import Image
@@ -62,7 +62,7 @@ SCRIPTS_AND_STYLES = (
     "detour.css",
     "toolbar.js",
 )
-STAGE = re.compile(r"\.\./\.\./learnetcd/views/widgets/stage/\w+\.js")
+STAGE = re.compile(r"\.\./\.\./learnetcd/views/widgets/player/\w+\.js")
 """How the pages import the stage in the source tree. All its modules are served as `stage.js`."""
 CONTENT_TYPES = {"html": "text/html", "js": "text/javascript", "css": "text/css"}
 
@@ -83,7 +83,7 @@ def file_text(name: str) -> str:
     """Return the contents of one of this package's files or one of the widget's."""
     if name == "stage.js":
         names = "button, codeHeading, isShortcut, renderBlocks, SpeedControl, Stage, timeOf"
-        return f"export const {{ {names} }} = {script('stage/lecture_parts.js')}.default;"
+        return f"export const {{ {names} }} = {script('player/lecture_parts.js')}.default;"
     if name == "stage.css":
         return page_style_sheet(COLORS)
     text = files("learnetcd_lectures").joinpath(name).read_text("utf-8")

@@ -24,10 +24,14 @@ from dataclasses import dataclass, replace
 from typing import TypeVar
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Beat, Client, Frame, Member, Stage, StageView
-from learnetcd.stepping.stage.frames.meters import is_ruled_out
-from learnetcd.stepping.stage.model import Meter, map_frames
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.pictures.kubernetes.cards import ETCD_ROW
+from learnetcd.view_model.facts.boards import describe_rows
+from learnetcd.view_model.facts.meters import is_ruled_out
+from learnetcd.view_model.focus.logs import with_log_grid
+from learnetcd.view_model.model import Beat, Client, Frame, Member, Meter, StageView, map_frames
+from learnetcd.view_model.model.board import (
+    AuthorNote,
     Board,
     BoardArrow,
     BoardRow,
@@ -37,10 +41,6 @@ from learnetcd.stepping.stage.model.board import (
     Tile,
     Tone,
 )
-from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
-from learnetcd.stepping.stage.pictures.kubernetes.cards import ETCD_ROW
-from learnetcd.stepping.stage.pictures.logs import with_log_grid
-from learnetcd.stepping.stage.pictures.picture import describe_rows
 from learnetcd_lectures.evidence import with_evidence
 
 METER_KINDS = frozenset({"votes", "commit", "read"})

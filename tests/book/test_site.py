@@ -14,7 +14,7 @@ from learnetcd.stepping.simulator.language.library import load_scene, scene_name
 from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd.stepping.simulator.share import make_share_code
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.figures.stage.colors import VOTE
+from learnetcd.views.figures.images.colors import VOTE
 from learnetcd_book import (
     exercises_in_page,
     frames,

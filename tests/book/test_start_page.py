@@ -2,8 +2,8 @@
 
 import pytest
 
-from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.model.sentence import Noun
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.sentence import Noun
 from learnetcd_book import start_page
 from tests.views.widgets.example_animation import PICTURE, REFRESH, story, words_in
 

@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import StageView
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.model import StageView
 from learnetcd.views.widgets.run_stage import RunStage
 from learnetcd_tui.app.run_application import RunApplication
 from tests.lab.stage_page import StagePage
@@ -79,7 +79,7 @@ class TinyPage(StagePage):
 
     def __init__(self, page, run, theme="light"):
         self.widget = RunStage(run, str)
-        self._open(page, "stage/run_widget.js", theme)
+        self._open(page, "player/run_widget.js", theme)
 
     def _respond(self, message):
         self.widget._handle_message(None, message, None)

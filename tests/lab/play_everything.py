@@ -8,7 +8,8 @@ from playwright.sync_api import Error, Page
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language import limits
 from learnetcd.stepping.simulator.language.scene_file import parse
-from learnetcd.stepping.stage import Stage, to_json
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.json_form import to_json
 from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd_book.storyboards import storyboard_to_json
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt

@@ -5,8 +5,8 @@ import json
 from playwright.sync_api import Locator, Page, expect
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage.model import Beat
-from learnetcd.stepping.stage.model.kinds import BeatKind
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.kinds import BeatKind
 from learnetcd.views.widgets import scripts
 from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd.views.widgets.styles import style_sheet
@@ -39,7 +39,7 @@ class StagePage:
         is_session = isinstance(run, Session)
         self.bridge = BrowserBridge(run) if is_session else BrowserBridge.for_transcript(run)
         self.session = self.bridge.controller.session
-        self._open(page, "stage/widget.js", theme)
+        self._open(page, "player/widget.js", theme)
 
     def _open(self, page: Page, module: str, theme: str) -> None:
         self.page = page

@@ -10,7 +10,7 @@ from learnetcd import Cluster, events
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.beats.race import CAPTION
+from learnetcd.view_model.facts.race import CAPTION
 from learnetcd.views.widgets.stage_page import render_shown_page, render_stage_page
 from tests.lab.stage_page import StagePage
 

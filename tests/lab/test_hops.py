@@ -4,7 +4,7 @@ from itertools import groupby
 
 import pytest
 
-from learnetcd.views.figures.stage.stage_animation import animate_beats
+from learnetcd.views.figures.images.stage_animation import animate_beats
 from learnetcd.views.widgets.stage_page import render_beats_page
 from tests.stepping.stage.beats.test_hops import one_beat
 

@@ -5,7 +5,8 @@ import re
 import pytest
 from playwright.sync_api import Page
 
-from learnetcd.views.figures.stage.stage_still import NARROW, WIDE, captioned_frame
+from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
+from learnetcd.views.figures.previews import NARROW
 from learnetcd.views.widgets.stage_script import build_script
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.test_overlaps import (

@@ -39,7 +39,7 @@ def test_figure_7_fits_a_phone_and_a_projector(page: Page, width: int):
 def test_an_impossible_table_is_drawn_with_its_offending_entries(page: Page):
     reply = handle_request({"cluster": 0, "logs": "a: 1 3 2 / b: 1", "code": "", "step": 0})
     page.add_style_tag(content=style_sheet())
-    page.add_script_tag(content=f"const parts = {scripts.script('stage/page.js')}.default;")
+    page.add_script_tag(content=f"const parts = {scripts.script('player/page.js')}.default;")
     page.evaluate("grid => document.body.append(parts.stillGrid(grid, 700))", reply["grid"])
     expect(page.locator(".member")).to_have_text(["(a)", "(b)"])
     expect(page.locator(".outlined")).to_have_text(["3", "2"])

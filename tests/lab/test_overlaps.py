@@ -9,7 +9,7 @@ from playwright.sync_api import Page
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.pictures.catalog import RAFT
+from learnetcd.view_model.pictures import RAFT
 from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd.views.widgets.stage_script import build_script
 from tests.lab.conftest import PAGE_ERRORS

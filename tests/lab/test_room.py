@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import expect
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import to_json
-from learnetcd.stepping.stage.frames.log_columns import fit_columns, fold_text, named_indexes
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.facts.log_columns import fit_columns, fold_text, named_indexes
+from learnetcd.view_model.json_form import to_json
 from learnetcd.views.widgets import scripts
 from tests.lab.keyboard_users import TinyPage
 from tests.lab.stage_page import StagePage
@@ -62,7 +62,7 @@ def test_the_browser_chooses_the_same_columns_as_python(page):
                     for one in fit_columns(beat.after, named, widths, room)
                 ]
             )
-    page.add_script_tag(content=f"const columns = {scripts.script('stage/log_columns.js')};")
+    page.add_script_tag(content=f"const columns = {scripts.script('player/log_columns.js')};")
     assert page.evaluate(FIT, json.dumps(cases)) == expected
 
 

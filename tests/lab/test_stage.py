@@ -8,7 +8,7 @@ from playwright.sync_api import Browser, Page, expect
 from learnetcd.cli import main
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.figures.stage.stage_animation import animation
+from learnetcd.views.figures.previews import animation
 from learnetcd_book.chapter_page import work_area_block
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.transcripts import transcripts

@@ -106,7 +106,7 @@ def test_the_playground_announces_a_crash_and_the_new_leader(page):
     states += [bridge.execute({"do": "advance", "value": 400}) for _ in range(10)]
     page.add_script_tag(
         content=f"""const states = {json.dumps(states)};
-        const sandbox = new ({script("stage/sandbox.js")}).Sandbox(states[0], null, () => {{}});
+        const sandbox = new ({script("player/sandbox.js")}).Sandbox(states[0], null, () => {{}});
         document.body.append(sandbox.element);
         for (const state of states) sandbox.show(state);"""
     )

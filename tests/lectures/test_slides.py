@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.views.figures.stage.stage_layout import prose_width
+from learnetcd.views.figures.images.stage_layout import prose_width
 from learnetcd_lectures.slides.deck import TEXT_AREA, draw_slides
 from tests.lectures.helpers import rehearsed_lecture
 

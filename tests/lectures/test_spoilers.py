@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from learnetcd.stepping.stage.model.board import Board, BoardRow, Text
+from learnetcd.view_model.model.board import Board, BoardRow, Text
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presentation import Presentation

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd.stepping.simulator.language.scene_file import Scene, parse
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
+from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.terminal.pages import played

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.pictures.request.path import PARTS
-from learnetcd.views.figures.stage.colors import COMMITTED, ENTRY
+from learnetcd.view_model.inside import PARTS
+from learnetcd.views.figures.images.colors import COMMITTED, ENTRY
 from learnetcd_lectures.figures.chapter_figures import chapter_figures, find_figure
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.maps.five_parts import draw_five_parts

@@ -6,8 +6,8 @@ import pytest
 
 from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.cli import main
-from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd.tiny import member
+from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd_book.printed.chapter import chapter_files
 from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import chapter_by_number

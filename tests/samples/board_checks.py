@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.model.board import Board
+from learnetcd.view_model.model.board import Board
 
 
 def defects(board: Board) -> Iterator[str]:

@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.view_model.model.board import (
     Board,
     BoardArrow,
     BoardRow,

@@ -5,8 +5,9 @@ from functools import cache
 from learnetcd import Cluster
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Beat, Frame, Stage
-from learnetcd.stepping.stage.frames.log_columns import Widths, fit_columns, tiles_by_index
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.facts.log_columns import Widths, fit_columns, tiles_by_index
+from learnetcd.view_model.model import Beat, Frame
 
 
 def repaired_logs() -> Stage:

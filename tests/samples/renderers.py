@@ -4,10 +4,10 @@ import html
 import re
 from collections import Counter
 
-from learnetcd.stepping.labels import fit_label
-from learnetcd.stepping.stage.model import badges
-from learnetcd.views.figures.stage.stage_still import WIDE, draw_beat
-from learnetcd_tui.stage.meters import draw_meter
+from learnetcd.view_model.labels import fit_label
+from learnetcd.view_model.model import badges
+from learnetcd.views.figures.images.stage_still import WIDE, draw_beat
+from learnetcd_tui.painters.meters import draw_meter
 from tests.stepping.stage.claims.screen import WIDTH, card_texts
 
 OMISSIONS = {

@@ -39,6 +39,7 @@ RULES = {
     "examples/": {"examples"},
     "tui/": TUI,
     "learnetcd/views/": VIEWS,
+    "learnetcd/view_model/": STEPPING,
     "learnetcd/stepping/stage/": VIEWS,
     "learnetcd/stepping/": STEPPING,
     "learnetcd/checks/": STEPPING,

@@ -11,10 +11,10 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.recording import Recording
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.acts import file_export
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.lists import LISTS
-from learnetcd.views.controller.target import Target
 from learnetcd_tui.app import Application
 from learnetcd_tui.canvas import tabular
 from learnetcd_tui.narrate import narrate

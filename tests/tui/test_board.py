@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.stepping.stage.model.board import Board
-from learnetcd_tui.stage.board import draw_board
+from learnetcd.view_model.model.board import Board
+from learnetcd_tui.painters.board import draw_board
 from learnetcd_tui.theme import ASCII
 from tests.samples.boards import LOST_UPDATE, SAMPLES, open_lost_update, texts_on, with_every_text
 from tests.tui.screen_helpers import SMALL, new_app

@@ -28,8 +28,8 @@ from learnetcd.views.data_files.paths import DataPaths, locate
 from learnetcd.views.data_files.redaction import Redaction
 from learnetcd.views.data_files.report import report_lines
 from learnetcd_tui.data_files_app import DataFilesApplication
-from learnetcd_tui.stage.data_files import DataFilesPlayer
-from learnetcd_tui.stage.picture import draw_picture
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.players.data_files import DataFilesPlayer
 from tests.support.paths import ROOT
 from tests.tui.terminal_user import screen_after, use
 

@@ -14,15 +14,17 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.util.text import format_ms
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.canvas import Line, Target, fit, format_ms, width_of, wrap
-from learnetcd_tui.stage.caption import draw_caption
-from learnetcd_tui.stage.diagram.cards import CARD_ROWS
-from learnetcd_tui.stage.picture import draw_picture
-from learnetcd_tui.stage.player import Player
-from learnetcd_tui.stage.timeline import draw_timeline
-from learnetcd_tui.stage.timing import duration_s
-from learnetcd_tui.stage.title import draw_title
+from learnetcd_tui.canvas import Line, fit, width_of, wrap
+from learnetcd_tui.painters.caption import draw_caption
+from learnetcd_tui.painters.diagram.cards import CARD_ROWS
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.painters.timeline import draw_timeline
+from learnetcd_tui.painters.timing import duration_s
+from learnetcd_tui.painters.title import draw_title
+from learnetcd_tui.players.player import Player
 from learnetcd_tui.theme import ASCII, span_style
 from tests.stepping.stage.claims.reader import Reader
 from tests.stepping.tiny_cluster.copies import play_until

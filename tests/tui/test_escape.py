@@ -6,8 +6,8 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.run import Film
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.run import Film
 from learnetcd.views.controller.keys import KEYS
 from learnetcd_lessons.terminal.menu import lessons
 from learnetcd_tui.app.run_application import RunApplication

@@ -19,8 +19,8 @@ from learnetcd_tui.options import (
     has_no_session_options,
     open_session,
 )
+from learnetcd_tui.players import tour
 from learnetcd_tui.saved_state import Preferences
-from learnetcd_tui.stage import tour
 from tests.tui.screen_helpers import SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
 

@@ -6,12 +6,12 @@ import pytest
 
 from learnetcd import Cluster, events
 from learnetcd.stepping.session.session import Session
-from learnetcd_tui.stage.caption import draw_caption
-from learnetcd_tui.stage.flight import hold_back
-from learnetcd_tui.stage.keys import TOUR_KEYS, fit_keys
-from learnetcd_tui.stage.picture import LINES, draw_picture
-from learnetcd_tui.stage.timeline import draw_timeline
-from learnetcd_tui.stage.title import draw_title
+from learnetcd_tui.painters.caption import draw_caption
+from learnetcd_tui.painters.keys import TOUR_KEYS, fit_keys
+from learnetcd_tui.painters.picture import LINES, draw_picture
+from learnetcd_tui.painters.timeline import draw_timeline
+from learnetcd_tui.painters.title import draw_title
+from learnetcd_tui.players.flight import hold_back
 from learnetcd_tui.theme import to_ascii
 from tests.stepping.stage.beat_lookup import latest_beat
 from tests.tui.screen_helpers import ELECTION, new_app, scene_app

@@ -12,7 +12,7 @@ from learnetcd.views.controller.keys import KEYS
 from learnetcd.views.controller.lists import LISTS
 from learnetcd_tui.app.commands import TABS, Commands
 from learnetcd_tui.app.stage_app import COMMON_KEYS
-from learnetcd_tui.stage.session_player import SessionPlayer
+from learnetcd_tui.players.session_player import SessionPlayer
 from tests.stepping.stage.beat_lookup import latest_beat
 from tests.support.waiting import eventually
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
@@ -232,7 +232,7 @@ def test_a_key_cuts_an_animation_short():
 
 
 def test_play_stops_at_the_end_of_a_scene(monkeypatch):
-    monkeypatch.setattr("learnetcd_tui.stage.player.READING_S", 0)
+    monkeypatch.setattr("learnetcd_tui.players.player.READING_S", 0)
 
     async def scenario(user):
         await user.type("+++", "space")

@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd_tui import long_work
-from learnetcd_tui.stage.timeline import draw_timeline
+from learnetcd_tui.painters.timeline import draw_timeline
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
 

@@ -8,10 +8,10 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.run_application import RunApplication
-from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage.title import draw_title
+from learnetcd_tui.painters.title import draw_title
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
 from tests.tui.terminal_user import use
 

@@ -9,18 +9,18 @@ import pytest
 
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage.diagram.stories import reported_occurrences
-from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.layout.diagram.stories import reported_occurrences
+from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.widgets.run_bridge import RunBridge
 from learnetcd.views.widgets.stage_script import build_script
-from learnetcd_tui.stage.caption import draw_caption
-from learnetcd_tui.stage.diagram.cards import CARD_ROWS
-from learnetcd_tui.stage.diagram.drawing import EARLIER, Viewport
-from learnetcd_tui.stage.player import Player
-from learnetcd_tui.stage.timeline import draw_timeline
+from learnetcd_tui.painters.caption import draw_caption
+from learnetcd_tui.painters.diagram.cards import CARD_ROWS
+from learnetcd_tui.painters.diagram.drawing import EARLIER, Viewport
+from learnetcd_tui.painters.timeline import draw_timeline
+from learnetcd_tui.players.player import Player
 from tests.stepping.tiny_cluster.copies import play_until
 from tests.tui.test_diagram import played, rows_of
 

@@ -8,14 +8,14 @@ import pytest
 from learnetcd.stepping.session.opening import default_setup, new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.frames.quorum import slots_of, standing_meters
+from learnetcd.view_model.facts.quorum import slots_of, standing_meters
 from learnetcd.views.pages import Subject, catalog, editions
 from learnetcd.views.pages.page import Code
 from learnetcd_tui.drawing import to_text
 from learnetcd_tui.guide import Guide, GuidePage
-from learnetcd_tui.stage.picture import draw_picture
-from learnetcd_tui.stage.player import Player
-from learnetcd_tui.stage.timers import unled_members
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.painters.timers import unled_members
+from learnetcd_tui.players.player import Player
 from learnetcd_tui.theme import to_ascii
 from tests.lectures.helpers import lecture_app, start_presentation
 from tests.samples.logs import stage_right_after

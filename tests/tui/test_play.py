@@ -2,8 +2,9 @@
 
 import pytest
 
-from learnetcd.stepping.stage.beats import race
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.facts import race
+from learnetcd.view_model.layout.idle_beats import IDLE_KINDS
 from learnetcd.views.controller import idle_time
 from learnetcd_tui.app.run_application import RunApplication
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
@@ -119,7 +120,7 @@ def test_idle_play_pauses_with_a_notice_and_back_skips_the_stretch(make_app, mon
         player.tick(5)
     assert (player.is_playing, player.notice) == (False, idle_time.IDLE_NOTICE)
     player.back()
-    assert player.state().view.beat.kind not in idle_time.IDLE_KINDS
+    assert player.state().view.beat.kind not in IDLE_KINDS
 
 
 def test_without_animation_an_idle_beat_keeps_its_pause():

@@ -11,7 +11,7 @@ from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.terminal import pages
 from learnetcd_tui.app import Application
-from learnetcd_tui.stage.timing import duration_s
+from learnetcd_tui.painters.timing import duration_s
 from tests.lectures.helpers import lecture_app, start_presentation
 from tests.samples.shipped import drawn_runs
 from tests.suite.tiers import IS_LONG

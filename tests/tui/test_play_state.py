@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd_tui.stage.play_state import Play, PlayState
+from learnetcd_tui.players.play_state import Play, PlayState
 
 
 def play_after(*events):

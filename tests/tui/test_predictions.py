@@ -8,9 +8,9 @@ from test_narrate import narration_output
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.widgets import Cluster
+from learnetcd_tui.painters.caption import draw_caption
+from learnetcd_tui.players.session_player import SessionPlayer
 from learnetcd_tui.saved_state import SavedScore
-from learnetcd_tui.stage.caption import draw_caption
-from learnetcd_tui.stage.session_player import SessionPlayer
 from tests.tui.screen_helpers import new_app, scene_app
 from tests.tui.terminal_user import screen_after, use
 

@@ -8,11 +8,11 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.figures.stage.stage_still import draw_beat
+from learnetcd.views.figures.images.stage_still import draw_beat
 from learnetcd.views.widgets.stage_bridge import StageBridge
-from learnetcd_tui.stage.caption import draw_caption
-from learnetcd_tui.stage.picture import draw_picture
-from learnetcd_tui.stage.session_player import SessionPlayer
+from learnetcd_tui.painters.caption import draw_caption
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.players.session_player import SessionPlayer
 from tests.tui.tabs_host import page_text, subject_of
 
 WRITE = ("request", "write")

@@ -9,7 +9,7 @@ from learnetcd.util.garbage_collection import TUI_THRESHOLD
 from learnetcd.views.controller.keys import KEYS
 from learnetcd_tui.app import stage_app
 from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
-from learnetcd_tui.stage.diagram.row import draw_row
+from learnetcd_tui.painters.diagram.row import draw_row
 from tests.support.waiting import eventually
 from tests.tui.screen_helpers import ELECTION, new_app
 from tests.tui.terminal_user import use

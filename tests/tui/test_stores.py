@@ -2,7 +2,7 @@
 
 import re
 
-from learnetcd_tui.stage.meters import draw_meter
+from learnetcd_tui.painters.meters import draw_meter
 from tests.samples.logs import stage_after
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after

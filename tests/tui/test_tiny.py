@@ -6,15 +6,15 @@ import pytest
 from textual.events import Resize
 from textual.widget import Widget
 
-from learnetcd.stepping.code_view import CodeLine, CodeView
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.code import CodeLine, CodeView
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd.views.controller.run_menu import RunMenu
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION
 from learnetcd_tui.app.run_application import RunApplication
+from learnetcd_tui.players import tiny_tour
 from learnetcd_tui.saved_state import Preferences
-from learnetcd_tui.stage import tiny_tour
 from learnetcd_tui.tabs.code import draw_code
 from learnetcd_tui.tabs.pane import DetailsPane
 from tests.stepping.tiny_cluster.copies import act

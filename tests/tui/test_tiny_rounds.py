@@ -4,13 +4,13 @@ from random import Random
 
 import pytest
 
-from learnetcd.stepping.stage.diagram.stories import in_context
-from learnetcd.stepping.stage.pictures.catalog import LOGS, RAFT
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.layout.diagram.stories import in_context
+from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
-from learnetcd.views.controller.target import Target
-from learnetcd_tui.stage.tiny_controller import INSIDE, TinyController
-from learnetcd_tui.stage.tiny_player import TinyPlayer
+from learnetcd.views.controller.tiny_controller import TinyController
+from learnetcd_tui.players.tiny_player import TinyPlayer
 from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 
 SEND_FIRST = {

@@ -24,10 +24,10 @@ from learnetcd_tui.canvas import preformatted
 from learnetcd_tui.dialogs import show_help
 from learnetcd_tui.drawing import TextView
 from learnetcd_tui.options import flag_for_attribute, reject_conflicting_options
+from learnetcd_tui.painters.keys import CLOSE, QUIT
+from learnetcd_tui.painters.state import KeyHint, StageState
+from learnetcd_tui.players.data_files import DataFilesPlayer
 from learnetcd_tui.recovery import EXIT_CODES, INTERNAL_ERROR_EXIT_CODE
-from learnetcd_tui.stage.data_files import DataFilesPlayer
-from learnetcd_tui.stage.keys import CLOSE, QUIT
-from learnetcd_tui.stage.state import KeyHint, StageState
 from learnetcd_tui.terminal import is_ascii_only
 
 HELP = (

@@ -19,7 +19,7 @@ from learnetcd.stepping.simulator.recording import HEADER
 from learnetcd.util.platforms import shell_command
 from learnetcd.util.text import read_text
 from learnetcd.views.figures.exports import FORMATS, ExportRequest, export, export_step_range
-from learnetcd.views.figures.stage.stage_animation import animation
+from learnetcd.views.figures.previews import animation
 from learnetcd.views.widgets.stage_page import build_page_script, render_page
 
 CAST = "cast"

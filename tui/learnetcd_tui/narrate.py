@@ -23,12 +23,12 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.real.read_only import ReadOnlySession
 from learnetcd.stepping.session.views import ClusterView
 from learnetcd.util.text import printable
+from learnetcd.view_model.model.tasks import PredictionCard
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller import display
 from learnetcd.views.controller.controller import ACTIONS, Controller
 from learnetcd.views.controller.keys import GROUPS, KEYS, Key, key_of_label
 from learnetcd.views.controller.lists import LISTS
-from learnetcd.views.controller.target import Target
-from learnetcd.views.controller.view_state import PredictionCard
 from learnetcd.views.figures.canvas.symbols import proxy_text, with_citation
 
 HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."

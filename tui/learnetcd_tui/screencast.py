@@ -20,13 +20,14 @@ from rich.color import ColorSystem
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Stage, Stop
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.model import Stop
 from learnetcd_tui.canvas import Line, fill
-from learnetcd_tui.stage.caption import draw_sentence
-from learnetcd_tui.stage.picture import draw_picture
-from learnetcd_tui.stage.player import Player
-from learnetcd_tui.stage.state import StageState
-from learnetcd_tui.stage.title import draw_title
+from learnetcd_tui.painters.caption import draw_sentence
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.painters.state import StageState
+from learnetcd_tui.painters.title import draw_title
+from learnetcd_tui.players.player import Player
 from learnetcd_tui.theme import span_style
 
 SIZE = (120, 40)

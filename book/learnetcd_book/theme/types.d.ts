@@ -22,7 +22,7 @@ declare const widget: {
 declare function alive(first: object, request: () => object, onReply: (reply: Reply) => void): Model;
 declare function ask(request: { solved: string[] }): Promise<{ solved: string[] }>;
 declare function ask(request: { cluster: number } & Record<string, unknown>): Promise<SandboxState>;
-declare const Sandbox: typeof import("../../../learnetcd/views/widgets/stage/sandbox.js").Sandbox;
+declare const Sandbox: typeof import("../../../learnetcd/views/widgets/player/sandbox.js").Sandbox;
 declare function drawClientGraph(element: HTMLElement, graph: ClientGraph): void;
 declare function duration(ms: number): string;
 declare function saying(sentence: string): object;

@@ -19,12 +19,13 @@ from learnetcd.checks.raft_lab.history import Finding, History, Moment
 from learnetcd.checks.raft_lab.member import INTERFACE, Member
 from learnetcd.checks.raft_lab.retries.runner import RetryFailure
 from learnetcd.checks.raft_lab.runner import Failure, replay
-from learnetcd.stepping import code_view, stage
-from learnetcd.stepping.stage.beats.tiny.drawing import NOUNS, Animation, arrival, departure
-from learnetcd.stepping.stage.beats.tiny.journal import Journal, Status
-from learnetcd.stepping.stage.model.kinds import BeatKind
+from learnetcd.stepping.tiny_frames.drawing import NOUNS, Animation, arrival, departure
+from learnetcd.stepping.tiny_frames.journal import Journal, Status
 from learnetcd.tiny.raft import Entry, Record
 from learnetcd.util.text import join_with_and
+from learnetcd.view_model import code as code_view
+from learnetcd.view_model import model
+from learnetcd.view_model.model.kinds import BeatKind
 
 HEALTHY_BEATS = 16
 """How much of a healthy network's long failure to make progress is shown."""
@@ -44,7 +45,7 @@ class Film:
     """The beats of a failure, from the opening to the verdict."""
 
     title: str
-    beats: list[stage.Beat]
+    beats: list[model.Beat]
     fault_beats: int
     """The number of beats, after the opening, that precede the healthy network's."""
     advice: str
@@ -60,7 +61,7 @@ class Shot:
 
     kind: BeatKind
     caption: str
-    frame: stage.Frame
+    frame: model.Frame
     why: str = ""
     label: str = ""
     step: Step | None = None
@@ -286,7 +287,7 @@ class Camera:
         why = "\n".join(filter(None, [details, advice]))
         self.shots.append(Shot("violation", caption, frame, why, "fails", code=code))
 
-    def beats(self) -> list[stage.Beat]:
+    def beats(self) -> list[model.Beat]:
         """Connect the shots. A message rests on its link until its last delivery."""
         last_delivery = {
             shot.step.event.packet: number for number, shot in enumerate(self.shots) if shot.step
@@ -339,7 +340,7 @@ class Camera:
             if packet not in arriving:
                 journal.lose(self._draw(packet).id)
 
-    def _flights(self, step: Step, arriving: Container[object]) -> list[stage.Flight]:
+    def _flights(self, step: Step, arriving: Container[object]) -> list[model.Flight]:
         """Draw the messages of a step. Those that it sends are lost unless they are `arriving`."""
         received = step.event.packet
         flights = []
@@ -472,13 +473,13 @@ class Camera:
         votes = self.cluster.properties.votes.get(voter, [])
         return votes[-1] if len(votes) > self.forgotten_votes.get(voter, 0) else ""
 
-    def _draw(self, packet: Packet) -> stage.Message:
+    def _draw(self, packet: Packet) -> model.Message:
         key = f"{packet.cause}{packet.kind}-{packet.number}"
         return self.animation.message(self.cluster.messages[packet], key)
 
-    def _frame(self) -> stage.Frame:
+    def _frame(self) -> model.Frame:
         members = []
-        meters: list[stage.Meter] = []
+        meters: list[model.Meter] = []
         for member in self.cluster.members.values():
             drawn = self._draw_member(member)
             if self.method:  # another design may keep its counts anywhere
@@ -489,7 +490,7 @@ class Camera:
             members.append(drawn)
         return self.animation.frame(members, meters=meters)
 
-    def _draw_member(self, member: Member) -> stage.Member:
+    def _draw_member(self, member: Member) -> model.Member:
         role = "down" if member.name in self.absent else member.role
         return self.animation.member(
             member.name, role, member.term, self._vote(member), member, member.commit_index

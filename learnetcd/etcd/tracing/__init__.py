@@ -12,14 +12,9 @@ Modules, in reading order: `rule`, `event`, then the event types: `elections`, `
 `membership`, `storage`, `clients`, `v3`; and `guard`, `log_lines` and `old_clause_names`.
 """
 
-from learnetcd.etcd.tracing.event import (
-    TraceEvent,
-    Tracer,
-    discard,
-    join_member_names,
-    member_name,
-)
+from learnetcd.etcd.tracing.event import TraceEvent, Tracer, discard, join_member_names
 from learnetcd.etcd.tracing.rule import Clause, Rule, Verdict
+from learnetcd.util.text import member_name
 
 __all__ = [
     "Clause",

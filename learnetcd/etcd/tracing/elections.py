@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, join_member_names, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, join_member_names
 from learnetcd.etcd.tracing.rule import Verdict
 from learnetcd.util.fast_dataclass import fast_dataclass
-from learnetcd.util.text import count
+from learnetcd.util.text import count, member_name
 
 
 @fast_dataclass(slots=True)

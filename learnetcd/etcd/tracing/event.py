@@ -21,25 +21,13 @@ from collections.abc import Callable, Iterable
 from typing import ClassVar
 
 from learnetcd.util.fast_dataclass import fast_dataclass
-from learnetcd.util.text import join_with_and
+from learnetcd.util.text import join_with_and, member_name
 
 Name = Callable[[int], str]
 """Returns the name of the member with an ID."""
 
 Work = tuple[str, ...]
 """Functions and attributes, each by the end of its dotted name: `log.append`, `vote`."""
-
-
-def member_name(member: int) -> str:
-    """Name a member as the simulator and the lessons do: S1, S2, ...
-
-    Real members have 64-bit IDs, which are abbreviated to their first four hexadecimal digits:
-    8e9e05c52164694d becomes S8e9e.
-    """
-    if member < 1 << 32:
-        return f"S{member}"
-    digits = f"{member:016x}"
-    return f"S{digits[:4]}"
 
 
 def join_member_names(members: Iterable[int], name: Name = member_name) -> str:

@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import logging
 
-from learnetcd.etcd.tracing.event import TraceEvent, Tracer, discard, member_name
+from learnetcd.etcd.tracing.event import TraceEvent, Tracer, discard
+from learnetcd.util.text import member_name
 
 logger = logging.getLogger("learnetcd.hooks")
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work
 from learnetcd.etcd.tracing.rule import Verdict
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.text import member_name
 
 
 @fast_dataclass(slots=True)

@@ -4,16 +4,10 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, join_member_names, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, join_member_names
 from learnetcd.etcd.tracing.rule import Verdict
 from learnetcd.util.fast_dataclass import fast_dataclass
-
-
-def describe_entries(first: int, last: int) -> str:
-    """Describe a range of entries: "entry 4", "entries 4 to 7", or "no entries"."""
-    if last < first:
-        return "no entries"
-    return f"entry {first}" if first == last else f"entries {first} to {last}"
+from learnetcd.util.text import describe_entries, member_name
 
 
 @fast_dataclass(slots=True)

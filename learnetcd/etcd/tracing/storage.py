@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, member_name
-from learnetcd.etcd.tracing.replication import describe_entries
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work
 from learnetcd.util.fast_dataclass import fast_dataclass
-from learnetcd.util.text import count, join_with_and
+from learnetcd.util.text import count, describe_entries, join_with_and, member_name
 
 
 @fast_dataclass(slots=True)

@@ -4,9 +4,16 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work
 from learnetcd.util.fast_dataclass import fast_dataclass
-from learnetcd.util.text import count, format_lease_id, join_truncated, join_with_and, printable
+from learnetcd.util.text import (
+    count,
+    format_lease_id,
+    join_truncated,
+    join_with_and,
+    member_name,
+    printable,
+)
 
 MAX_KEYS = 8
 """The maximum number of keys listed in a sentence."""

@@ -8,8 +8,9 @@ from dataclasses import replace
 from learnetcd.old_names.figures import ring, timeline
 from learnetcd.stepping.session.views import BranchView, ClusterView, LandmarkView
 from learnetcd.stepping.stage.frames import frame_from_view
+from learnetcd.util.text import format_ms
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.canvas.symbols import LANDMARKS, for_screen_reader, format_ms
+from learnetcd.views.figures.canvas.symbols import LANDMARKS, for_screen_reader
 from learnetcd.views.figures.exported.cluster_picture import draw_frame
 from learnetcd.views.figures.exported.cluster_text import (
     MAX_ENTRIES,
@@ -22,9 +23,9 @@ from learnetcd.views.figures.exported.cluster_text import (
     safety_status,
     title_of,
 )
-from learnetcd.views.figures.stage.entry_sprites import entry_sprites
-from learnetcd.views.figures.stage.stage_layout import NAME_WIDTH, PixelBox, lay_out
-from learnetcd.views.figures.stage.stage_still import assemble, image
+from learnetcd.views.figures.images.entry_sprites import entry_sprites
+from learnetcd.views.figures.images.stage_layout import NAME_WIDTH, PixelBox, lay_out
+from learnetcd.views.figures.images.stage_still import assemble, image
 from learnetcd.views.figures.svg import Markup, draw_text, picture, shift_down
 
 __all__ = [

@@ -19,9 +19,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import ClusterView
+from learnetcd.view_model.labels import Label
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.svg import (
     Markup,

@@ -5,9 +5,9 @@ from __future__ import annotations
 from learnetcd.old_names.figures.ring import with_text_colors
 from learnetcd.stepping.session.views import MemberView
 from learnetcd.stepping.stage.frames.members import build_member
-from learnetcd.views.figures.stage.stage_layout import PixelBox
-from learnetcd.views.figures.stage.stage_sprites import draw_member, draw_timer_arc
-from learnetcd.views.figures.stage.stage_still import placed
+from learnetcd.views.figures.images.stage_layout import PixelBox
+from learnetcd.views.figures.images.stage_sprites import draw_member, draw_timer_arc
+from learnetcd.views.figures.images.stage_still import placed
 from learnetcd.views.figures.svg import Markup, Point
 
 RADIUS = 41

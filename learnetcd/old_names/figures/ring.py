@@ -6,10 +6,11 @@ import re
 from dataclasses import replace
 
 from learnetcd.stepping.session.views import ClusterView, PacketView
-from learnetcd.stepping.stage import Frame, Message
-from learnetcd.stepping.stage.frames import frame_from_view, message_id
-from learnetcd.views.figures.stage import stage_still
-from learnetcd.views.figures.stage.stage_layout import lay_out
+from learnetcd.stepping.stage.frames import frame_from_view
+from learnetcd.view_model.model import Frame, Message
+from learnetcd.view_model.model.ids import message_id
+from learnetcd.views.figures.images import stage_still
+from learnetcd.views.figures.images.stage_layout import lay_out
 from learnetcd.views.figures.svg import Markup, element
 
 __all__ = ["HEIGHT", "WIDTH", "ring"]

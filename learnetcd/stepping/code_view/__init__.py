@@ -1,19 +1,6 @@
-"""The code beside the picture: the function that mattered, the lines that ran, a few values.
+"""Which code a view shows for a step of the full edition. `learnetcd.view_model.code` records it.
 
-    with record([tiny.raft.__file__]) as calls:
-        raft.step(message)
-    view = view_of(most_relevant(calls), "S1")
-
-The code runs under a tracer, so it needs no annotations, and the view cannot differ from what ran.
-
-Modules, in reading order: `view` (what a pane draws), `tracer` (records calls), `values` (reads the
-values in a statement without running it again), `abridging` (what a pane leaves out), `conditions`
-(a rule's condition as one line), `replay` (the full edition's code for an event), `task_outline`
-(the calls of one step, by task), `rerun` (a request to repeat in the tiny edition), `landmarks`
-(finding a statement in a student's code), `edits` (whether the tiny edition has been edited).
+Modules, in reading order: `replay` (the full edition's code for an event), `conditions` (a rule's
+condition as one line), `rerun` (a request to repeat in the tiny edition), `edits` (whether the tiny
+edition has been edited).
 """
-
-from learnetcd.stepping.code_view.tracer import Call, call_of, record
-from learnetcd.stepping.code_view.view import CodeLine, CodeView, most_relevant, view_of
-
-__all__ = ["Call", "CodeLine", "CodeView", "call_of", "most_relevant", "record", "view_of"]

@@ -12,32 +12,49 @@ becomes
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterator
 from copy import deepcopy
+from dataclasses import dataclass
 from inspect import isfunction
 from pathlib import Path
-from types import FunctionType, SimpleNamespace
-from typing import Any, NamedTuple
+from types import FrameType, FunctionType, SimpleNamespace
+from typing import Any
 
 from learnetcd.etcd.raft.rules import on_quorum
-from learnetcd.etcd.tracing import Clause
-from learnetcd.stepping.code_view.tracer import Call, parse_source, record
-from learnetcd.stepping.code_view.values import Reader
+from learnetcd.etcd.tracing import Clause, Rule, Verdict
+from learnetcd.view_model.code.tracer import Call, Condition, parse_source, record
+from learnetcd.view_model.code.values import Reader
 
 
-class Condition(NamedTuple):
-    """A condition's name and expression, and the values that it compared, if they say something."""
+@dataclass(frozen=True)
+class RuleCheck:
+    """A verdict of the full edition, as the tracer's `Check`."""
 
-    text: str
-    value: str = ""
+    verdict: Verdict[Any]
+
+    def conditions(self) -> Iterator[Condition]:
+        """The clauses that were evaluated."""
+        verdict = self.verdict
+        for clause, (holds, reason) in zip(verdict.evaluated, verdict.reasons(), strict=False):
+            text, value = _describe_clause(clause, verdict.facts)
+            yield Condition(text, value, holds, reason, agrees=holds == verdict.allowed)
 
 
-def describe_condition(clause: Clause[Any], facts: object) -> Condition:
-    """The expression that decides a clause for these facts. A user's clause has only a name."""
+def find_check(callee: FrameType) -> RuleCheck | None:
+    """The verdict of a function that returns, if it is a rule's."""
+    if callee.f_code.co_qualname not in ("Rule.allows", "Rule.verdict"):
+        return None
+    rule = callee.f_locals["self"]
+    return RuleCheck(rule.verdict(callee.f_locals["facts"])) if isinstance(rule, Rule) else None
+
+
+def _describe_clause(clause: Clause[Any], facts: object) -> tuple[str, str]:
+    """The expression that decides a clause, and its values. A user's clause has only a name."""
     holds = clause.holds
     if not isfunction(holds) or not holds.__module__.startswith("learnetcd.etcd."):
-        return Condition(clause.name)
+        return clause.name, ""
     if holds is on_quorum:  # its caller has done the counting, so it compares an index with itself
-        return Condition(holds.__name__)
+        return holds.__name__, ""
     with record([holds.__code__.co_filename], only=holds.__name__) as calls:
         outcome = holds(facts)
     if calls:
@@ -53,15 +70,13 @@ def describe_condition(clause: Clause[Any], facts: object) -> Condition:
     text = ast.unparse(part).replace("facts.", "")
     # A bare fact adds nothing to the name, and a call would refer to code that is not shown.
     if text.isidentifier() or any(isinstance(node, ast.Call) for node in ast.walk(part)):
-        return Condition(name)
+        return name, ""
     if part is not expression:
         text += " or …" if outcome else " and …"
     note = reader.condition(part, outcome)
     # The value of a constant such as NO_MEMBER says less than its name.
     has_constant = any(isinstance(node, ast.Name) and node.id.isupper() for node in ast.walk(part))
-    return Condition(
-        f"{name}: {text}", note.text if note.is_comparison and not has_constant else ""
-    )
+    return (f"{name}: {text}", note.text if note.is_comparison and not has_constant else "")
 
 
 def _returned_expression(call: Call, outcome: bool) -> ast.expr:

@@ -18,14 +18,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from traceback import walk_stack
 from types import CodeType
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from learnetcd.etcd.tracing import TraceEvent, Verdict, member_name
-from learnetcd.stepping.code_view.tracer import Call, Selection, call_of, record
-from learnetcd.stepping.code_view.view import CodeLine, CodeView, TracedStep, view_of, view_of_work
+from learnetcd.etcd.tracing import TraceEvent, member_name
+from learnetcd.stepping.code_view.conditions import RuleCheck, find_check
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.util import compiled
 from learnetcd.util.source_lookup import source_of
+from learnetcd.view_model.code.tracer import Call, Selection, call_of, record
+from learnetcd.view_model.code.view import CodeLine, CodeView, TracedStep, view_of, view_of_work
 
 COMPILED = "The compiled core cannot be traced. To see which lines ran, set LEARNETCD_COMPILED=0."
 
@@ -82,24 +83,25 @@ def _view_of_emission(
 ) -> CodeView | None:
     """Search for the first work, then for the second: on the stack, then earlier."""
     verdict = getattr(emission.event, "verdict", None)
-    if verdict is not None:
-        _share_with_callers(verdict, emission.running)
+    check = None if verdict is None else RuleCheck(verdict)
+    if check:
+        _share_with_callers(check, emission.running)
     for name in work:
         for call in (*emission.running, *finished):
             if _statements_doing(call, [name]):
-                return view_of_work(call, member, _statements_doing(call, work), verdict)
+                return view_of_work(call, member, _statements_doing(call, work), check)
     for call, statement in emission.running.items():
-        return view_of_work(call, member, [statement], verdict)
+        return view_of_work(call, member, [statement], check)
     return None
 
 
-def _share_with_callers(verdict: Verdict[Any], running: dict[Call, ast.AST]) -> None:
+def _share_with_callers(check: RuleCheck, running: dict[Call, ast.AST]) -> None:
     """Have each caller of the function that evaluated a rule show its conditions, too."""
     is_caller = False
     for call, statement in running.items():
         if is_caller:
-            call.verdicts.setdefault(statement, [verdict])
-        is_caller = is_caller or any(verdict in each for each in call.verdicts.values())
+            call.checks.setdefault(statement, [check])
+        is_caller = is_caller or any(check in each for each in call.checks.values())
 
 
 def code_of_call(timeline: Timeline, step: int, member: int, symbol: str, *work: str) -> CodeView:
@@ -137,7 +139,7 @@ def _replay(
             emissions.append(_Emission(event, running, len(calls)))
 
     world = timeline.world_at(step - 1).fork(tracer=on_event)
-    with record([compiled.SOURCE / "etcd"], only) as calls:
+    with record([compiled.SOURCE / "etcd"], only, find_check) as calls:
         world.decide(timeline.decision(step))
     return calls, emissions
 

@@ -1,39 +1,4 @@
-"""Labels: the user's keys and values, in the space that a picture has for them.
+"""The labels (`learnetcd.view_model.labels`) of the full edition's requests, entries and responses.
 
-A `Label` is a string that is built from the fields of a request or an entry, and knows its parts.
-Pictures hold whole labels. A renderer shortens them with `fit_label`, which marks each cut, keeps
-what tells a label from its neighbors, and never divides a grapheme. The browser receives the
-shorter forms of each long label, and takes the first that fits. A session's public views hold plain
-strings, and rebuild a `Label` on request.
-
-Modules, in reading order: `label`, `fitting`, `wrapping`, `requests`, `entries`, `responses`,
-`reported`.
+Modules, in reading order: `requests`, `entries`, `responses`, `reported`.
 """
-
-from learnetcd.stepping.labels.fitting import fit_label, label_forms, width_in_cells
-from learnetcd.stepping.labels.label import (
-    Label,
-    abbreviation,
-    join_labels,
-    key_label,
-    lease_label,
-    option,
-    pair_label,
-    value_label,
-)
-from learnetcd.stepping.labels.wrapping import wrap_label
-
-__all__ = [
-    "Label",
-    "abbreviation",
-    "fit_label",
-    "join_labels",
-    "key_label",
-    "label_forms",
-    "lease_label",
-    "option",
-    "pair_label",
-    "value_label",
-    "width_in_cells",
-    "wrap_label",
-]

@@ -12,21 +12,14 @@ from learnetcd.etcd.raft.configuration import ChangeKind, ConfigChange
 from learnetcd.etcd.raft.entry import Entry, StoredState
 from learnetcd.etcd.raft.log import RaftLog
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest
-from learnetcd.stepping.labels.label import Label
 from learnetcd.stepping.labels.requests import (
     change_label,
-    message_label,
     range_label,
     short_request_label,
     v2_operand,
 )
-
-NO_OP = Label("no-op", verb="no-op")
-
-
-def is_no_op(label: str) -> bool:
-    """Whether a label is that of an empty entry, whatever its words are."""
-    return isinstance(label, Label) and label.verb == NO_OP.verb
+from learnetcd.view_model.labels.entries import NO_OP, message_label
+from learnetcd.view_model.labels.label import Label
 
 
 def entry_label(entry: Entry, log: RaftLog | StoredState | None = None) -> Label:

@@ -12,10 +12,10 @@ from collections.abc import Sequence
 from typing import Any
 
 from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange
-from learnetcd.stepping.labels.entries import NO_OP
-from learnetcd.stepping.labels.label import Label, Part, key_label, pair_label, value_label
-from learnetcd.stepping.labels.requests import change_label, message_label, object_label
+from learnetcd.stepping.labels.requests import change_label, object_label
 from learnetcd.util.text import printable
+from learnetcd.view_model.labels.entries import NO_OP, message_label
+from learnetcd.view_model.labels.label import Label, Part, key_label, pair_label, value_label
 
 INTERNAL = {
     "expire by ": "TTL check",

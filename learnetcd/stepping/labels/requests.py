@@ -24,7 +24,8 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.stepping.labels.label import (
+from learnetcd.view_model.labels.entries import brief_label
+from learnetcd.view_model.labels.label import (
     Label,
     abbreviation,
     join_labels,
@@ -253,18 +254,3 @@ def _lease_request_label(request: Message) -> Label | None:
             return Label("checkpoint ", join_labels(named(one.ID) for one in request.checkpoints))
         case _:
             return None
-
-
-def brief_label(request: str) -> Label:
-    """The label of a request without its details: `put x=1`, `grant lease 7`, `txn`."""
-    label = Label(request)
-    return Label("txn", verb="txn") if label.verb == "txn" else label.without_options
-
-
-def message_label(request: str) -> Label:
-    """The same on a message, where a put looks like the entry that it will become: `x=1`."""
-    label = brief_label(request)
-    if label.verb == "put":
-        return Label(*label.parts[1:], verb="put")
-    # What can be abbreviated to nothing, such as a namespace, is left out.
-    return Label(*(part for part in label.parts if part.short != ""), verb=label.verb)

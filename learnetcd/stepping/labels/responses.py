@@ -11,7 +11,8 @@ from learnetcd.etcd.store_v2 import Event
 from learnetcd.etcd.wire.rpcpb import values
 from learnetcd.etcd.wire.rpcpb.kv import RangeResponse
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
-from learnetcd.stepping.labels.label import (
+from learnetcd.stepping.labels.requests import stored_pair_label
+from learnetcd.view_model.labels.label import (
     Label,
     join_labels,
     key_label,
@@ -19,7 +20,6 @@ from learnetcd.stepping.labels.label import (
     pair_label,
     value_label,
 )
-from learnetcd.stepping.labels.requests import stored_pair_label
 
 MAX_LISTED = 4
 """The most keys or events of one response that get a label."""

@@ -1,6 +1,6 @@
 """The graph of what clients see: the latest writes of the run's steady load (`simulator.load`).
 
-`widgets/stage/client_graph.js` draws it.
+`widgets/player/client_graph.js` draws it.
 """
 
 from __future__ import annotations

@@ -6,7 +6,6 @@ import sys
 
 from learnetcd.etcd.raft.rules import DEFAULT_RULES
 from learnetcd.etcd.tracing import clients, storage
-from learnetcd.stepping.code_view.view import TracedStep
 from learnetcd.stepping.repeat import raft, store
 from learnetcd.stepping.repeat.excerpt import Excerpts
 from learnetcd.stepping.repeat.real_step import (
@@ -17,6 +16,7 @@ from learnetcd.stepping.repeat.real_step import (
     lacks,
 )
 from learnetcd.stepping.simulator.timeline import Timeline
+from learnetcd.view_model.code.view import TracedStep
 
 HAS_TRIO = sys.platform != "emscripten"
 

@@ -19,13 +19,13 @@ from trio.testing import MockClock, wait_all_tasks_blocked
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import KeyRequest, Outcome, ReadKind
 from learnetcd.etcd.tracing import clients, storage
-from learnetcd.stepping.code_view import Call, CodeView, record
 from learnetcd.stepping.repeat import raft_copy, store
 from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt
 from learnetcd.stepping.repeat.real_step import CannotRepeatError, RealStep, differs, lacks
 from learnetcd.tiny import member as tiny
 from learnetcd.tiny import server
 from learnetcd.tiny.store import EtcdError, Request, Store
+from learnetcd.view_model.code import Call, CodeView, record
 
 Result = TypeVar("Result")
 

@@ -16,7 +16,6 @@ from learnetcd.etcd.raft.replication import (
 )
 from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT
 from learnetcd.etcd.tracing import elections, replication
-from learnetcd.stepping.code_view import Call, CodeView, record
 from learnetcd.stepping.repeat import outbox, raft_copy
 from learnetcd.stepping.repeat.excerpt import Note, Reasons, excerpt, listed, not_run
 from learnetcd.stepping.repeat.raft_copy import name_of
@@ -27,7 +26,8 @@ from learnetcd.stepping.repeat.real_step import (
     lacks,
 )
 from learnetcd.tiny import raft as tiny
-from learnetcd.util.text import join_with_and
+from learnetcd.util.text import describe_entries, join_with_and
+from learnetcd.view_model.code import Call, CodeView, record
 
 SKIPS_NO_TERMS = "never skips a whole term when it retries"
 OTHER_ENTRIES = "sends its entries in other batches"
@@ -358,9 +358,7 @@ def _advance_commit(step: TinyStep) -> CodeView:
         ),
         Note("index =", f"{on_majority}, the last on a majority", is_decisive=False),
         Note("if index >", reasons=reasons),
-        Note(
-            "self.commit_index =", f"commits {replication.describe_entries(committed + 1, index)}"
-        ),
+        Note("self.commit_index =", f"commits {describe_entries(committed + 1, index)}"),
         outbox.broadcast_note(real, raft.peers, "the commit index", is_decisive=False),
     )
 
@@ -389,7 +387,7 @@ def _handle_append(step: TinyStep) -> CodeView:
         overlap = [(False, "it already has these entries")]
     stored = listed(saved)
     for removed in real.all(replication.EntriesRemoved):
-        old = replication.describe_entries(removed.first, removed.last)
+        old = describe_entries(removed.first, removed.last)
         stored = f"discards its {old}, and stores {stored}"
     is_rejected = real.has(replication.AppendRefused)
     has_conflict = is_rejected and step.body.previous_index <= step.raft.log.last.index
@@ -448,7 +446,7 @@ def _describe_append(request: tiny.AppendEntries) -> str:
     index = request.previous_index
     entries = "no entries"
     if request.entries:
-        entries = replication.describe_entries(index + 1, index + len(request.entries))
+        entries = describe_entries(index + 1, index + len(request.entries))
     previous = f"previous_index={index}, previous_term={request.previous_term}"
     return f"{entries}, {previous}, commit_index={request.commit_index}"
 
@@ -495,7 +493,7 @@ def describe_saved(raft: tiny.Raft) -> str:
     log = raft.log
     found = [f"term {raft.term}", f"its vote for {raft.voted_for}" if raft.voted_for else "no vote"]
     if log.entries:
-        found.append(replication.describe_entries(log.entries[0].index, log.last.index))
+        found.append(describe_entries(log.entries[0].index, log.last.index))
     else:
         found.append("no entries after its snapshot" if log.snapshot.index else "no entries")
     return join_with_and(found)

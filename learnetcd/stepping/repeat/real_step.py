@@ -10,9 +10,9 @@ from learnetcd.etcd.member.inputs import Input, MessageReceived
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.raft.messages import Message
 from learnetcd.etcd.tracing import TraceEvent, member_name
-from learnetcd.stepping.code_view.view import TracedStep
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
+from learnetcd.view_model.code.view import TracedStep
 
 Event = TypeVar("Event", bound=TraceEvent)
 

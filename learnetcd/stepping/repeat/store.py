@@ -15,7 +15,6 @@ from learnetcd.etcd.member.request import KeyRequest, Method, ReadKind
 from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.tracing import storage
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest
-from learnetcd.stepping.code_view import CodeView, record
 from learnetcd.stepping.repeat.excerpt import MAX_LISTED, Note, excerpt
 from learnetcd.stepping.repeat.real_step import (
     READS_BY_LOG,
@@ -32,6 +31,7 @@ from learnetcd.util.text import (
     strictly_printable,
     text_to_bytes,
 )
+from learnetcd.view_model.code import CodeView, record
 
 V2_PREFIX = "/1"
 """The directory of the v2 store that holds the clients' keys."""

@@ -14,7 +14,6 @@ from tempfile import TemporaryDirectory
 from learnetcd.etcd.raft.messages import AppendEntriesReply, Message
 from learnetcd.etcd.raft.ready import Save
 from learnetcd.etcd.tracing import storage
-from learnetcd.stepping.code_view import Call, record
 from learnetcd.stepping.repeat import raft_copy
 from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt, listed
 from learnetcd.stepping.repeat.member import run_trio
@@ -24,6 +23,7 @@ from learnetcd.stepping.simulator.disks.disk_faults import SOUND
 from learnetcd.stepping.simulator.disks.file_disk import FileDisk
 from learnetcd.tiny import wal as tiny
 from learnetcd.tiny.raft import HardState, Record
+from learnetcd.view_model.code import Call, record
 
 TORN_RECORD = b'1979a938 {"type": "Ent'
 

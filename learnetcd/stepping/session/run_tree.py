@@ -23,7 +23,7 @@ from typing import NamedTuple, Protocol
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.stepping.session import table_runs
 from learnetcd.stepping.session.build_views.narration import TimelineNarrator
-from learnetcd.stepping.session.views.run import Briefing, GoalStatus
+from learnetcd.stepping.session.views.run import Briefing
 from learnetcd.stepping.simulator.class_vote import ClassVote
 from learnetcd.stepping.simulator.decisions import Decision, Deliver, Drop, FireTimer, TypeLine
 from learnetcd.stepping.simulator.invariants import InvariantChecker
@@ -37,6 +37,7 @@ from learnetcd.stepping.simulator.step_sizes import StepSize
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world_queries import LOCAL_WORK
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.view_model.model.tasks import GoalStatus
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -35,16 +35,7 @@ from learnetcd.etcd.store_v2.event import Event
 from learnetcd.etcd.wire.rpcpb import values
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, RangeResponse
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
-from learnetcd.stepping.labels import (
-    Label,
-    abbreviation,
-    join_labels,
-    key_label,
-    option,
-    pair_label,
-)
 from learnetcd.stepping.labels.entries import entry_label
-from learnetcd.stepping.labels.label import pack_label
 from learnetcd.stepping.labels.requests import request_label, stored_pair_label
 from learnetcd.stepping.labels.responses import range_response_label
 from learnetcd.stepping.session.build_views.narration import TimelineNarrator
@@ -67,9 +58,19 @@ from learnetcd.stepping.simulator.formatting import (
     message_text,
     outcome_text,
 )
-from learnetcd.stepping.simulator.network import Packet, PacketKey, describe_cut
+from learnetcd.stepping.simulator.network import Packet, PacketKey
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.cuts import describe_cut
+from learnetcd.view_model.labels import (
+    Label,
+    abbreviation,
+    join_labels,
+    key_label,
+    option,
+    pair_label,
+)
+from learnetcd.view_model.labels.label import pack_label
 
 MAX_CLIENTS_PER_STEP = 16
 """The maximum number of clients that one step can involve."""

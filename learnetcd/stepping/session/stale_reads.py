@@ -23,10 +23,10 @@ from learnetcd.etcd.store_v3.key_range import key_range
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb import kv
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest
-from learnetcd.stepping.labels import Label, key_label, pair_label
 from learnetcd.stepping.labels.requests import request_label
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
+from learnetcd.view_model.labels import Label, key_label, pair_label
 
 SEARCH_LIMIT = 200
 """How many of the requests before a read are searched."""

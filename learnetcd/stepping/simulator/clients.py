@@ -30,9 +30,10 @@ from learnetcd.etcd.member.request import (
 )
 from learnetcd.etcd.raft.chunks import Chunks
 from learnetcd.etcd.store_v2.event import Event
-from learnetcd.etcd.tracing.event import Name, TraceEvent, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.text import member_name
 
 Delivery: TypeAlias = Reply | NotifyWatcher | NotifyV3Watcher
 """What a member sends to a client."""

@@ -9,7 +9,7 @@ from typing import Literal
 
 from trio.lowlevel import Task, current_task
 
-from learnetcd.stepping.code_view import Call, call_of
+from learnetcd.view_model.code import Call, call_of
 
 Verb = Literal["runs", "resumes", "wakes", "unblocks", "starts", "sends", "waits"]
 

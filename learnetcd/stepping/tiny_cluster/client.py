@@ -15,10 +15,10 @@ import h11
 import trio
 from trio.testing import MemoryReceiveStream, MemorySendStream
 
-from learnetcd.stepping.labels import Label, key_label, option, pair_label
-from learnetcd.stepping.stage.model import ClientState
 from learnetcd.stepping.tiny_cluster.guard import OtherDesignError
 from learnetcd.stepping.tiny_cluster.machine import Machine
+from learnetcd.view_model.labels import Label, key_label, option, pair_label
+from learnetcd.view_model.model import ClientState
 
 KEY_NOT_FOUND = 100
 TIMED_OUT = 300

@@ -7,17 +7,16 @@ from functools import lru_cache
 
 import trio
 
-from learnetcd.etcd.tracing.replication import describe_entries
-from learnetcd.stepping.stage.beats.tiny.drawing import command_text
-from learnetcd.stepping.stage.run import Topic
 from learnetcd.stepping.tiny_cluster.captions.words import writes_among
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.system.disk import FileState
 from learnetcd.stepping.tiny_cluster.tasks import is_held, task_name, waiting_frames
+from learnetcd.stepping.tiny_frames.drawing import command_text
 from learnetcd.tiny.codec import decode
 from learnetcd.tiny.raft import Entry, HardState, Snapshot
-from learnetcd.util.text import printable
+from learnetcd.util.text import describe_entries, printable
+from learnetcd.view_model.run import Topic
 
 LINE_START = re.compile(rb"[0-9a-f]+\s\{")
 PATH_LENGTH = 2

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.etcd.raft.quorum import majority
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import TinyRun
 from learnetcd.stepping.tiny_cluster.sources import Sources
+from learnetcd.view_model.facts.meters import majority
 
 MAX_BEATS = 200
 

@@ -13,8 +13,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from learnetcd.stepping.code_view import CodeView
 from learnetcd.util.source_lookup import find_module_file
+from learnetcd.view_model.code import CodeView
 
 FOLDS_FILE = ".folded.json"
 Function = ast.FunctionDef | ast.AsyncFunctionDef

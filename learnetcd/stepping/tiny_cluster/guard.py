@@ -24,13 +24,13 @@ from typing import Any, NamedTuple
 import trio
 
 from learnetcd.errors import UserError, unwrap_exception_group
-from learnetcd.stepping.code_view.tracer import TraceFunction, parse_source
 from learnetcd.stepping.tiny_cluster.outside.debugging import Debugging
 from learnetcd.stepping.tiny_cluster.sources import Sources, file_name
 from learnetcd.stepping.tiny_cluster.system.threads import Blocked
 from learnetcd.stepping.tiny_cluster.system.unsupported import Unsupported
 from learnetcd.util.debuggers import NoPrompt, is_from_debugger
 from learnetcd.util.trace_function import set_trace
+from learnetcd.view_model.code.tracer import TraceFunction, parse_source
 
 MAX_LINES = 50_000
 """The lines that may run in one step."""

@@ -22,7 +22,6 @@ from typing import Any, NamedTuple, TextIO, TypeVar
 import trio
 from trio.testing import MockClock
 
-from learnetcd.stepping import code_view
 from learnetcd.stepping.cluster.programs.determinism import deterministic
 from learnetcd.stepping.tiny_cluster.guard import Guard, Place
 from learnetcd.stepping.tiny_cluster.instrument import Tracing
@@ -40,6 +39,7 @@ from learnetcd.util.debuggers import (
     is_in_debugger,
     lending_console,
 )
+from learnetcd.view_model import code as code_view
 
 THREAD_NAME = "tiny cluster"
 POLL_S = 0.1

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 
 import trio
 
-from learnetcd.stepping.labels import Label
-from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.state import Stall, State
 from learnetcd.stepping.tiny_cluster.system.threads import run_sync
+from learnetcd.stepping.tiny_frames.drawing import command_text
+from learnetcd.view_model.labels import Label
 
 if TYPE_CHECKING:
     from learnetcd.stepping.tiny_cluster.client import Request

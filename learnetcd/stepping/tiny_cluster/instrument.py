@@ -11,12 +11,12 @@ from typing import Any
 import trio
 from trio.lowlevel import Task
 
-from learnetcd.stepping.code_view import Call, call_of
 from learnetcd.stepping.tiny_cluster.activity import TaskEvent, Verb
 from learnetcd.stepping.tiny_cluster.guard import Guard
 from learnetcd.stepping.tiny_cluster.machine import Machine, current_machine
 from learnetcd.stepping.tiny_cluster.sources import Sources
 from learnetcd.stepping.tiny_cluster.system.disk import current_disk
+from learnetcd.view_model.code import Call, call_of
 
 
 class Tracing(trio.abc.Instrument):

@@ -10,9 +10,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from learnetcd.stepping import stage
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
 from learnetcd.stepping.tiny_cluster.run import TinyRun
+from learnetcd.view_model import model
 
 MOVES = ("next", "step")
 STRETCH = 3
@@ -181,7 +181,7 @@ def _same_message(action: Command, before: Moment, now: Moment) -> str:
     return ""
 
 
-def _alike(message: stage.Message, moment: Moment) -> list[str]:
+def _alike(message: model.Message, moment: Moment) -> list[str]:
     wanted = (message.sender, message.receiver, message.kind)
     messages = moment.beat.after.messages
     return [other.id for other in messages if (other.sender, other.receiver, other.kind) == wanted]

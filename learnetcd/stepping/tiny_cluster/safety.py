@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from learnetcd.stepping.labels import Label
-from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.state import Log, State
+from learnetcd.stepping.tiny_frames.drawing import command_text
 from learnetcd.tiny.raft import Entry
+from learnetcd.view_model.labels import Label
 
 
 class Violation(NamedTuple):

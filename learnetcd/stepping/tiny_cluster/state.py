@@ -13,9 +13,9 @@ from functools import lru_cache
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from learnetcd.etcd.raft.quorum import majority
 from learnetcd.stepping.tiny_cluster.guard import InterfaceError, OtherDesignError
 from learnetcd.tiny.raft import Entry, Snapshot
+from learnetcd.view_model.facts.meters import majority
 
 ROLES = ("follower", "candidate", "leader")
 

@@ -8,7 +8,6 @@ from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from learnetcd.stepping import code_view, stage
 from learnetcd.stepping.tiny_cluster.beats import frames
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.beats.stepper import Stepper
@@ -17,14 +16,16 @@ from learnetcd.stepping.tiny_cluster.host import Host
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd.stepping.tiny_cluster.world import World
+from learnetcd.view_model import code as code_view
+from learnetcd.view_model import model
 
 SNAPSHOT_COUNT = 5
 
 
-def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
+def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[model.Beat]:
     """Run the steps of a walk, and return a beat for each."""
 
-    async def walk(world: World) -> list[stage.Beat]:
+    async def walk(world: World) -> list[model.Beat]:
         stepper = Stepper(world)
         calls: dict[str, list[code_view.Call]] = {name: [] for name in NAMES}
         await world.load()

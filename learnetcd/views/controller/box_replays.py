@@ -9,16 +9,16 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.inside import waiting
-from learnetcd.stepping.stage.pictures.inside.board import MEMBER
 from learnetcd.stepping.stage.pictures.memory import recovery
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.steps.spans import REPETITION_WINDOW_MS
+from learnetcd.view_model.labels import fit_label
+from learnetcd.view_model.pictures import INSIDE
 
 FOLLOW = "Press → to follow {} from its first box."
 REPLAY = "Press → to replay {}, one box at a time."
@@ -66,7 +66,7 @@ def offer_request(stage: Stage, *, is_new: bool) -> Offer | None:
 def _has_boxes(stage: Stage, record: ClientRecord) -> bool:
     """A script has its own pace, and requests that overlap go by beat."""
     history = stage.session.full().history
-    if stage.view().picture != MEMBER.name or not contents.is_plain_request(record):
+    if stage.view().picture != INSIDE or not contents.is_plain_request(record):
         return False
     is_alone = len(waiting.overlapping(history.timeline.world, record)) == 1
     return is_alone and record.asked_in > len(history.storyboard.decisions)

@@ -7,10 +7,10 @@ from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
-from learnetcd.stepping.code_view.task_outline import TaskOutline
-from learnetcd.stepping.stage import Beat, StageView
-from learnetcd.stepping.stage.beats.partial_beat import beat_until
-from learnetcd.stepping.stage.run import Run
+from learnetcd.view_model.code.task_outline import TaskOutline
+from learnetcd.view_model.facts.partial_beat import beat_until
+from learnetcd.view_model.model import Beat, StageView
+from learnetcd.view_model.run import Run
 from learnetcd.views.controller import idle_time
 
 

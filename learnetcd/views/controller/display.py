@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.views import Narration
-from learnetcd.stepping.stage.beats.code import code_of_sentence
+from learnetcd.stepping.stage.assembly.code import code_of_sentence
 from learnetcd.views.controller.arguments import member_name_replacer
 from learnetcd.views.controller.view_state import (
     SourceExcerpt,

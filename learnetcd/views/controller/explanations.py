@@ -20,7 +20,7 @@ from learnetcd.stepping.session.views import ClusterView, ProxyView
 from learnetcd.stepping.simulator.log_tables import answers
 from learnetcd.stepping.simulator.log_tables.outlook import outlook_of
 from learnetcd.stepping.simulator.world import World
-from learnetcd.views.controller.target import Target
+from learnetcd.view_model.target import Target
 
 DIRECTOR = "etcd proxy/httpproxy/director.go"
 

@@ -18,8 +18,6 @@ from typing import NamedTuple
 from learnetcd.errors import UserError
 from learnetcd.stepping.playground.graph import ClientGraph, Mark, client_graph
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.session.views.run import GoalStatus
-from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.stage.incidents.debrief.judge import Debrief, DebriefFinding, Judge
 from learnetcd.stepping.stage.incidents.film import Shot, build_film
 from learnetcd.stepping.stage.incidents.incident import (
@@ -28,6 +26,8 @@ from learnetcd.stepping.stage.incidents.incident import (
     ReviewedCommand,
     incident_view,
 )
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.tasks import GoalStatus
 
 ACTIONS = ("hint", "undo", "reveal", "start_over")
 

@@ -18,7 +18,7 @@ from learnetcd.stepping.session.run_tree import Position
 from learnetcd.stepping.session.session import Session, stepper_of
 from learnetcd.stepping.simulator.decisions import PassTime
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.beats.race import race_of
+from learnetcd.view_model.facts.race import race_of
 from learnetcd.views.controller.controller import Controller
 
 

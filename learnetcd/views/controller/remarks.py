@@ -8,8 +8,8 @@ from learnetcd.etcd.member.request import V3MemberResponse
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantResponse
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage import Beat, Member, StageView
 from learnetcd.stepping.stage.reasons import restarts
+from learnetcd.view_model.model import Beat, Member, StageView
 
 ATTACH_KEY = "A lease deletes its keys when it expires. To give it one, type /attach."
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from learnetcd.stepping.stage.run import Action
+from learnetcd.view_model.run import Action
 from learnetcd.views.controller.glossary import QUESTION, Entry, entries_of
 from learnetcd.views.controller.keys import key_of_label
 from learnetcd.views.controller.menu import shortcuts

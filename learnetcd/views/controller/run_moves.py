@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from learnetcd.stepping.stage import Frame
-from learnetcd.stepping.stage.run import Run
 from learnetcd.util.progress import checkpoint
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.run import Run
 
 MAX_SEARCHED_BEATS = 100
 

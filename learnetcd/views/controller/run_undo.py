@@ -11,8 +11,8 @@ from contextlib import contextmanager
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage.run import Bookmark, Run
 from learnetcd.util.progress import CancelledError
+from learnetcd.view_model.run import Bookmark, Run
 
 
 class Move(NamedTuple):

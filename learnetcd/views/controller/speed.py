@@ -11,7 +11,7 @@ a second after `space` is pressed, and then plays in slow motion.
 
 from __future__ import annotations
 
-from learnetcd.views.figures.canvas.symbols import format_ms
+from learnetcd.util.text import format_ms
 
 SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 0)
 """The speeds, starting at a thousandth of real time; 0 means as fast as possible."""

@@ -9,10 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import field
 from enum import Enum
-from string import ascii_uppercase
 
 from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.session.explain.subjects import Explanation
 from learnetcd.stepping.session.views import (
     BranchView,
@@ -23,29 +21,8 @@ from learnetcd.stepping.session.views import (
     Narration,
 )
 from learnetcd.util.fast_dataclass import fast_dataclass
-from learnetcd.views.controller.target import Target
-
-
-@fast_dataclass(frozen=True, slots=True)
-class PredictionCard:
-    """A prediction question and, once it has been answered, the run's verdict."""
-
-    question: str
-    options: tuple[str, ...]
-    answer: int
-    """The index of the selected option, or -1 while the question is unanswered."""
-    verdict: str
-    score: str
-
-    @property
-    def is_correct(self) -> bool:
-        """Whether the question has been answered correctly."""
-        return self.verdict.startswith("Correct")
-
-    @property
-    def answer_keys(self) -> tuple[str, ...]:
-        """The keys that answer the question while it is open: A, B, ..."""
-        return () if self.verdict else tuple(ascii_uppercase[: len(self.options)])
+from learnetcd.view_model.code import CodeView
+from learnetcd.view_model.target import Target
 
 
 @fast_dataclass(frozen=True, slots=True)

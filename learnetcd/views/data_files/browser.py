@@ -10,7 +10,7 @@ from bisect import bisect_left
 from collections.abc import Iterator
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage.model.board import Board
+from learnetcd.view_model.model.board import Board
 from learnetcd.views.data_files.contents import DataFiles
 from learnetcd.views.data_files.disk_picture import DiskPicture
 from learnetcd.views.data_files.redaction import Redaction

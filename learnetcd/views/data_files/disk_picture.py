@@ -22,7 +22,7 @@ from typing import NamedTuple
 
 from learnetcd.etcd.etcdctl.v3.commands.cluster import format_size
 from learnetcd.etcd.raft.entry import NO_MEMBER
-from learnetcd.stepping.stage.model.board import Board, BoardRow, ColumnBand, Line, Text, Tile
+from learnetcd.view_model.model.board import Board, BoardRow, ColumnBand, Line, Text, Tile
 from learnetcd.views.data_files.contents import DataFiles
 from learnetcd.views.data_files.entries import (
     Description,

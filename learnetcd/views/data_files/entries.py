@@ -17,10 +17,11 @@ from learnetcd.etcd.wire import raftpb
 from learnetcd.etcd.wire.protobuf import MalformedMessageError
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, TxnRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest
-from learnetcd.stepping.labels import Label, key_label
-from learnetcd.stepping.labels.requests import message_label, v3_label
+from learnetcd.stepping.labels.requests import v3_label
 from learnetcd.stepping.stage.pictures.keys.versions import value_text
 from learnetcd.util.text import text_to_bytes
+from learnetcd.view_model.labels import Label, key_label
+from learnetcd.view_model.labels.entries import message_label
 from learnetcd.views.data_files.membership import is_forced, parse_member
 from learnetcd.views.data_files.redaction import Redaction, without_credentials
 

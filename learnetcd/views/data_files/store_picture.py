@@ -20,10 +20,10 @@ from learnetcd.etcd.kubernetes.keys import parse_key
 from learnetcd.etcd.kubernetes.values import Encrypted, decode
 from learnetcd.etcd.kubernetes.writes import object_name_from_key
 from learnetcd.etcd.store_v3.rules import format_bytes
-from learnetcd.stepping.labels import Label, key_label, value_label
-from learnetcd.stepping.stage.model.board import Board, BoardRow, ColumnBand, Line, Tile
 from learnetcd.stepping.stage.pictures.keys.versions import value_text
 from learnetcd.util.text import count, format_lease_id, text_to_bytes
+from learnetcd.view_model.labels import Label, key_label, value_label
+from learnetcd.view_model.model.board import Board, BoardRow, ColumnBand, Line, Tile
 from learnetcd.views.data_files.key_index import NO_POSITION, KeyIndex
 from learnetcd.views.data_files.redaction import Redaction
 from learnetcd.views.data_files.report import format_key

@@ -12,10 +12,10 @@ These functions read no clock or file, so the same run always produces the same 
 | package or module, in reading order | contents |
 |---|---|
 | `svg`, `canvas` | what every figure is made with |
-| `stage` | one moment of the player's picture |
+| `images` | one moment of the player's picture |
 | `sequence` | draws a sequence diagram |
 | `whole_scene`, `any_run` | choose what it shows, for a scene and for any other run |
-| `exported`, `exports`, `drawing` | the other figures of a session, and their selection by name |
+| `exported`, `exports`, `previews`, `drawing` | a session's other figures, by name |
 | `commands`, `role_diagram`, `quorum_overlap` | the chapters' illustrations |
 | `database_pages`, `key_index` | the chapters' pictures of a database |
 """

@@ -28,10 +28,10 @@ from learnetcd.etcd.storage.bolt.meta import NOT_STORED, newest_meta
 from learnetcd.etcd.storage.bolt.page import Child, Page
 from learnetcd.etcd.storage.bolt.read_transaction import ReadTransaction, decode_bucket_root
 from learnetcd.etcd.store_v3.revision import read_revision
-from learnetcd.stepping.stage.model.board import BoardArrow, BoardRow, Part, Text, Tile
-from learnetcd.stepping.stage.pictures.picture import build_board
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.model.board import BoardArrow, BoardRow, Part, Text, Tile
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.stage.still_board import board_svg
+from learnetcd.views.figures.images.still_board import board_svg
 
 MAX_PAGES = 16
 MIN_COLUMNS = 9

@@ -8,16 +8,12 @@ from learnetcd.errors import unknown_name_error
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language import scene_header
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.run import Beats
+from learnetcd.view_model.run import Beats
 from learnetcd.views.figures import exports
 from learnetcd.views.figures.any_run.drawing import draw_run
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.stage.stage_still import (
-    WIDE,
-    captioned_frame,
-    film_strip,
-    select_key_beats,
-)
+from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
+from learnetcd.views.figures.previews import film_strip, select_key_beats
 from learnetcd.views.figures.whole_scene.scene import whole_scene
 
 STAGE = "stage"

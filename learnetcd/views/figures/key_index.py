@@ -18,7 +18,8 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.model.board import (
     BoardArrow,
     BoardRow,
     Card,
@@ -28,9 +29,8 @@ from learnetcd.stepping.stage.model.board import (
     Tile,
     Tone,
 )
-from learnetcd.stepping.stage.pictures.picture import build_board
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.stage.still_board import board_svg
+from learnetcd.views.figures.images.still_board import board_svg
 
 MAX_RECORDS = 12
 COLUMN_WIDTH = 100

@@ -28,9 +28,9 @@ from functools import cache, lru_cache
 from html import escape
 from math import hypot
 
-from learnetcd.stepping.labels import fit_label, width_in_cells
-from learnetcd.stepping.stage.model.palette import PALETTE, Color
 from learnetcd.util.text import printable_lines
+from learnetcd.view_model.labels import fit_label, width_in_cells
+from learnetcd.view_model.model.palette import PALETTE, Color
 
 COLOURS = {
     "paper": PALETTE["ground"],

@@ -8,17 +8,17 @@ from learnetcd.stepping.session.comparison import common_prefix_length
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.beats.passage import Passage
+from learnetcd.stepping.stage.assembly.passage import Passage
 from learnetcd.stepping.stage.frames import frame_from_world
 from learnetcd.stepping.stage.frames.clients import (
     annotate_client,
     client_from_record,
     client_records,
 )
-from learnetcd.stepping.stage.model import Client, Frame
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.steps.memory import BeatPart, Memory
 from learnetcd.stepping.stage.steps.spans import recorded_span
+from learnetcd.view_model.model import Client, Frame
 
 MAX_CAPTIONS = 2
 LOOKAHEAD_STEPS = 400

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from learnetcd.stepping.labels import Label
-from learnetcd.stepping.stage.diagram.history import History
-from learnetcd.stepping.stage.diagram.model import Arrow, Divider, Note
-from learnetcd.stepping.stage.model.occurrences import Party
-from learnetcd.views.controller.target import Target
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.view_model.layout.diagram.model import Arrow, Divider, Note
+from learnetcd.view_model.model.occurrences import Party
+from learnetcd.view_model.target import Target
 from learnetcd.views.pages.page import Heading, Page, TableRow
 from learnetcd.views.pages.subject import Subject
 

@@ -18,10 +18,10 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import MemberView, RecordView
 from learnetcd.stepping.simulator.disks import backend_commits
 from learnetcd.stepping.simulator.world_queries import stored_state
-from learnetcd.stepping.stage.model import Frame
 from learnetcd.stepping.stage.pictures.contents import v2_contents, v3_contents
 from learnetcd.util.text import count
-from learnetcd.views.controller.target import Target
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.target import Target
 from learnetcd.views.figures.canvas.symbols import after_crash_text
 from learnetcd.views.pages.dump import dump
 from learnetcd.views.pages.page import Heading, Page, PageDivider, Style, TableRow

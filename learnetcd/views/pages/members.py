@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.stepping.session.views import Mark, MemberView, PeerView
-from learnetcd.views.controller.target import Target
+from learnetcd.view_model.target import Target
 from learnetcd.views.figures.canvas.symbols import (
     after_crash_text,
     role_label,

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from textwrap import shorten
 
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.explain.subjects import Explanation
-from learnetcd.stepping.stage.beats.tiny.drawing import NOUNS
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.model import Frame, Message
 from learnetcd.stepping.stage.reasons import NO_REASON
-from learnetcd.stepping.stage.reasons.messages import RULES
+from learnetcd.stepping.tiny_frames.drawing import NOUNS
+from learnetcd.view_model.facts.message_rules import RULES
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.model import Frame, Message
 
 MAX_FIELDS_LENGTH = 90
 

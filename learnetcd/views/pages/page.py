@@ -3,7 +3,7 @@
     page = Page("S1's store")
     page.add(TableRow("x = 1", note="version 1 at 2", target=Target("revision", 1, 2)))
 
-A page has no width, so each view lays it out for itself. `stage.model.to_json` converts it, and
+A page has no width, so each view lays it out for itself. `to_json` converts it, and
 each block names its class in `kind`. Any text may be the user's, so views must escape it.
 """
 
@@ -12,8 +12,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import Literal
 
-from learnetcd.stepping.code_view import CodeView
-from learnetcd.views.controller.target import Target
+from learnetcd.view_model.code import CodeView
+from learnetcd.view_model.target import Target
 
 Style = Literal[
     "", "strong", "dim", "comment", "good", "warn", "bad", "down", "durable", "timer", "key"

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage.pictures.catalog import TITLES
+from learnetcd.view_model.pictures import TITLES
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import entries_of
 from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows, scene_rows

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from learnetcd.stepping.session.views import Narration
+from learnetcd.util.text import format_ms
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller import display
-from learnetcd.views.controller.target import Target
-from learnetcd.views.figures.canvas.symbols import format_ms
 from learnetcd.views.figures.exported.cluster_text import unchecked_reason
 from learnetcd.views.pages.page import Page, Style, TableRow
 from learnetcd.views.pages.subject import Subject

@@ -12,13 +12,12 @@ The v2 store is shown if the run uses it.
 
 from __future__ import annotations
 
-from learnetcd.etcd.tracing.replication import describe_entries
-from learnetcd.stepping.labels import fit_label, pair_label
 from learnetcd.stepping.session.views import KeyspaceView, KeyView
 from learnetcd.stepping.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.stepping.simulator.setup import V2, V3
-from learnetcd.util.text import count, format_lease_id
-from learnetcd.views.controller.target import Target
+from learnetcd.util.text import count, describe_entries, format_lease_id
+from learnetcd.view_model.labels import fit_label, pair_label
+from learnetcd.view_model.target import Target
 from learnetcd.views.figures.canvas.symbols import no_keys_text
 from learnetcd.views.pages.attached import store_limits
 from learnetcd.views.pages.page import Clause, Heading, Page, Style, TableRow

@@ -20,8 +20,9 @@ from itertools import groupby
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import ClientView, PacketView, PieceView
+from learnetcd.stepping.stage.frames.messages import packet_target
 from learnetcd.util.text import count, printable
-from learnetcd.views.controller.target import Target
+from learnetcd.view_model.target import Target
 from learnetcd.views.figures.canvas.symbols import arrival_text, client_response_text
 from learnetcd.views.pages.dump import dump
 from learnetcd.views.pages.page import Command, Heading, Page, Style, TableRow
@@ -41,7 +42,7 @@ def build_messages(subject: Subject, page: Page) -> None:
     """Each message in flight, with the bytes of the selected one or else of the next to arrive."""
     page.heading = "Messages in flight"
     packets = subject.cluster.packets
-    targets = [Target.of_packet(packet) for packet in packets]
+    targets = [packet_target(packet) for packet in packets]
     if not packets:
         hidden = "Messages between members are not visible from here."
         page.say(hidden if subject.cluster.is_part else "No message is in flight.", "dim")

@@ -4,7 +4,7 @@ This is how a `learnetcd.Cluster` is displayed. The programs of earlier versions
 `Cluster` and `LiveCluster` directly, but new ones import those names from `learnetcd`.
 
 The player animates a run step by step: Python sends the steps (`stage_script`) and the open tab
-(`controls`), and the ES modules in `stage/` draw them. Each step sends one message to the browser.
+(`controls`), and the ES modules in `player/` draw them. Each step sends one message to the browser.
 Without a kernel, for example in a reopened notebook, a static picture is shown instead.
 
 Modules, in reading order: `scripts`, `styles`, `stage_script`, `stage_page`, `controls`,

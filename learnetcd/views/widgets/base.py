@@ -11,7 +11,7 @@ from learnetcd.views.widgets import output_scroller
 
 
 class Widget(anywidget.AnyWidget):
-    """A widget whose script can find Jupyter's model of it (`stage/kernel.js`)."""
+    """A widget whose script can find Jupyter's model of it (`player/kernel.js`)."""
 
     _comm_id = traitlets.Unicode().tag(sync=True)
 

@@ -26,8 +26,8 @@ from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.session.views import ClusterView, Narration
 from learnetcd.stepping.simulator.language.time_commands import settle_remark
 from learnetcd.stepping.simulator.setup import V2
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.arguments import parse_number
-from learnetcd.views.controller.target import Target
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.exported.cluster_picture import draw_cluster
 from learnetcd.views.figures.exports import PICTURES, ExportRequest, draw_requested_figure

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from importlib.util import find_spec
 
 from learnetcd.stepping.cluster.runner import Runner
-from learnetcd.stepping.stage.run import Run
+from learnetcd.view_model.run import Run
 from learnetcd.views.figures import drawing
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.widgets.still import HasStill, publish

@@ -1,4 +1,4 @@
-"""The playground's bridge: executes the commands of `stage/sandbox.js`, and reports the state.
+"""The playground's bridge: executes the commands of `player/sandbox.js`, and reports the state.
 
 {"do": "advance", "value": 50}                   let 50 ms pass
 {"do": "disk", "member": 2, "value": 500}        also the other names in `settings.VALUES`
@@ -22,7 +22,7 @@ from learnetcd.stepping.prompt import completion
 from learnetcd.stepping.prompt.tables import fit_tables
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.stage.frames import frame_from_world
-from learnetcd.stepping.stage.model import to_json
+from learnetcd.view_model.json_form import to_json
 from learnetcd.views.widgets.prompt_bridge import MAX_LINES, line_state
 
 GRAPH_MS = 10_000
@@ -74,7 +74,7 @@ class PlaygroundBridge:
         return self.state() | {"notice": notice}
 
     def state(self) -> dict[str, Any]:
-        """Return what the browser draws (`SandboxState` in `stage/types.d.ts`).
+        """Return what the browser draws (`SandboxState` in `player/types.d.ts`).
 
         This empties the sandbox's list of sent messages, so that each is animated only once.
         """

@@ -1,6 +1,6 @@
 """The prediction widget: a series of questions, each asked and answered on the stage.
 
-`stage/prediction.js` draws it, and `stage/types.d.ts` describes a question as `Question`.
+`player/prediction.js` draws it, and `player/types.d.ts` describes a question as `Question`.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from learnetcd.views.widgets.styles import stage_style_sheet
 class Predictions(HasStill, Widget):
     """Shows one question at a time."""
 
-    _esm = module("stage/prediction.js")
+    _esm = module("player/prediction.js")
     _css = stage_style_sheet("pane")
     question = traitlets.Dict().tag(sync=True)
     warning = traitlets.Unicode().tag(sync=True)

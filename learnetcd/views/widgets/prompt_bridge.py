@@ -1,7 +1,7 @@
 """The prompt bridge: runs the lines that are typed under the stage, and reports what they printed.
 
 A line is either for etcdctl's shell (`learnetcd.stepping.prompt`), or a scene command such as `cut
-1|23`. `stage/types.d.ts` describes the report as `PromptState`, and `stage/prompt.js` draws it.
+1|23`. `player/types.d.ts` describes the report as `PromptState`, and `player/prompt.js` draws it.
 """
 
 from __future__ import annotations
@@ -144,7 +144,7 @@ class PromptBridge:
 
 
 def line_state(line: PromptLine) -> dict[str, str]:
-    """One line, as `stage/prompt.js` takes it."""
+    """One line, as `player/prompt.js` takes it."""
     state = {"kind": line.kind, "text": line.ps1 + line.text}
     if line.label:
         state["label"] = line.label

@@ -13,9 +13,9 @@ from learnetcd.views.widgets.styles import style_sheet
 
 
 class RaftEditor(HasStill, Widget):
-    """Passes the requests of `stage/raft_editor.js` to Python."""
+    """Passes the requests of `player/raft_editor.js` to Python."""
 
-    _esm = module("stage/raft_editor.js")
+    _esm = module("player/raft_editor.js")
     _css = style_sheet()
 
     def __init__(self, handle_request: Callable[[dict[str, Any]], dict[str, object]]) -> None:

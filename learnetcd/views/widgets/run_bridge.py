@@ -10,8 +10,9 @@ from functools import partial
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage import to_json
-from learnetcd.stepping.stage.run import Action, Run, Topic
+from learnetcd.view_model.json_form import to_json
+from learnetcd.view_model.run import Action, Run, Topic
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.idle_time import pause_notice
 from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.menu.common import LIST_ALL
@@ -19,7 +20,6 @@ from learnetcd.views.controller.menu.item import MenuItem
 from learnetcd.views.controller.remarks import with_remark
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd.views.controller.run_menu import Definition, RunMenu
-from learnetcd.views.controller.target import Target
 from learnetcd.views.pages import Subject
 from learnetcd.views.widgets.controls.keyboard import BROWSER_KEYS, PICKER_KEYS
 from learnetcd.views.widgets.controls.pane import DIAGRAM, Pane

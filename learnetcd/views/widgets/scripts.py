@@ -1,7 +1,7 @@
 """Scripts: join ES modules into one script, so that the stage needs no build step.
 
-    module("stage/widget.js")      for anywidget, which takes one module as text
-    script("stage/stage.js")       an expression whose value has the module's exports
+    module("player/widget.js")      for anywidget, which takes one module as text
+    script("player/stage.js")       an expression whose value has the module's exports
 
 A page that was opened as a file may not import modules, and an exported run is a single file. Each
 module becomes a function that returns its exports.

@@ -13,7 +13,9 @@ import json
 from typing import Any
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Beat, Stage, to_json
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.json_form import to_json
+from learnetcd.view_model.model import Beat
 from learnetcd.views.controller.acts.excerpt import MAX_BEATS, omission, page_beats, page_notice
 from learnetcd.views.pages.editions import page_of_beat
 from learnetcd.views.widgets import scripts
@@ -103,7 +105,7 @@ def render_page(script: dict[str, Any], *, light: bool) -> str:
         title=html.escape(script["title"]),
         style=stage_style_sheet("pane", "code"),
         theme=theme,
-        stage=scripts.script("stage/stage.js"),
+        stage=scripts.script("player/stage.js"),
         # User text must not be able to end the script element.
         script=json.dumps(script, separators=(",", ":")).replace("<", "\\u003c"),
     )

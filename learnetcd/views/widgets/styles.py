@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from learnetcd.stepping.stage.model.palette import PALETTE, Color
+from learnetcd.view_model.model.palette import PALETTE, Color
 from learnetcd.views.widgets.scripts import source_of
 
 STAGE_COLORS = PALETTE | {
@@ -33,7 +33,7 @@ def page_style_sheet(colors: Mapping[str, tuple[str, str]] = PALETTE) -> str:
 
 def stage_style_sheet(*parts: str) -> str:
     """The palette as variables, then the style sheets of the stage and of some of its parts."""
-    sheets = (source_of(f"stage/{name}.css") for name in ("stage", "log_grid", *parts))
+    sheets = (source_of(f"player/{name}.css") for name in ("stage", "log_grid", *parts))
     return "\n".join([_theme_rules(".le-stage", STAGE_COLORS), *sheets])
 
 

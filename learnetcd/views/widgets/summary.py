@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, get_args
 
-from learnetcd.stepping.stage.run import Run, Topic
+from learnetcd.view_model.run import Run, Topic
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.figures.exported.cluster_text import title_of
 

@@ -11,8 +11,8 @@ from rich.text import Text
 
 from learnetcd.errors import UserError
 from learnetcd.util.text import count, printable
-from learnetcd.views.figures.stage.colors import INK
-from learnetcd.views.figures.stage.stage_sprites import MONO
+from learnetcd.views.figures.images.colors import INK
+from learnetcd.views.figures.images.stage_sprites import MONO
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd_lectures.figures.image import SVG, SVG_NAMESPACE, Image
 

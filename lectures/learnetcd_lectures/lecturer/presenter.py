@@ -15,8 +15,8 @@ from typing import get_args
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.explain.subjects import Explanation
 from learnetcd.stepping.simulator.decisions import Note
-from learnetcd.stepping.stage.beats.race import race_of
 from learnetcd.util.text import count
+from learnetcd.view_model.facts.race import race_of
 from learnetcd.views.controller.controller import NEW_BRANCH
 from learnetcd.views.controller.idle_time import pause_notice
 from learnetcd.views.controller.play import acting_at

@@ -18,7 +18,8 @@ from learnetcd.stepping.session.explain.subjects import Explanation
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.log_tables.impossibility import offending_entries
 from learnetcd.stepping.simulator.log_tables.table import parse_table
-from learnetcd.stepping.stage import Beat, to_json
+from learnetcd.view_model.json_form import to_json
+from learnetcd.view_model.model import Beat
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.pages.editions import page_of_beat
 from learnetcd.views.widgets.stage_script import build_recorded_script

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from learnetcd.stepping.stage import Stage, to_json
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.json_form import to_json
 from learnetcd_lectures.parts import AnswerPart, QuestionPart
 from learnetcd_lectures.rehearsal import RehearsedLecture
 

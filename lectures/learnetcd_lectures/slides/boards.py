@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.stepping.stage import Beat
-from learnetcd.views.figures.stage.board_labels import fit_boards
-from learnetcd.views.figures.stage.board_layout import ON_PAPER, SvgBoardLayout, lay_out_boards
-from learnetcd.views.figures.stage.board_sprites import board_sprites
-from learnetcd.views.figures.stage.stage_still import assemble
+from learnetcd.view_model.model import Beat
+from learnetcd.views.figures.images.board_labels import fit_boards
+from learnetcd.views.figures.images.board_layout import ON_PAPER, SvgBoardLayout, lay_out_boards
+from learnetcd.views.figures.images.board_sprites import board_sprites
+from learnetcd.views.figures.images.stage_still import assemble
 from learnetcd.views.figures.svg import Markup
 
 WIDTH = 600

@@ -8,26 +8,26 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from learnetcd.stepping.labels import fit_label
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.frames.log_columns import named_indexes
-from learnetcd.views.figures.stage.colors import DIM, ENTRY, RULE, VOTE, WIRE
-from learnetcd.views.figures.stage.entry_sprites import choose_columns
-from learnetcd.views.figures.stage.stage_layout import (
+from learnetcd.view_model.facts.log_columns import named_indexes
+from learnetcd.view_model.labels import fit_label
+from learnetcd.view_model.model import Beat, Frame
+from learnetcd.views.figures.images.colors import DIM, ENTRY, RULE, VOTE, WIRE
+from learnetcd.views.figures.images.entry_sprites import choose_columns
+from learnetcd.views.figures.images.stage_layout import (
     INDEX_HEIGHT,
     NAME_WIDTH,
     PixelBox,
     RingLayout,
     cells_in,
 )
-from learnetcd.views.figures.stage.stage_sprites import (
+from learnetcd.views.figures.images.stage_sprites import (
     BOLD,
     draw_rectangle,
     measure_meter,
     stack_meters,
     text,
 )
-from learnetcd.views.figures.stage.stage_still import timers
+from learnetcd.views.figures.images.stage_still import timers
 from learnetcd.views.figures.svg import Markup
 
 MAJORITY_OFFSET = 31

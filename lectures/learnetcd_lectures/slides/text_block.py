@@ -13,12 +13,12 @@ from html import escape
 from itertools import groupby
 from typing import NamedTuple
 
-from learnetcd.stepping.labels import width_in_cells
-from learnetcd.stepping.labels.wrapping import break_lines
 from learnetcd.util.text import printable
-from learnetcd.views.figures.stage.colors import INK, VOTE
-from learnetcd.views.figures.stage.stage_layout import PixelBox, prose_width
-from learnetcd.views.figures.stage.stage_sprites import BOLD, MONO, text
+from learnetcd.view_model.labels import width_in_cells
+from learnetcd.view_model.labels.wrapping import break_lines
+from learnetcd.views.figures.images.colors import INK, VOTE
+from learnetcd.views.figures.images.stage_layout import PixelBox, prose_width
+from learnetcd.views.figures.images.stage_sprites import BOLD, MONO, text
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd_lectures.emphasis import Span, plain_text, split_spans
 

@@ -13,6 +13,7 @@ from textual.binding import Binding
 from textual.widget import Widget
 
 from learnetcd.errors import UserError
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import Key
 from learnetcd_lectures.lecturer import keys
 from learnetcd_lectures.lecturer.cues import hands_example
@@ -24,8 +25,7 @@ from learnetcd_lectures.terminal.view import LectureView
 from learnetcd_tui.app import Application
 from learnetcd_tui.app.commands import TABS
 from learnetcd_tui.app.layout import Parts
-from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage.state import StageState
+from learnetcd_tui.painters.state import StageState
 
 POLL_S = 1.0
 

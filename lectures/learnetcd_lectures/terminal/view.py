@@ -6,8 +6,8 @@ import time
 from dataclasses import replace
 from functools import partial
 
-from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.util.text import count
+from learnetcd.view_model.layout.diagram.history import History
 from learnetcd_lectures.lecturer.cues import NO_PHONES_ADVICE, NO_PHONES_TITLE, hands_example
 from learnetcd_lectures.lecturer.keys import Shown
 from learnetcd_lectures.lecturer.notes_mode import NotesMode
@@ -17,8 +17,8 @@ from learnetcd_lectures.presentation import LEFT_LECTURE_NOTICE
 from learnetcd_lectures.terminal import notes, slides
 from learnetcd_lectures.terminal.page import Page, Wrap, no_lines
 from learnetcd_tui.canvas import Line, prose
-from learnetcd_tui.stage.keys import BACK, MENU, NEXT, QUIT
-from learnetcd_tui.stage.state import KeyHint, StageState
+from learnetcd_tui.painters.keys import BACK, MENU, NEXT, QUIT
+from learnetcd_tui.painters.state import KeyHint, StageState
 
 BLANK = KeyHint("b", "b", "blank")
 QR_CODE = KeyHint("Q", "Q", "QR code")

@@ -29,7 +29,7 @@ from learnetcd_lessons.terminal.wrap import wrap_feedback
 
 if TYPE_CHECKING:
     from learnetcd.checks.raft_lab.film import Film
-    from learnetcd.stepping.stage import Beat
+    from learnetcd.view_model.model import Beat
     from learnetcd_lessons.grading.methods.mistake import Mistake
 
 
@@ -109,7 +109,7 @@ def play_walk(*, light: bool) -> int:
 
 
 def _show_beats(title: str, beats: Sequence[Beat], *, light: bool) -> int:
-    from learnetcd.stepping.stage import run
+    from learnetcd.view_model import run
     from learnetcd_tui.main import show_run  # the TUI takes a while to import
 
     return show_run(run.Film(title, beats), light=light)

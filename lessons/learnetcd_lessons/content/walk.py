@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from learnetcd_lessons.content.chapter import chapter_by_number
 
 if TYPE_CHECKING:
-    from learnetcd.stepping.stage import Beat
+    from learnetcd.view_model.model import Beat
 
 CHAPTER = 18
 TITLE = "An election, a write, a crash and a snapshot"

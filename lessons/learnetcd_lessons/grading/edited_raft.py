@@ -5,7 +5,7 @@
     {"raft": "save", "text": "..."}              keep the reader's text
     {"raft": "run", "text": "...", "round": 0}   run one round of the lab's tests on it
 
-`learnetcd/views/widgets/stage/raft_editor.js` sends these requests, from the site and from a
+`learnetcd/views/widgets/player/raft_editor.js` sends these requests, from the site and from a
 notebook.
 """
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.session.views.run import GoalStatus
 from learnetcd.stepping.simulator.decisions import Decision
 from learnetcd.util.text import count
+from learnetcd.view_model.model.tasks import GoalStatus
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult

@@ -19,8 +19,8 @@ from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuild
 from learnetcd.stepping.session.views import Mark, MemberView, PacketView
 from learnetcd.stepping.simulator.formatting import log_text as entries_text
 from learnetcd.stepping.simulator.formatting import message_name, message_text
-from learnetcd.stepping.simulator.network import describe_cut
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.cuts import describe_cut
 from learnetcd.views.figures.canvas.symbols import role_label
 
 WIDTH = 80

@@ -3,7 +3,7 @@
     cards.QuestionCard("Who leads?", ("S1", "S2", "S3"), on_answer, right="B")
 
 Clicking a button calls, for example, `on_answer("B")` and displays the result below the buttons,
-replacing any previous result. `learnetcd/views/widgets/stage/quiz.js` draws the question.
+replacing any previous result. `learnetcd/views/widgets/player/quiz.js` draws the question.
 
 This module requires ipywidgets, from the `lab` extra.
 """
@@ -29,7 +29,7 @@ from learnetcd_lessons.jupyter.cell_output import FailureOutput
 class Buttons(Widget):
     """The question, its options and the reply."""
 
-    _esm = module("stage/quiz.js")
+    _esm = module("player/quiz.js")
     _css = stage_style_sheet()
     question = traitlets.Dict().tag(sync=True)
     reply = traitlets.Dict().tag(sync=True)

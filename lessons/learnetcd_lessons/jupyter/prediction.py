@@ -1,6 +1,6 @@
 """Predictions on the stage: a question of a `Predict` exercise, with the run that answers it.
 
-    question_data(exercise, 2)  JSON values for `learnetcd/views/widgets/stage/prediction.js`
+    question_data(exercise, 2)  JSON values for `learnetcd/views/widgets/player/prediction.js`
 
 Notebooks and the book show the same data. The picture replaces the state lines of an answer sheet.
 """
@@ -10,9 +10,10 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from learnetcd.stepping.stage import Beat, Frame, Stage
-from learnetcd.stepping.stage.model import map_frames
-from learnetcd.views.figures.stage import stage_still
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.model import Beat, Frame, map_frames
+from learnetcd.views.figures.images import stage_still
+from learnetcd.views.figures.previews import board_strip
 from learnetcd.views.widgets.stage_script import beat_to_json, build_recorded_script
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.grading import answer_sheet, explanations
@@ -56,7 +57,7 @@ def question_picture(exercise: Predict, number: int) -> str:
     beat = _opening(Stage(pages.open_scene_session(scene)))
     commands = summarize_commands(scene)
     if beat.board:  # the question is about another picture than Raft's, such as the store
-        return stage_still.board_strip([replace(beat, caption=commands)])
+        return board_strip([replace(beat, caption=commands)])
     return stage_still.still_image(beat.after, commands)
 
 

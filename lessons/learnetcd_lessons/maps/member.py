@@ -9,9 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from learnetcd.stepping.stage.pictures.request.path import HTTP, RAFT, SNAPSHOT, STORE, WAL
-from learnetcd.views.figures.sequence.shapes import line
-from learnetcd.views.figures.stage.colors import (
+from learnetcd.view_model.inside import HTTP, RAFT, SNAPSHOT, STORE, WAL
+from learnetcd.views.figures.images.colors import (
     BAND,
     COMMITTED,
     DIM,
@@ -22,6 +21,7 @@ from learnetcd.views.figures.stage.colors import (
     WHITE,
     WIRE,
 )
+from learnetcd.views.figures.sequence.shapes import line
 from learnetcd.views.figures.svg import Markup, Point
 from learnetcd_lessons.maps.shapes import Box, arrow, background_arrow, heading, note, panel
 

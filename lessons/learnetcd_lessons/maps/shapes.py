@@ -6,11 +6,11 @@ from collections.abc import Iterable, Sequence
 from math import dist
 from typing import NamedTuple
 
-from learnetcd.stepping.stage.model.palette import Color
+from learnetcd.view_model.model.palette import Color
 from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.images.colors import BAND, DIM, INK, WHITE, WIRE, dark_theme
+from learnetcd.views.figures.images.stage_sprites import SANS
 from learnetcd.views.figures.sequence.shapes import text
-from learnetcd.views.figures.stage.colors import BAND, DIM, INK, WHITE, WIRE, dark_theme
-from learnetcd.views.figures.stage.stage_sprites import SANS
 from learnetcd.views.figures.svg import Markup, Point, element, points_text
 
 WIDTH = 1020

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from learnetcd.stepping.stage.pictures.request.path import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL
+from learnetcd.view_model.inside import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.stage.colors import BAND, COMMITTED, ENTRY, WIRE
+from learnetcd.views.figures.images.colors import BAND, COMMITTED, ENTRY, WIRE
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd_lessons.maps import member
 from learnetcd_lessons.maps.member import (

@@ -17,7 +17,7 @@ from typing import Any
 
 from learnetcd import Cluster
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
+from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.fault_test.report import Report
 from learnetcd_lessons.jupyter.dot_program import provide_dot

@@ -11,8 +11,8 @@ from learnetcd.checks.raft_lab.report import run_lab_test
 from learnetcd.checks.raft_lab.servers import check_servers
 from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.cli import main
-from learnetcd.stepping.stage import run
 from learnetcd.tiny import raft
+from learnetcd.view_model import run
 from learnetcd_lessons.checks.lab import film_failure
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder

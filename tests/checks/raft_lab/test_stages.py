@@ -9,7 +9,7 @@ from learnetcd.checks.raft_lab.guard import Program
 from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage import Beat
+from learnetcd.view_model.model import Beat
 from tests.checks.raft_lab.mistakes import EMPTY_HEARTBEATS, MISTAKES, NO_NO_OP, RECOVER
 from tests.stepping.tiny_cluster.occurrences import assert_consistent
 

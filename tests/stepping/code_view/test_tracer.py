@@ -6,8 +6,8 @@ from random import Random
 import pytest
 import trio
 
-from learnetcd.stepping.code_view import most_relevant, record, view_of
 from learnetcd.tiny import raft as tiny
+from learnetcd.view_model.code import most_relevant, record, view_of
 
 
 def member(*entries):

@@ -6,11 +6,12 @@ import pytest
 
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
 from learnetcd.stepping.labels.entries import entry_label
-from learnetcd.stepping.labels.requests import brief_label, v3_label
+from learnetcd.stepping.labels.requests import v3_label
 from learnetcd.stepping.prompt import Prompt
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.labels.entries import brief_label
 from learnetcd.views.controller.controller import Controller
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played

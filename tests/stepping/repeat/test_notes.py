@@ -5,7 +5,6 @@ import inspect
 
 import pytest
 
-from learnetcd.stepping.code_view import record
 from learnetcd.stepping.repeat import CannotRepeatError, member, outbox, raft, store, wal
 from learnetcd.stepping.repeat.excerpt import Note, excerpt
 from learnetcd.tiny import raft as tiny_raft
@@ -13,6 +12,7 @@ from learnetcd.tiny import server
 from learnetcd.tiny import wal as tiny_wal
 from learnetcd.tiny.member import Member
 from learnetcd.tiny.store import Store
+from learnetcd.view_model.code import record
 from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.outside

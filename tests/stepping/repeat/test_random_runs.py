@@ -6,13 +6,13 @@ from random import Random
 
 import pytest
 
-from learnetcd.stepping.code_view.abridging import FOLDED
 from learnetcd.stepping.repeat import CannotRepeatError, repeat
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
-from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.stage.pictures.contents import store_contents
+from learnetcd.view_model.code.abridging import FOLDED
+from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.pages import Subject

@@ -10,8 +10,8 @@ from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd.stepping.simulator.language.scene_runner import play
 from learnetcd.stepping.simulator.log_tables.outlook import current_logs
 from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.controller.target import Target
 from tests.support.paths import ROOT
 
 FIGURE_8 = [(1, 2, 4), (1, 2), (1, 2), (1,), (1, 3)]

@@ -6,10 +6,10 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.frames import frame_from_world
-from learnetcd.views.figures.stage.message_sprites import message_sprites
-from learnetcd.views.figures.stage.stage_layout import lay_out
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.views.figures.images.message_sprites import message_sprites
+from learnetcd.views.figures.images.stage_layout import lay_out
 from tests.stepping.stage.captions.test_single_steps import ELECTION, played, told
 from tests.stepping.stage.claims.audit import Audit
 from tests.stepping.stage.claims.diagram import DiagramCheck, Witness

@@ -13,10 +13,11 @@ from learnetcd.stepping.prompt import Prompt
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator.invariants import ALL
 from learnetcd.stepping.simulator.language import library
-from learnetcd.stepping.stage import CLIENT, Beat, Frame, Stage, to_json
-from learnetcd.stepping.stage.beats import titles
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.assembly import titles
 from learnetcd.stepping.stage.frames import VIOLATIONS
-from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
+from learnetcd.view_model.json_form import to_json
+from learnetcd.view_model.model import CLIENT, MAX_CAPTION_WORDS, Beat, Frame
 from tests.suite.tiers import sample_by_name
 from tests.support.paths import ROOT
 

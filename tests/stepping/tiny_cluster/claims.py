@@ -3,9 +3,9 @@
 import re
 from itertools import pairwise
 
-from learnetcd.stepping.stage.beats.tiny.drawing import command_text
-from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
-from learnetcd.stepping.stage.model.occurrences import Change, Transit
+from learnetcd.stepping.tiny_frames.drawing import command_text
+from learnetcd.view_model.model import MAX_CAPTION_WORDS
+from learnetcd.view_model.model.occurrences import Change, Transit
 
 
 def assert_truthful(run):

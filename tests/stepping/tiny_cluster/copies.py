@@ -4,7 +4,7 @@ import shutil
 from pathlib import Path
 
 from learnetcd.checks.tiny.editions import FOLDER
-from learnetcd.stepping.stage.run import Run
+from learnetcd.view_model.run import Run
 from tests.checks.raft_lab.designs import edit
 
 

@@ -1,6 +1,6 @@
 """What must hold for the occurrences of every run and film."""
 
-from learnetcd.stepping.stage.model.occurrences import Change, Transit
+from learnetcd.view_model.model.occurrences import Change, Transit
 
 
 def assert_consistent(beats):

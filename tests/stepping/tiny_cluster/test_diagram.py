@@ -1,8 +1,8 @@
 """The sequence diagram of the tiny edition, whose fsyncs may hold no entry."""
 
-from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.layout.diagram.history import History
 from tests.stepping.tiny_cluster.copies import act, play_until
 
 

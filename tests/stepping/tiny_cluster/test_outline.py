@@ -5,12 +5,12 @@ from random import Random
 
 import pytest
 
-from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.stepping.tiny_cluster.folds import FOLDS_FILE
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.model.occurrences import Transit
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.run_controller import RunController
-from learnetcd.views.controller.target import Target
 from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 from tests.suite.tiers import IS_LONG
 

@@ -7,9 +7,10 @@ import pytest
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
-from learnetcd.stepping.stage import Member, Stage
+from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.model import Member
 from tests.stepping.tiny_cluster.claims import assert_truthful
 from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 

@@ -6,11 +6,11 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.captions.nouns import names_on_board
-from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.view_model.focus.nouns import names_on_board
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.controller.target import Target
 from learnetcd.views.pages import Subject, catalog
 from learnetcd.views.pages.page import Code
 from learnetcd.views.widgets.stage_bridge import StageBridge

@@ -3,10 +3,10 @@
 import pytest
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Stop
-from learnetcd.stepping.stage.beats.race import CAPTION, race_of
-from learnetcd.stepping.stage.model.sentence import without_suggestion
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.facts.race import CAPTION, race_of
+from learnetcd.view_model.model import Stop
+from learnetcd.view_model.model.sentence import without_suggestion
 from learnetcd.views.controller import idle_time
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.keys import KEYS_BY_NAME

@@ -9,13 +9,14 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.real.attached_replay import AttachedReplay
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.stepping.stage.frames.messages import packet_target
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.acts.commands import is_command
 from learnetcd.views.controller.controller import ACTIONS, CLUSTER_ACTIONS, Controller
 from learnetcd.views.controller.keys import KEYS, KEYS_BY_NAME
 from learnetcd.views.controller.menu.common import ALL, LIST_ALL
 from learnetcd.views.controller.menu.obstacles import action_of, key_obstacle
 from learnetcd.views.controller.preconditions import PRECONDITIONS
-from learnetcd.views.controller.target import Target
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION
 from learnetcd_tui.app import Application
@@ -96,7 +97,7 @@ def test_whatever_is_offered_in_a_random_run_is_accepted(seed):
     for _ in range(5):
         view = controller.session.view()
         members = [Target("member", member=member.id) for member in view.members]
-        controller.select(rng.choice([*members, *map(Target.of_packet, view.packets[:2])]))
+        controller.select(rng.choice([*members, *map(packet_target, view.packets[:2])]))
         check_keys(controller, rng.sample(KEYS, 20))
         commands = offered(controller)
         assert all(map(is_command, commands))

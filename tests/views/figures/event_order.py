@@ -3,7 +3,7 @@
 from collections import defaultdict
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.model.occurrences import Change, Transit
+from learnetcd.view_model.model.occurrences import Change, Transit
 from learnetcd.views.figures.whole_scene.scene import sequence_diagram, steps_ahead
 
 

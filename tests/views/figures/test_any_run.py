@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd import Cluster, TinyCluster, UserError, events
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.diagram.model import Note
+from learnetcd.view_model.layout.diagram.model import Note
 from learnetcd.views.figures.any_run import drawing
 from learnetcd.views.figures.any_run.excerpt import excerpt_of, excerpt_of_history
 from learnetcd.views.figures.exports import ExportRequest, export

@@ -7,8 +7,8 @@ import pytest
 
 from learnetcd import Cluster, TinyCluster, events
 from learnetcd.etcd.raft.messages import AppendEntriesReply
-from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS
-from learnetcd.stepping.stage.frames import message_id
+from learnetcd.view_model.layout.diagram.delays import LONG_FLIGHT_MS
+from learnetcd.view_model.model.ids import message_id
 from learnetcd.views.figures.any_run import drawing, excerpt, skimming
 from learnetcd.views.figures.any_run.passes import summary
 from tests.views.figures.event_order import assert_keeps_the_order

@@ -7,11 +7,12 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.figures.stage.board_layout import lay_out_boards
-from learnetcd.views.figures.stage.colors import SIDES
-from learnetcd.views.figures.stage.stage_animation import AnimationBuilder
-from learnetcd.views.figures.stage.stage_layout import lay_out
-from learnetcd.views.figures.stage.stage_still import NARROW, WIDE, draw_beat
+from learnetcd.views.figures.images.board_layout import lay_out_boards
+from learnetcd.views.figures.images.colors import SIDES
+from learnetcd.views.figures.images.stage_animation import AnimationBuilder
+from learnetcd.views.figures.images.stage_layout import lay_out
+from learnetcd.views.figures.images.stage_still import WIDE, draw_beat
+from learnetcd.views.figures.previews import NARROW
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.slides.deck import draw_slides

@@ -5,9 +5,9 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.figures.stage.message_sprites import message_sprites
-from learnetcd.views.figures.stage.stage_layout import lay_out
-from learnetcd.views.figures.stage.stage_still import NARROW, film_strip, select_key_beats
+from learnetcd.views.figures.images.message_sprites import message_sprites
+from learnetcd.views.figures.images.stage_layout import lay_out
+from learnetcd.views.figures.previews import NARROW, film_strip, select_key_beats
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.jupyter.rule_comparison import log_frames
 from learnetcd_lessons.terminal.pages import played

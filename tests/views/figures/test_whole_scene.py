@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.diagram.notes import WORDINGS
+from learnetcd.view_model.layout.diagram.notes import WORDINGS
 from learnetcd.views.figures.drawing import preview
 from learnetcd.views.figures.sequence.glosses import Gloss
 from learnetcd.views.figures.sequence.sheet import MAX_HEIGHT

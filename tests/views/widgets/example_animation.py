@@ -3,8 +3,8 @@
 from dataclasses import replace
 from xml.etree import ElementTree
 
-from learnetcd.stepping.stage import Beat
-from learnetcd.views.figures.stage.stage_animation import animate_beats
+from learnetcd.view_model.model import Beat
+from learnetcd.views.figures.images.stage_animation import animate_beats
 from learnetcd_book import start_page
 from tests.support.paths import ROOT
 

@@ -7,19 +7,13 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.model.board import Board
-from learnetcd.views.figures.stage.board_labels import fit_boards
-from learnetcd.views.figures.stage.board_layout import lay_out_boards
-from learnetcd.views.figures.stage.board_routes import place_labels, route_arrows
-from learnetcd.views.figures.stage.board_sprites import board_sprites
-from learnetcd.views.figures.stage.stage_animation import animation
-from learnetcd.views.figures.stage.stage_still import (
-    assemble,
-    film_strip,
-    image,
-    select_key_beats,
-    thumbnail,
-)
+from learnetcd.view_model.model.board import Board
+from learnetcd.views.figures.images.board_labels import fit_boards
+from learnetcd.views.figures.images.board_layout import lay_out_boards
+from learnetcd.views.figures.images.board_routes import place_labels, route_arrows
+from learnetcd.views.figures.images.board_sprites import board_sprites
+from learnetcd.views.figures.images.stage_still import assemble, image
+from learnetcd.views.figures.previews import animation, film_strip, select_key_beats, thumbnail
 from tests.samples.boards import SAMPLES, open_lost_update, texts_on, with_every_text
 
 SVG = "{http://www.w3.org/2000/svg}"

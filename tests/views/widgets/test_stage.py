@@ -13,7 +13,8 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.figures.stage import stage_animation, stage_still
+from learnetcd.views.figures.images import stage_animation
+from learnetcd.views.figures.previews import animation, film_strip, select_key_beats
 from learnetcd.views.widgets import scripts
 from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd.views.widgets.stage_bridge import PRELOADED_BEATS
@@ -96,7 +97,7 @@ def test_a_class_gets_the_beats_that_it_missed_and_none_of_the_future():
 
 
 def test_the_joined_script_has_no_module_syntax_left():
-    assert re.findall(r"^(?:import|export)\b.*", scripts.script("stage/widget.js"), re.M) == []
+    assert re.findall(r"^(?:import|export)\b.*", scripts.script("player/widget.js"), re.M) == []
 
 
 def texts_of(svg: str) -> list[str]:
@@ -124,16 +125,16 @@ def test_a_run_that_is_too_long_for_an_animation_is_not_cut_short_silently():
         session.crash(1)
         session.restart(1)
     with pytest.raises(UserError, match="--from"):
-        stage_animation.animation(session)
-    assert "crashed" in texts_of(stage_animation.animation(session, 5, 9))
+        animation(session)
+    assert "crashed" in texts_of(animation(session, 5, 9))
 
 
 def test_a_strip_shows_three_different_moments_in_order():
     stage = Stage.open("cut-leader", api="scene")
-    beats = stage_still.select_key_beats(stage, 3)
+    beats = select_key_beats(stage, 3)
     assert [beat.kind for beat in beats] == ["elected", "request", stage.beats()[-1].kind]
     assert "stale" in beats[1].caption  # the decisive beat
-    assert texts_of(stage_still.film_strip(stage)).count("leader") == 2 + 2 + 1
+    assert texts_of(film_strip(stage)).count("leader") == 2 + 2 + 1
 
 
 @pytest.mark.parametrize("form", ["html", "animation"])

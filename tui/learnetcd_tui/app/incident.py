@@ -9,15 +9,15 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from learnetcd.stepping.stage.diagram.history import History
-from learnetcd.stepping.stage.run import Film
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.view_model.run import Film
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.on_call import OnCall, OnCallView
 from learnetcd_tui.app.layout import Parts
-from learnetcd_tui.canvas import Target
 from learnetcd_tui.console import Console
 from learnetcd_tui.console.incident import IncidentPanel
-from learnetcd_tui.stage import keys
-from learnetcd_tui.stage.state import KeyHint, StageState
+from learnetcd_tui.painters import keys
+from learnetcd_tui.painters.state import KeyHint, StageState
 
 if TYPE_CHECKING:
     from learnetcd_tui.app.application import Application

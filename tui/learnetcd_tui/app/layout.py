@@ -24,10 +24,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from textual.widget import Widget
 
-from learnetcd.stepping.stage.model.member_map.formats import heights_for
-from learnetcd_tui.stage.gauges import MIN_DIAGRAM_WIDTH, rows_for_panels
-from learnetcd_tui.stage.picture import brief_height, shows_rows_above_why
-from learnetcd_tui.stage.state import StageState
+from learnetcd.view_model.layout.member_map.formats import heights_for
+from learnetcd_tui.painters.gauges import MIN_DIAGRAM_WIDTH, rows_for_panels
+from learnetcd_tui.painters.picture import brief_height, shows_rows_above_why
+from learnetcd_tui.painters.state import StageState
 from learnetcd_tui.terminal import FULL_HEIGHT
 
 if TYPE_CHECKING:

@@ -13,7 +13,8 @@ from textual.screen import Screen
 from textual.widgets import Label
 
 from learnetcd.util.text import printable
-from learnetcd_tui.canvas import Line, Target, width_of
+from learnetcd.view_model.target import Target
+from learnetcd_tui.canvas import Line, width_of
 from learnetcd_tui.drawing import Drawing
 from learnetcd_tui.shell_input import ShellInput
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.stepping.stage.run import Run
+from learnetcd.view_model.run import Run
 from learnetcd_tui.app.run_application import RunApplication
-from learnetcd_tui.stage import keys
-from learnetcd_tui.stage.state import KeyHint, StageState
+from learnetcd_tui.painters import keys
+from learnetcd_tui.painters.state import KeyHint, StageState
 
 NEXT_CALL = KeyHint("enter", "Enter", "next call")
 RETURN = KeyHint("escape", "Esc", "back to your run")

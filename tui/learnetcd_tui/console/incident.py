@@ -16,8 +16,9 @@ from math import log10
 from textual import events, on
 
 from learnetcd.stepping.playground.graph import ClientGraph
+from learnetcd.util.text import format_ms
 from learnetcd.views.controller.on_call import OnCallView
-from learnetcd_tui.canvas import Line, format_ms, side_by_side
+from learnetcd_tui.canvas import Line, side_by_side
 from learnetcd_tui.console.command_wrap import wrap_with_commands
 from learnetcd_tui.drawing import TextView, turn_page
 

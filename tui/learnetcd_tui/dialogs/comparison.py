@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from learnetcd.stepping.stage import Client
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.util.text import count
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.model import Client
 from learnetcd.views.pages.branches import BranchOutcome, Difference
 from learnetcd_tui.canvas import Line, prose, side_by_side
-from learnetcd_tui.stage.caption import draw_sentence
-from learnetcd_tui.stage.diagram.cards import CLIENT_STYLES
-from learnetcd_tui.stage.grid import clip_text
-from learnetcd_tui.stage.logs import draw_entries
+from learnetcd_tui.painters.caption import draw_sentence
+from learnetcd_tui.painters.diagram.cards import CLIENT_STYLES
+from learnetcd_tui.painters.grid import clip_text
+from learnetcd_tui.painters.logs import draw_entries
 
 MAX_CLIENTS = 3
 GAP = 2

@@ -12,13 +12,13 @@ from learnetcd.stepping.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd.stepping.simulator.log_tables.table import parse_table
 from learnetcd.stepping.stage.pictures.log_table import table_grid
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.acts import file_export, membership
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd.views.controller.lists import LISTS, ListRow
 from learnetcd.views.controller.menu.cluster import QUOTA_ITEM
 from learnetcd.views.controller.menu.item import MenuItem
-from learnetcd.views.controller.target import Target
 from learnetcd.views.controller.view_state import ViewState
 from learnetcd.views.pages.branches import compare_branches
 from learnetcd.views.pages.menu import Menu

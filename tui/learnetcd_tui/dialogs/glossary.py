@@ -14,9 +14,10 @@ from functools import partial
 from typing import NamedTuple
 
 from learnetcd.stepping.session.views import MemberView
+from learnetcd.stepping.stage.frames.messages import packet_target
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.glossary import ALIASES, ENTRIES
 from learnetcd.views.controller.lists import ListRow
-from learnetcd.views.controller.target import Target
 from learnetcd.views.controller.view_state import ViewState
 
 
@@ -58,7 +59,7 @@ def _terms(state: ViewState) -> Terms:
         yield from _storage_terms(state, member)
     for packet in view.packets:
         link = "→".join(map(state.name_of, packet.link))
-        example = Example("messages", Target.of_packet(packet), f"the message {link} in flight")
+        example = Example("messages", packet_target(packet), f"the message {link} in flight")
         yield packet.kind, example
         if packet.kind == "vote request":
             yield "leader election", "RequestVote", example

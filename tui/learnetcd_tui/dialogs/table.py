@@ -12,12 +12,12 @@ from textual.content import Content
 from textual.widgets import Static, TextArea
 
 from learnetcd.stepping.simulator.log_tables.table import is_table
-from learnetcd.stepping.stage.model.log_grid import LogGrid
 from learnetcd.util.text import printable
+from learnetcd.view_model.model.log_grid import LogGrid
 from learnetcd_tui.dialogs.dialog import Dialog
 from learnetcd_tui.drawing import Drawing
+from learnetcd_tui.painters.log_grid import draw_log_grid
 from learnetcd_tui.shell_input import mask_controls
-from learnetcd_tui.stage.log_grid import draw_log_grid
 
 INSTRUCTIONS = (
     "Type or paste one row for each member, with the term of each entry, such as 1 1 2. "

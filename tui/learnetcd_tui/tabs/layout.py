@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import assert_never
 
+from learnetcd.view_model.target import Target
 from learnetcd.views.pages import editions
 from learnetcd.views.pages.page import (
     Block,
@@ -20,16 +21,7 @@ from learnetcd.views.pages.page import (
     Table,
     TableRow,
 )
-from learnetcd_tui.canvas import (
-    Line,
-    Target,
-    code_lines,
-    fit,
-    item,
-    prose,
-    split_to_width,
-    width_of,
-)
+from learnetcd_tui.canvas import Line, code_lines, fit, item, prose, split_to_width, width_of
 from learnetcd_tui.tabs.code import draw_code
 from learnetcd_tui.tabs.dump import hex_dump
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from learnetcd.view_model.target import Target
 from learnetcd.views.pages.page import Outline, OutlineRow
-from learnetcd_tui.canvas import Line, Target, fit, width_of
+from learnetcd_tui.canvas import Line, fit, width_of
 
 MIN_NAME_WIDTH = len("1 client handler")
 

@@ -9,7 +9,8 @@ from textual import events
 from textual.widgets import OptionList
 from textual.widgets.option_list import Option
 
-from learnetcd_tui.canvas import Line, Target
+from learnetcd.view_model.target import Target
+from learnetcd_tui.canvas import Line
 from learnetcd_tui.drawing import to_text
 from learnetcd_tui.tabs.layout import target_of
 

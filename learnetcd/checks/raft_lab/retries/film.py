@@ -11,10 +11,11 @@ from learnetcd.checks.raft_lab.retries.reporter import Reporter, tile_text, visi
 from learnetcd.checks.raft_lab.retries.runner import RetryFailure
 from learnetcd.checks.raft_lab.retries.service import NOBODY, Service
 from learnetcd.checks.raft_lab.rules import PropertyError
-from learnetcd.stepping import code_view, stage
-from learnetcd.stepping.stage.beats.tiny.drawing import Animation
-from learnetcd.stepping.stage.model import CLIENT, Waypoint
+from learnetcd.stepping.tiny_frames.drawing import Animation
 from learnetcd.tiny.raft import Log, Message
+from learnetcd.view_model import code as code_view
+from learnetcd.view_model import model
+from learnetcd.view_model.model import CLIENT, Waypoint
 
 HALFWAY = 0.5
 
@@ -61,8 +62,8 @@ class Camera:
         self.reporter = Reporter(service, self.animation)
         self.code: code_view.CodeView | None = None
         """The code that the next beat will show."""
-        self.clients: tuple[stage.Client, ...] = ()
-        self._deliveries: list[tuple[stage.Frame, list[Message]]] = []
+        self.clients: tuple[model.Client, ...] = ()
+        self._deliveries: list[tuple[model.Frame, list[Message]]] = []
         """The messages of the current step, each set with the cluster that it left."""
         service.on_step = self.add
 
@@ -114,7 +115,7 @@ class Camera:
         elif step.member:
             beats[-1] = replace(beats[-1], after=replace(self._frame(), step=len(beats) - 1))
 
-    def _with_deliveries(self, beat: stage.Beat) -> stage.Beat:
+    def _with_deliveries(self, beat: model.Beat) -> model.Beat:
         """Give a beat one hop in which a member acts, and one for each set of messages."""
         hops = len(self._deliveries) + 1
         waypoints = []
@@ -128,23 +129,23 @@ class Camera:
                 flights.append(_flight(drawn, hop / hops, (hop + 1) / hops))
         return replace(beat, waypoints=tuple(waypoints), flights=tuple(flights))
 
-    def _flights(self, step: Step) -> Iterator[stage.Flight]:
+    def _flights(self, step: Step) -> Iterator[model.Flight]:
         """Yield a client's request in the first hop of a beat, and its response in the second."""
         member = self.animation.ids.get(step.member, 0)
         key = str(len(self.animation.beats))
         if step.kind == "request" and member:
             text = tile_text(step.append)
-            request = stage.Message(f"request-{key}", "request", CLIENT, member, text, text)
+            request = model.Message(f"request-{key}", "request", CLIENT, member, text, text)
             yield _flight(request, departs=0, arrives=HALFWAY)
         if step.response:
             text = step.response
-            response = stage.Message(f"response-{key}", "response", member, CLIENT, text, text)
+            response = model.Message(f"response-{key}", "response", member, CLIENT, text, text)
             flight = _flight(response, departs=HALFWAY, arrives=1)
             if step.is_lost:
                 flight = replace(flight, end=HALFWAY, fate="lost")
             yield flight
 
-    def _frame(self) -> stage.Frame:
+    def _frame(self) -> model.Frame:
         members = []
         for name, member in self.service.members.items():
             raft = member.raft
@@ -156,10 +157,10 @@ class Camera:
             members.append(replace(drawn, notes=notes))
         return replace(self.animation.frame(members), clients=self.clients)
 
-    def _draw_client(self, step: Step, append: Append) -> stage.Client:
+    def _draw_client(self, step: Step, append: Append) -> model.Client:
         number = self.service.appends.index(append)
         member = self.animation.ids.get(step.member, 1)
-        client = stage.Client(
+        client = model.Client(
             number, member, tile_text(append), "waiting", response="", name=append.client
         )
         if append.is_done:
@@ -167,5 +168,5 @@ class Camera:
         return client
 
 
-def _flight(message: stage.Message, departs: float, arrives: float) -> stage.Flight:
-    return stage.Flight(message, departs, arrives, start=0, end=1, fate="arrives")
+def _flight(message: model.Message, departs: float, arrives: float) -> model.Flight:
+    return model.Flight(message, departs, arrives, start=0, end=1, fate="arrives")

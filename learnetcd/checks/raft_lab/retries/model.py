@@ -3,8 +3,8 @@
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.tiny import raft
+from learnetcd.view_model.model.kinds import BeatKind
 
 MEMBERS = ("m1", "m2", "m3")
 KEYS = ("x", "y")

@@ -5,8 +5,8 @@ from itertools import count
 
 from learnetcd.checks.raft_lab.retries.model import MEMBERS, Append, Step
 from learnetcd.checks.raft_lab.retries.service import Service
-from learnetcd.stepping.stage.beats.tiny.drawing import Animation
-from learnetcd.stepping.stage.beats.tiny.journal import Journal, Status
+from learnetcd.stepping.tiny_frames.drawing import Animation
+from learnetcd.stepping.tiny_frames.journal import Journal, Status
 from learnetcd.tiny.raft import AppendEntries, Entry, Message
 
 

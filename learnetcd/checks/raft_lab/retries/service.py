@@ -29,8 +29,8 @@ from learnetcd.checks.raft_lab.retries.model import KEYS, MEMBERS, Append, Call,
 from learnetcd.checks.raft_lab.retries.network import ANY_KIND, Network, new_raft
 from learnetcd.checks.raft_lab.retries.oracle import Oracle, check_request, check_response
 from learnetcd.checks.raft_lab.rules import PropertyError
-from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.tiny import raft
+from learnetcd.view_model.model.kinds import BeatKind
 
 NOBODY = ""
 """In place of a name, for a step on no member or a call that only the tests make."""

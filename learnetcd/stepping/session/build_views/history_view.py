@@ -11,8 +11,8 @@ from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.views import ClusterView, InvariantView, RuleView
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.disks.disk_faults import FAULT_LABELS
-from learnetcd.stepping.simulator.network import describe_cut
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.cuts import describe_cut
 
 
 def cluster_view(

@@ -21,12 +21,12 @@ from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
 from learnetcd.etcd.raft.log import RaftLog
 from learnetcd.etcd.storage.directory import SegmentName, SnapshotName
 from learnetcd.stepping.labels.entries import entry_label
-from learnetcd.stepping.labels.label import pack_label
 from learnetcd.stepping.session.build_views import dissector
 from learnetcd.stepping.session.views import EntryView, FileView, Mark, RecordView
 from learnetcd.stepping.session.views.member import LogPosition
 from learnetcd.stepping.simulator.disks.disk import CorruptDiskError, Disk, Record
 from learnetcd.stepping.simulator.formatting import hard_state_text, payload_text, record_text
+from learnetcd.view_model.labels.label import pack_label
 
 Entries = Callable[[int, int], tuple[EntryView, ...]]
 """entries(first, last) returns the entries that exist in that range."""

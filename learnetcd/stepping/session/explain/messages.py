@@ -33,6 +33,7 @@ from learnetcd.stepping.simulator.formatting import message_noun
 from learnetcd.stepping.simulator.network import Packet, PacketKey
 from learnetcd.stepping.simulator.sentences import event_sentence
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.text import describe_entries
 
 
 def explain_message(world: World, narrator: TimelineNarrator, key: PacketKey) -> Explanation:
@@ -104,7 +105,7 @@ def _describe_append(append: messages.AppendEntries) -> str:
     if not append.entries:
         news = f"It has no entries, and says that the commit index is {append.commit_index}."
         return f"{news} The receiver must have {previous}." if append.previous_index else news
-    entries = replication.describe_entries(append.entries[0].index, append.entries[-1].index)
+    entries = describe_entries(append.entries[0].index, append.entries[-1].index)
     if not append.previous_index:
         return f"It carries {entries}, the start of the log."
     return f"It carries {entries}, which must follow {previous}."
@@ -188,7 +189,7 @@ def _decision_of(
         case elections.VoteRefused() | replication.AppendRefused():
             return "reject it", event.verdict
         case replication.EntriesRemoved():
-            entries = replication.describe_entries(event.first, event.last)
+            entries = describe_entries(event.first, event.last)
             return f"accept it, and discard its own {entries}", event.verdict
         case replication.EntriesAccepted() if isinstance(message, messages.AppendEntries):
             raft = world.member(message.receiver).raft

@@ -16,7 +16,7 @@ from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.disks.disk_faults import describe_fault
 from learnetcd.stepping.simulator.formatting import NAMES, kind_from_name
 from learnetcd.stepping.simulator.language import limits, scene_commands
-from learnetcd.stepping.simulator.network import parse_cut
+from learnetcd.util.cuts import parse_cut
 
 
 class ActionMethods(SessionState):

@@ -36,7 +36,6 @@ from learnetcd.etcd.storage.record import RecordType
 from learnetcd.etcd.storage.scan import LocatedRecord
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire import etcdserverpb, raftpb, walpb
-from learnetcd.stepping.labels.label import pack_label
 from learnetcd.stepping.labels.requests import request_label
 from learnetcd.stepping.session.build_views import dissector, marks
 from learnetcd.stepping.session.build_views.exchange import annotate_exchange, exchange_view
@@ -62,6 +61,7 @@ from learnetcd.stepping.simulator.formatting import (
     request_text,
 )
 from learnetcd.stepping.simulator.setup import V2
+from learnetcd.view_model.labels.label import pack_label
 
 LONG_TIMEOUT_FLAGS = ("--timeout", "10m", "--total-timeout", "10m")
 """By default etcdctl gives up after a second or two, too soon for a cluster stepped by hand."""

@@ -12,10 +12,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from learnetcd.stepping.labels.label import Label, pack_label
 from learnetcd.stepping.session.build_views.marks import entry_records
 from learnetcd.stepping.session.real.member_status import entry_mark
 from learnetcd.stepping.session.views import EntryView, Mark, MemberView
+from learnetcd.view_model.labels.label import Label, pack_label
 
 Fields = Mapping[str, Any]
 

@@ -34,9 +34,7 @@ from learnetcd.etcd.store_v2.node import Node
 from learnetcd.etcd.store_v2.tree import Directory, Item, find, node_of
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb.maintenance import alarm_kind
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.labels.entries import entry_label
-from learnetcd.stepping.labels.label import PackedLabel, pack_label
 from learnetcd.stepping.labels.reported import label_from_json, label_to_json, parse_entry
 from learnetcd.stepping.session.build_views import marks
 from learnetcd.stepping.session.build_views.cluster_view import peer_views, vote_tally, votes_needed
@@ -61,6 +59,8 @@ from learnetcd.stepping.session.views.v3_store import (
 from learnetcd.stepping.simulator.formatting import payload_text
 from learnetcd.stepping.simulator.machine import NORMAL_RATE
 from learnetcd.util.text import printable
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.labels.label import PackedLabel, pack_label
 
 MAX_ENTRIES = 200
 MAX_KEYS = 60

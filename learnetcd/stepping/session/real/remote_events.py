@@ -14,12 +14,12 @@ from functools import lru_cache
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.labels.label import pack_label
 from learnetcd.stepping.labels.reported import parse_request
 from learnetcd.stepping.session.real.member_status import with_names
 from learnetcd.stepping.session.views import ClientView, LandmarkView, MemberView, Narration
 from learnetcd.util.source_lookup import source_of
 from learnetcd.util.text import printable
+from learnetcd.view_model.labels.label import pack_label
 
 MAX_STEPS = 3_000
 """The maximum number of events retained."""

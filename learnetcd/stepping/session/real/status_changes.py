@@ -16,8 +16,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from learnetcd.etcd.tracing import member_name
-from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.session.views import MemberView
+from learnetcd.util.text import describe_entries
 
 Json = dict[str, Any]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from learnetcd.stepping.labels.label import NO_LABEL, PackedLabel, unpack_label
 from learnetcd.stepping.session.views.member import MemberView
 from learnetcd.stepping.session.views.pieces import NO_EXCHANGE, ExchangeView, WireView
 from learnetcd.stepping.simulator.invariants.titles import title_of
+from learnetcd.view_model.labels.label import NO_LABEL, PackedLabel, unpack_label
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,10 +10,10 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum
 
-from learnetcd.stepping.labels.label import NO_LABEL, PackedLabel, unpack_label
 from learnetcd.stepping.session.views.keyspace import KeyspaceView
 from learnetcd.stepping.session.views.pieces import PieceView
 from learnetcd.stepping.session.views.v3_store import V3StoreView
+from learnetcd.view_model.labels.label import NO_LABEL, PackedLabel, unpack_label
 
 
 class Mark(Enum):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from learnetcd.stepping.labels.label import NO_LABEL, PackedLabel, unpack_label
+from learnetcd.view_model.labels.label import NO_LABEL, PackedLabel, unpack_label
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,15 +164,3 @@ class Briefing:
     hints: tuple[str, ...]
     opening_step: int
     """The step at which the learner takes over."""
-
-
-@dataclass(frozen=True, slots=True)
-class GoalStatus:
-    """One line of the list of goals."""
-
-    text: str
-    is_reached: bool
-    note: str = ""
-    """For an exercise: what is still missing, or how the goal was reached."""
-    why: str = ""
-    """For a scene's goal: why an attempt has not reached it. Only one goal of a list has this."""

@@ -22,10 +22,6 @@ class ImpossibleDecisionError(UserError):
     """The decision is not possible in this state, and nothing changed. The message says why."""
 
 
-Link = tuple[int, int]
-"""A one-way connection between two members: (sender, receiver)."""
-
-
 @fast_dataclass(frozen=True, slots=True)
 class Decision:
     """One event in a simulated run."""

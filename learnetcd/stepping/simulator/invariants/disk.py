@@ -20,7 +20,7 @@ from learnetcd.etcd.raft.chunks import Chunks
 from learnetcd.etcd.raft.entry import NO_MEMBER, Entry, Snapshot
 from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.tracing import member_name
-from learnetcd.etcd.tracing.replication import describe_entries
+from learnetcd.util.text import describe_entries
 
 Write = WriteWal | SaveSnapshot | SyncWal
 

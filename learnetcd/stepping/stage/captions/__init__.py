@@ -5,13 +5,13 @@ sentence, its reason (see `reasons`) and the elements to emphasize together, as 
 Where a member is wrong about the cluster, the caption also says what is true
 (`learnetcd.stepping.session.ground_truth`).
 
-Modules, in reading order: `evidence`, `phrases`, `elections`, `repairs`, `replication`,
+Modules, in reading order: `evidence`, `subject`, `phrases`, `elections`, `repairs`, `replication`,
 `internal_writes`, `requests`, `store`, `actions`, `machines`, `clients`, `details`, `arrivals`,
 `messages`, `text`, `chains`, `fsyncs`, `single_step`, `written`, `no_op`, `advice`, `endings`,
-`deferred_endings`, `nouns`, `losses`, `unseen_changes`.
+`unseen_changes`.
 """
 
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.captions.text import BeatText, beat_text, opening_text, shorten
 
 __all__ = ["BeatText", "CaptionSubject", "beat_text", "opening_text", "shorten"]

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from learnetcd.etcd.raft.log import RaftLog
 from learnetcd.etcd.tracing.membership import ConfigurationChanged
-from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.disks import disk_faults
@@ -19,11 +18,9 @@ from learnetcd.stepping.simulator.formatting import message_noun
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.clients import client_fault_caption
 from learnetcd.stepping.stage.captions.machines import machine_caption
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, messages_noun, say
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
-from learnetcd.stepping.stage.frames.cluster import connected_components
-from learnetcd.stepping.stage.model.sentence import Actor, compose
 from learnetcd.stepping.stage.reasons import (
     NO_REASON,
     Reason,
@@ -37,6 +34,9 @@ from learnetcd.stepping.stage.reasons import (
 )
 from learnetcd.stepping.stage.steps.spans import Span, lost_indexes
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.util.text import describe_entries
+from learnetcd.view_model.facts.network import connected_components
+from learnetcd.view_model.model.sentence import Actor, compose
 
 
 def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Caption | None:

@@ -11,12 +11,12 @@ from learnetcd.stepping.simulator.formatting import message_noun
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.details import EFFECTS, event_caption
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, messages_noun
-from learnetcd.stepping.stage.model.sentence import Noun, Sentence, compose
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import Reason, routine
 from learnetcd.stepping.stage.reasons.elections import HEARTBEAT
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.sentence import Noun, Sentence, compose
 
 
 def name_message(packet: Packet) -> Sentence:

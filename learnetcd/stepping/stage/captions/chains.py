@@ -15,10 +15,10 @@ from functools import cached_property
 from learnetcd.etcd.tracing import discard
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import LOCAL_WORK, member_of
-from learnetcd.stepping.stage.model.occurrences import Change, Occurrence
 from learnetcd.stepping.stage.steps.reports.span import applied_commits, occurrences_in
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.occurrences import Change, Occurrence
 
 
 class Chain:

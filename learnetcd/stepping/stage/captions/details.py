@@ -12,9 +12,9 @@ from learnetcd.stepping.simulator.interventions import decode_message
 from learnetcd.stepping.simulator.sentences import event_sentence
 from learnetcd.stepping.stage.captions.elections import requests_released
 from learnetcd.stepping.stage.captions.fsyncs import saved_in_log
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
 from learnetcd.stepping.stage.captions.replication import sync_caption
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import Reason, disks, leases, replication, requests, routine
 from learnetcd.stepping.stage.reasons.elections import HEARTBEAT, TRANSFER
 from learnetcd.stepping.stage.reasons.membership import CHANGE

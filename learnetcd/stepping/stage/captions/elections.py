@@ -28,7 +28,6 @@ from learnetcd.etcd.tracing import (
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import (
     BOTH_MAJORITIES,
     Caption,
@@ -36,11 +35,9 @@ from learnetcd.stepping.stage.captions.phrases import (
     messages_noun,
     say,
 )
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.frames import frame_from_world
 from learnetcd.stepping.stage.frames.meters import voters_in
-from learnetcd.stepping.stage.frames.split_vote import describe_split, split_votes
-from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
-from learnetcd.stepping.stage.model.sentence import Noun, Sentence, compose
 from learnetcd.stepping.stage.reasons import disks
 from learnetcd.stepping.stage.reasons import elections as reasons
 from learnetcd.stepping.stage.reasons.faults import (
@@ -57,6 +54,9 @@ from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stepping.stage.reasons.safety import bypassed_rule
 from learnetcd.stepping.stage.steps.spans import Span, is_log_behind
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.facts.split_vote import describe_split, split_votes
+from learnetcd.view_model.model import MAX_CAPTION_WORDS
+from learnetcd.view_model.model.sentence import Noun, Sentence, compose
 
 
 def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:

@@ -9,9 +9,10 @@ from learnetcd.etcd.tracing import TraceEvent, clients, membership
 from learnetcd.etcd.tracing import replication as log
 from learnetcd.etcd.tracing.elections import BecameLeader, ElectionLost, VoteCounted
 from learnetcd.stepping.simulator.decisions import Drop, Duplicate, Hold, Release
-from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet, message_id
+from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import KINDS, Cause
+from learnetcd.view_model.model.ids import link_id, message_id
 
 SENDING_KINDS = {
     "timeout",
@@ -79,11 +80,6 @@ def _evidence_of_event(event: TraceEvent, cause: Cause) -> Iterator[str]:
             yield from (f"member-{voter}" for voter in event.voters)
     elif cause.kind == "request" and isinstance(event, log.LeaderAppended):
         yield from entry_ids([cause.member], event.first, event.last)
-
-
-def link_id(sender: int, receiver: int) -> str:
-    """The element of the link between two members."""
-    return f"link-{min(sender, receiver)}-{max(sender, receiver)}"
 
 
 def entry_ids(members: Collection[int], first: int, last: int) -> tuple[str, ...]:

@@ -15,11 +15,11 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import member_of
 from learnetcd.stepping.stage.captions.chains import Chain
 from learnetcd.stepping.stage.captions.evidence import entry_ids
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import entries_noun, pronoun
-from learnetcd.stepping.stage.model.sentence import Noun, Sentence, compose
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons.disks import is_lying
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.sentence import Noun, Sentence, compose
 
 
 class Fsync(NamedTuple):

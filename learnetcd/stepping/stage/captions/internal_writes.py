@@ -5,8 +5,8 @@ from __future__ import annotations
 from learnetcd.etcd.member import cluster, namespace
 from learnetcd.etcd.member.request import ClusterRequest
 from learnetcd.stepping.simulator.clients import ClientRecord
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, say
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import Reason
 
 PUBLISH = Reason(

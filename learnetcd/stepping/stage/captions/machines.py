@@ -5,8 +5,8 @@ from __future__ import annotations
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.disks import disk_faults
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, say
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import Reason, disks, elections, faults, replication
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step

@@ -9,7 +9,6 @@ from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.raft.messages import AppendEntries, ForwardProposal
 from learnetcd.etcd.tracing import member_name, replication
 from learnetcd.etcd.tracing.elections import ElectionNotStarted
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.formatting import message_noun
@@ -17,12 +16,13 @@ from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.arrivals import Arrival, has_election_timer
 from learnetcd.stepping.stage.captions.details import detail_caption
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, messages_noun, say
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
-from learnetcd.stepping.stage.model.sentence import Noun
 from learnetcd.stepping.stage.reasons import Reason, elections, faults, leases
 from learnetcd.stepping.stage.steps.spans import Span, awaits_expiry
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.sentence import Noun
 
 LONG_COUNTDOWN_MS = 5_000
 """A wait of this length for an expiry is about that expiry, and not about the heartbeats."""

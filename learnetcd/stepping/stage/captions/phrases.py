@@ -8,17 +8,17 @@ from typing import NamedTuple
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
-from learnetcd.stepping.labels import Label, width_in_cells
 from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.labels.requests import short_request_label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.evidence import entry_ids
-from learnetcd.stepping.stage.frames import message_id
 from learnetcd.stepping.stage.frames.meters import voters_in
-from learnetcd.stepping.stage.model.sentence import Actor, Noun, Sentence, compose
 from learnetcd.stepping.stage.reasons import Reason
+from learnetcd.view_model.labels import Label, width_in_cells
+from learnetcd.view_model.model.ids import message_id
+from learnetcd.view_model.model.sentence import Actor, Noun, Sentence, compose
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."
 

@@ -6,17 +6,18 @@ from dataclasses import replace
 
 from learnetcd.etcd.raft.messages import AppendEntries, AppendEntriesReply
 from learnetcd.etcd.tracing import member_name, replication
-from learnetcd.stepping.labels.entries import entry_label, is_no_op
+from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
-from learnetcd.stepping.stage.model.sentence import Noun
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import disks
 from learnetcd.stepping.stage.reasons.replication import LOG_MATCHING
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.labels.entries import is_no_op
+from learnetcd.view_model.model.sentence import Noun
 
 
 def missing_index(event: replication.AppendRefused) -> int:

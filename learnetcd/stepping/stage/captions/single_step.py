@@ -24,15 +24,15 @@ from learnetcd.stepping.stage.captions.chains import Chain, chains_in
 from learnetcd.stepping.stage.captions.details import detail_caption
 from learnetcd.stepping.stage.captions.fsyncs import fsync_sentences
 from learnetcd.stepping.stage.captions.messages import command_caption, loss_caption
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import BOTH_MAJORITIES, is_joint
 from learnetcd.stepping.stage.captions.replication import committed_entries
 from learnetcd.stepping.stage.captions.requests import describe_response, notified_watchers
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.captions.text import BeatText, beat_text, build_text
-from learnetcd.stepping.stage.model.sentence import Sentence, compose
 from learnetcd.stepping.stage.reasons.routine import SURPLUS
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import RANKS, Step
+from learnetcd.view_model.model.sentence import Sentence, compose
 
 CLIENT_KINDS = ("request", "response", "notify", "violation")
 """The caption of such a cause needs no mention of a client after it."""

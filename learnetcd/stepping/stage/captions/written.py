@@ -14,7 +14,7 @@ from collections.abc import Sequence
 
 from learnetcd.stepping.simulator.language.storyboard import Caption
 from learnetcd.stepping.stage.captions.text import BeatText
-from learnetcd.stepping.stage.model.kinds import Topic
+from learnetcd.view_model.model.kinds import Topic
 
 _READS = r"read|asks\b|returns|gets|checks|lists?\b"
 _REJECTS = r"reject|refus|loses|split|voted for itself"
@@ -144,8 +144,3 @@ def _is_instant(event: BeatText, text: str) -> bool:
 def names_topic(caption: str, topic: Topic) -> bool:
     """Whether an author's caption has one of the words for a topic."""
     return bool(re.search(rf"\b({WORDS[topic]})", caption, re.IGNORECASE))
-
-
-def names_index(caption: str) -> bool:
-    """Whether an author's caption is about the commit, match or next index."""
-    return bool(re.search(r"(commit|match|next)[ _]?index", caption, re.IGNORECASE))

@@ -4,10 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.stepping.stage.model import (
-    Frame,
-    Member,
-)
+from learnetcd.view_model.model import Frame, Member
 
 
 def mark_changes(frame: Frame, before: Frame) -> Frame:

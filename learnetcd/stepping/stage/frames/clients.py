@@ -28,7 +28,6 @@ from learnetcd.etcd.wire.rpcpb.kv import (
 )
 from learnetcd.etcd.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest
-from learnetcd.stepping.labels import Label, join_labels, option, value_label
 from learnetcd.stepping.labels.entries import learners_after
 from learnetcd.stepping.labels.requests import request_label, with_locality
 from learnetcd.stepping.labels.responses import event_labels, range_response_label
@@ -45,13 +44,13 @@ from learnetcd.stepping.simulator.formatting import is_single_key_read
 from learnetcd.stepping.simulator.log_tables import history
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage.model import Client, ClientState
+from learnetcd.view_model.facts.messages import MAX_CLIENTS
+from learnetcd.view_model.labels import Label, join_labels, option, value_label
+from learnetcd.view_model.model import Client, ClientState
 
 OK = Label("OK")
 NOT_FOUND = Label("not found")
 
-MAX_CLIENTS = 20
-"""A frame has at most this many requests. If it is full, more may be waiting."""
 _RECENT_REQUESTS = 20
 
 CLIENT_STATES: dict[str, ClientState] = {

@@ -8,7 +8,7 @@ requests of the clients.
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from itertools import combinations
 
@@ -23,25 +23,20 @@ from learnetcd.stepping.stage.frames.clients import (
     latest_clients,
 )
 from learnetcd.stepping.stage.frames.marks import marks_of
-from learnetcd.stepping.stage.frames.members import (
-    build_member,
-    with_lost_entries,
-    with_membership,
-    with_outdated_leaders,
-)
+from learnetcd.stepping.stage.frames.members import build_member, with_lost_entries, with_membership
 from learnetcd.stepping.stage.frames.messages import message_from_packet
 from learnetcd.stepping.stage.frames.meters import (
-    Voters,
     candidate_meters,
     copies_known_to,
-    empty_meter,
     reported_voters,
     voters_in,
-    with_commit_meters,
 )
-from learnetcd.stepping.stage.frames.split_vote import with_split_vote
 from learnetcd.stepping.stage.frames.violations import violation_text
-from learnetcd.stepping.stage.model import Frame, Link, Meter, Sides
+from learnetcd.view_model.facts.members import with_outdated_leaders
+from learnetcd.view_model.facts.meters import Voters, empty_meter, with_commit_meters
+from learnetcd.view_model.facts.network import connected_components, links_between
+from learnetcd.view_model.facts.split_vote import with_split_vote
+from learnetcd.view_model.model import Frame, Meter
 
 MAX_ENTRIES = 12
 """A frame contains this many log indexes, counted from the end of the longest log."""
@@ -173,22 +168,3 @@ def _first_conflict(a: MemberView, b: MemberView) -> int:
     # Raft §5.3: logs that agree at an index also agree before it.
     # A binary search therefore finds the index at which `differ` turns from False to True.
     return first + bisect_left(range(first, last), True, key=differ)
-
-
-def links_between(ids: Iterable[int], cuts: Collection[tuple[int, int]]) -> tuple[Link, ...]:
-    """A link for each pair of members."""
-    return tuple(
-        Link(a, b, a_to_b=(a, b) not in cuts, b_to_a=(b, a) not in cuts)
-        for a, b in combinations(sorted(ids), 2)
-    )
-
-
-def connected_components(ids: Sequence[int], links: Sequence[Link]) -> Sides:
-    """The connected components of the network, if there is more than one."""
-    group_of = {member: frozenset([member]) for member in ids}
-    for link in links:
-        if link.a_to_b or link.b_to_a:
-            joined = group_of[link.a] | group_of[link.b]
-            group_of |= dict.fromkeys(joined, joined)
-    groups = sorted({tuple(sorted(group)) for group in group_of.values()})
-    return tuple(groups) if len(groups) > 1 else ()

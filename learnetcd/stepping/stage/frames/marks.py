@@ -9,26 +9,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import permutations
 
+from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.build_views.history_view import describe_faulty_disks
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.machine import NORMAL_RATE
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model import Frame
-
-
-class RuleOff(Label):
-    """The mark of a disabled rule."""
-
-    rule: str
-    where: str
-    """` at S2`, or nothing if it is disabled everywhere."""
-
-
-PROFILE_NAMES = {"paper": "Raft paper", "etcd-3.3": "etcd 3.3", "etcd-3.5": "etcd 3.5"}
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.model.titles import PROFILE_NAMES, RuleOff
 
 EXTENSIONS = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
 """The settings that change who may lead, so that a profile's name alone would mislead."""
@@ -86,7 +76,7 @@ def _disabled_rules(world: World) -> list[str]:
     for rule, names in sorted(names_by_rule.items()):
         where = _where(names, len(members))
         mark = RuleOff(f"rule off: {rule}{where}")
-        mark.rule = rule
+        mark.effect = BROKEN_RULES[rule].sentence if rule in BROKEN_RULES else rule
         mark.where = where
         marks.append(mark)
     return marks

@@ -15,11 +15,9 @@ from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.session.views import EntryView, Mark, MemberView
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model import NOT_STARTED, Copies, EntryState, Member, Progress, Tile
-from learnetcd.stepping.stage.model.kinds import MemberRole
-
-OWN_CODE = "your code"
-"""The note of a member that runs a student's functions."""
+from learnetcd.view_model.facts.members import OWN_CODE
+from learnetcd.view_model.model import NOT_STARTED, Copies, EntryState, Member, Progress, Tile
+from learnetcd.view_model.model.kinds import MemberRole
 
 LOOKBACK = 100
 """How many applied entries are searched for a member's removal."""
@@ -62,18 +60,6 @@ def build_member(
         ),
     )
     return with_timer(member, view)
-
-
-def with_outdated_leaders(members: Sequence[Member]) -> tuple[Member, ...]:
-    """Mark each leader whose term is below that of another leader, or of any entry."""
-    leaders = [member for member in members if member.role == "leader"]
-    terms = [leader.term for leader in leaders]
-    terms += (member.log[-1].term for member in members if member.log)
-    latest = max(terms, default=0)
-    outdated = {leader.id for leader in leaders if leader.term < latest}
-    return tuple(
-        replace(member, outdated=True) if member.id in outdated else member for member in members
-    )
 
 
 def with_timer(member: Member, view: MemberView) -> Member:

@@ -12,11 +12,11 @@ from learnetcd.etcd.store_v2.store import Store
 from learnetcd.etcd.store_v2.tree import find, walk_nodes
 from learnetcd.etcd.store_v3.mvcc import Mvcc
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage.model import Client, Frame
-from learnetcd.stepping.stage.model.stores import MAX_KEYS, Contents, Stores, compare_stores
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model import Client, Frame
+from learnetcd.view_model.model.stores import MAX_KEYS, Contents, Stores, compare_stores
 
 RECENT_REVISIONS = 32
 """Only the keys of this many revisions are compared, so that a large store costs no more."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.student_errors import summarize_student_error
 from learnetcd.stepping.simulator.invariants.invariant import Violation
-from learnetcd.stepping.stage.model import Frame
+from learnetcd.view_model.model import Frame
 
 VIOLATIONS = {
     "leader completeness": "{member} was elected, but lacks a committed entry, which is now lost",

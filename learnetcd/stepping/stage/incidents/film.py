@@ -11,11 +11,11 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.stepping.session.run_tree import History
-from learnetcd.stepping.stage.beats.building import build_still_beat
+from learnetcd.stepping.stage.assembly.building import build_still_beat
 from learnetcd.stepping.stage.captions import BeatText
 from learnetcd.stepping.stage.frames import frame_from_world
-from learnetcd.stepping.stage.model import Beat
 from learnetcd.stepping.stage.pictures import node_layers, vital_signs
+from learnetcd.view_model.model import Beat
 
 
 class Shot(NamedTuple):

@@ -14,12 +14,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import cache
 
-from learnetcd.stepping.session.views.run import GoalStatus
 from learnetcd.stepping.simulator.incidents.problem import Problem
 from learnetcd.stepping.simulator.language import conditions
 from learnetcd.stepping.simulator.language.stage_lines import Goal
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
+from learnetcd.view_model.model.tasks import GoalStatus
 
 _parse_condition = cache(conditions.parse)
 

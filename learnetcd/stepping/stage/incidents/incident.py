@@ -17,13 +17,13 @@ from dataclasses import dataclass
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.session.views.run import GoalStatus
 from learnetcd.stepping.simulator.incidents.problem import Problem
 from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd.stepping.simulator.language.stage_lines import Goal
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.incidents.goals import holds, list_statuses, why_open
 from learnetcd.stepping.stage.incidents.review import ReviewedCommand, review_commands
+from learnetcd.view_model.model.tasks import GoalStatus
 
 __all__ = ["INCIDENTS", "IncidentView", "ReviewedCommand", "incident_view"]
 

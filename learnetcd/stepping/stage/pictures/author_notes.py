@@ -5,12 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.stepping.simulator.language.storyboard import Labels
-from learnetcd.stepping.stage.model import Frame
-from learnetcd.stepping.stage.model.board import Board, BoardRow, Card, Text, Tone
-
-
-class AuthorNote(Text):
-    """A row's note that the scene's author wrote."""
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.model.board import AuthorNote, Board, BoardRow, Card, Tone
 
 
 def label_members(frame: Frame, labels: Labels) -> Frame:

@@ -18,7 +18,12 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.disks.database_file import EMPTY_BYTES
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stepping.stage.reasons.disks import FILE_SIZE
+from learnetcd.util.text import count
+from learnetcd.view_model.facts.boards import build_board, format_contents
+from learnetcd.view_model.model.board import (
     RECORD_AXIS,
     Board,
     BoardRow,
@@ -28,10 +33,7 @@ from learnetcd.stepping.stage.model.board import (
     Tile,
     TileStyle,
 )
-from learnetcd.stepping.stage.pictures import contents
-from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
-from learnetcd.stepping.stage.reasons.disks import FILE_SIZE
-from learnetcd.util.text import count
+from learnetcd.view_model.pictures import SIZE
 
 MIN_COLUMNS = 5
 MAX_COLUMNS = 7
@@ -76,7 +78,7 @@ def _database_rows(member: Member, group: str) -> list[BoardRow]:
     if 0 < quota < size:
         size_note = Text(f"{size:,} bytes: over the quota", "bad")
     alarm = Text("NOSPACE: no writes", "bad") if member.v3.store.alarms else Text("none")
-    current = contents.format_contents(contents.v3_contents(member.v3.store), contents.LINE_LENGTH)
+    current = format_contents(contents.v3_contents(member.v3.store), contents.LINE_LENGTH)
     return [
         BoardRow("file", "file", group=group, notes=notes),
         BoardRow("size", "file size", group=group, notes=(size_note,)),
@@ -153,4 +155,4 @@ def progress(world: World, member: int) -> Hashable:
     return running.v3.database_bytes, len(running.v3.store.keys.records), running.v3.store.alarms
 
 
-DATABASE = Picture("database", "Size", draw, describe, progress)
+DATABASE = Picture(SIZE, draw, describe, progress)

@@ -13,13 +13,21 @@ from collections.abc import Hashable, Iterator, Sequence
 from itertools import count as count_from
 from operator import attrgetter
 
-from learnetcd.stepping.labels import Label, key_label
 from learnetcd.stepping.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.stepping.session.ground_truth import EntryStatus
 from learnetcd.stepping.session.stale_reads import missed_change
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.stepping.stage.pictures.calls import wording
+from learnetcd.stepping.stage.pictures.calls.call import RECENT, ClientCall, StoreKey, recent_calls
+from learnetcd.stepping.stage.pictures.calls.columns import Columns
+from learnetcd.stepping.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
+from learnetcd.stepping.stage.pictures.contents import client_fault_notes
+from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stepping.stage.reasons.requests import LATE_WRITE
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.labels import Label, key_label
+from learnetcd.view_model.model.board import (
     MAX_NOTES,
     TIME_AXIS,
     Board,
@@ -33,14 +41,8 @@ from learnetcd.stepping.stage.model.board import (
     Tile,
     Tone,
 )
-from learnetcd.stepping.stage.model.sentence import Actor, Noun
-from learnetcd.stepping.stage.pictures.calls import wording
-from learnetcd.stepping.stage.pictures.calls.call import RECENT, ClientCall, StoreKey, recent_calls
-from learnetcd.stepping.stage.pictures.calls.columns import Columns
-from learnetcd.stepping.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
-from learnetcd.stepping.stage.pictures.contents import client_fault_notes
-from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
-from learnetcd.stepping.stage.reasons.requests import LATE_WRITE
+from learnetcd.view_model.model.sentence import Actor, Noun
+from learnetcd.view_model.pictures import REQUESTS
 
 MAX_COLUMNS = 7
 MAX_CLIENTS = 4
@@ -348,4 +350,4 @@ def progress(world: World, member: int) -> Hashable:
     return tuple((record.request_id, record.outcome) for record in records), late
 
 
-HISTORY = Picture("history", "Requests", draw, describe, progress)
+HISTORY = Picture(REQUESTS, draw, describe, progress)

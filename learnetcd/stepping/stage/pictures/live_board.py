@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.stage.model import Beat, Client, Frame
-from learnetcd.stepping.stage.model.board import Board, BoardRow, Card, CountdownRing, Text
+from learnetcd.view_model.model import Beat, Client, Frame
+from learnetcd.view_model.model.board import Board, BoardRow, Card, CountdownRing, Text
 
 ROW_ID = "waiting"
 

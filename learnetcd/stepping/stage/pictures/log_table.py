@@ -19,8 +19,9 @@ from learnetcd.stepping.simulator.log_tables.impossibility import offending_entr
 from learnetcd.stepping.simulator.log_tables.outlook import Outlook, outlook_of
 from learnetcd.stepping.simulator.log_tables.table import Table
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model import Beat, Frame, Member, Message, Meter, map_frames
-from learnetcd.stepping.stage.model.log_grid import (
+from learnetcd.view_model.focus.logs import CONFLICT, TERM_LEGEND
+from learnetcd.view_model.model import Beat, Frame, Member, Message, Meter, map_frames
+from learnetcd.view_model.model.log_grid import (
     UNDERLINE,
     LogCell,
     LogGrid,
@@ -28,8 +29,7 @@ from learnetcd.stepping.stage.model.log_grid import (
     legend_for,
     rank_indexes,
 )
-from learnetcd.stepping.stage.model.sentence import Noun, Sentence
-from learnetcd.stepping.stage.pictures.logs import CONFLICT, TERM_LEGEND
+from learnetcd.view_model.model.sentence import Noun, Sentence
 
 UNDECIDED = "?"
 FATES = {UNDERLINE: "safe", CONFLICT: "never committed", UNDECIDED: "undecided"}

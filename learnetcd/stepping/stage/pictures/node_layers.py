@@ -15,9 +15,9 @@ from learnetcd.etcd.store_v3.key_range import end_of_prefix, key_range
 from learnetcd.stepping.simulator.incidents.node import MEMBER, Layer
 from learnetcd.stepping.simulator.kubernetes.objects import key_of
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model.board import Board, BoardRow, Part, Tile
-from learnetcd.stepping.stage.pictures.picture import build_board
 from learnetcd.util.text import count
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.model.board import Board, BoardRow, Part, Tile
 
 STORAGE = ("manifest", "volume", "directory", "member", "apiserver", "cache")
 TLS = ("manifest", "certificates", "member", "apiserver", "controllers", "kubectl")

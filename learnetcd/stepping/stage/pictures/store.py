@@ -12,15 +12,6 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import reaches_a_quorum
 from learnetcd.stepping.stage.captions.phrases import Caption
-from learnetcd.stepping.stage.model.board import (
-    REVISION_AXIS,
-    Board,
-    BoardRow,
-    ColumnBand,
-    Line,
-    Part,
-    Text,
-)
 from learnetcd.stepping.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stepping.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stepping.stage.pictures.keys.captions import build_caption
@@ -31,8 +22,19 @@ from learnetcd.stepping.stage.pictures.keys.clients import (
 )
 from learnetcd.stepping.stage.pictures.keys.grid import Axis, draw_v2, draw_v3
 from learnetcd.stepping.stage.pictures.keys.versions import V3Versions, revision_of
-from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
+from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
 from learnetcd.util.text import count
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.model.board import (
+    REVISION_AXIS,
+    Board,
+    BoardRow,
+    ColumnBand,
+    Line,
+    Part,
+    Text,
+)
+from learnetcd.view_model.pictures import DATA
 
 MAX_ROWS = 4
 MAX_CARDS = 3
@@ -135,4 +137,4 @@ def _last_unacknowledged_revision(world: World) -> int:
     return 0
 
 
-STORE = Picture("store", "Data", draw, describe, progress)
+STORE = Picture(DATA, draw, describe, progress)

@@ -16,9 +16,9 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.disks.database_file import database_sizes
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model.board import Board, BoardRow, Tile
-from learnetcd.stepping.stage.pictures.picture import build_board
 from learnetcd.util.text import count
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.model.board import Board, BoardRow, Tile
 
 SLOW_FSYNC_MS = 100
 FULL = 0.8

@@ -7,13 +7,13 @@ from collections.abc import Iterable
 from learnetcd.etcd.raft.messages import Message
 from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.tracing import join_member_names, member_name
-from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.simulator.disks.disk_faults import FLIPPED, FULL, LYING, SOUND
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import read_wal
-from learnetcd.stepping.stage.model.kinds import Topic
-from learnetcd.stepping.stage.reasons.reason import Reason
 from learnetcd.stepping.stage.steps.spans import lost_indexes
+from learnetcd.util.text import describe_entries
+from learnetcd.view_model.model.kinds import Topic
+from learnetcd.view_model.model.reason import Reason
 
 SYNC = Reason(
     "sync",

@@ -8,7 +8,7 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.faults import describe_silence
-from learnetcd.stepping.stage.reasons.reason import Reason
+from learnetcd.view_model.model.reason import Reason
 
 START = Reason(
     "start",
@@ -88,12 +88,6 @@ VOTE = Reason(
 ONE_VOTE = Reason(
     "vote-denied",
     "A member has one vote per term, so that two candidates cannot both win.",
-    "Raft §5.2",
-)
-SPLIT_VOTE = Reason(
-    "split-vote",
-    "Each member has one vote per term, so a rival that splits the vote can leave everyone short "
-    "of a majority. Random timeouts make it likely that one member starts the next term alone.",
     "Raft §5.2",
 )
 LOG_BEHIND = Reason(

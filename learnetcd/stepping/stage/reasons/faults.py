@@ -8,7 +8,7 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.disks import describe_slow_disks
 from learnetcd.stepping.stage.reasons.membership import describe_outdated_membership
-from learnetcd.stepping.stage.reasons.reason import Reason, join_sentences
+from learnetcd.view_model.model.reason import Reason, join_sentences
 
 CRASH = Reason(
     "crash",

@@ -6,14 +6,15 @@ from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.tracing.storage import EntryApplied
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest
-from learnetcd.stepping.labels import lease_label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.session.build_views.v3_keyspace import lease_view
 from learnetcd.stepping.session.explain.v3_causes import LESSOR
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.reasons.reason import NO_REASON, V3_SERVER, Reason
+from learnetcd.stepping.stage.reasons.reason import V3_SERVER
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.labels import lease_label
+from learnetcd.view_model.model.reason import NO_REASON, Reason
 
 _KEY_DELETION = "When a lease expires or is revoked, the store deletes its keys."
 

@@ -9,8 +9,8 @@ from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.etcd.tracing.membership import ChangeRefused
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage.model.kinds import Topic
-from learnetcd.stepping.stage.reasons.reason import Reason
+from learnetcd.view_model.model.kinds import Topic
+from learnetcd.view_model.model.reason import Reason
 
 CHANGE = Reason(
     "membership",

@@ -24,10 +24,10 @@ from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.frames.meters import voters_in
-from learnetcd.stepping.stage.model import Frame, needs
-from learnetcd.stepping.stage.model.needs import Need
-from learnetcd.stepping.stage.reasons.reason import join_sentences
 from learnetcd.stepping.stage.reasons.requests import describe_delay
+from learnetcd.view_model.model import Frame, needs
+from learnetcd.view_model.model.needs import Need
+from learnetcd.view_model.model.reason import join_sentences
 
 
 def needs_in(frame: Frame, world: World, lost_writes: Sequence[Need]) -> tuple[Need, ...]:

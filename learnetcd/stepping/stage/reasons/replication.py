@@ -8,9 +8,9 @@ from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.frames.meters import shortfall
 from learnetcd.stepping.stage.reasons.disks import describe_slow_disks, is_saved, lying_disk
-from learnetcd.stepping.stage.reasons.reason import Reason
+from learnetcd.view_model.facts.meters import shortfall
+from learnetcd.view_model.model.reason import Reason
 
 APPEND = Reason(
     "append",

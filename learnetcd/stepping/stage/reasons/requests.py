@@ -23,8 +23,8 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import role_name, running_members
 from learnetcd.stepping.stage.frames.clients import request_kind, request_summary
 from learnetcd.stepping.stage.reasons import disks, faults, leases, membership, store
-from learnetcd.stepping.stage.reasons.reason import NO_REASON, Reason, join_sentences
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.reason import NO_REASON, Reason, join_sentences
 
 WRITE = Reason(
     "request",

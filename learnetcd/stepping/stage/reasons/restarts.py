@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.reasons.reason import Reason, join_sentences
+from learnetcd.view_model.model.reason import Reason, join_sentences
 
 RECENT_REQUESTS = 50
 

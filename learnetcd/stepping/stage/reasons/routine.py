@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.stepping.stage.reasons.reason import Reason
+from learnetcd.view_model.model.reason import Reason
 
 OLD_TERM = Reason(
     "old-term",

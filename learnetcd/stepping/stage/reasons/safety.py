@@ -21,12 +21,13 @@ from learnetcd.stepping.simulator.decisions import StartMember
 from learnetcd.stepping.simulator.invariants.checker import PANIC, catalogue
 from learnetcd.stepping.simulator.invariants.invariant import Violation
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model.kinds import Topic
 from learnetcd.stepping.stage.reasons.disks import EMPTY_DISK
-from learnetcd.stepping.stage.reasons.reason import Reason, describe_disabled_rule, join_sentences
+from learnetcd.stepping.stage.reasons.reason import describe_disabled_rule
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import join_with_and
+from learnetcd.view_model.model.kinds import Topic
+from learnetcd.view_model.model.reason import Reason, join_sentences
 
 
 class Guarded(NamedTuple):

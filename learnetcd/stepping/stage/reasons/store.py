@@ -17,9 +17,10 @@ from learnetcd.stepping.session.explain.v3_causes import EARLY_REJECTION_REASONS
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons import leases
-from learnetcd.stepping.stage.reasons.reason import V3_SERVER, Reason
+from learnetcd.stepping.stage.reasons.reason import V3_SERVER
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import printable, shorten
+from learnetcd.view_model.model.reason import Reason
 
 MAX_CAUSE_LENGTH = 60
 

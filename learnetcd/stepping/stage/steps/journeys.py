@@ -10,27 +10,20 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from learnetcd.etcd.member.request import ClusterRequest
-from learnetcd.stepping.labels.requests import brief_label, message_label, with_locality
+from learnetcd.stepping.labels.requests import with_locality
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Drop, Submit
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.frames import (
-    client_from_record,
-    client_records,
-    message_from_packet,
-    message_id,
-)
+from learnetcd.stepping.stage.frames import client_from_record, client_records, message_from_packet
 from learnetcd.stepping.stage.frames.clients import request_summary
 from learnetcd.stepping.stage.frames.messages import message_kind
-from learnetcd.stepping.stage.model import CLIENT, Client, Fate, Frame, Message
-from learnetcd.stepping.stage.model.message_labels import DOT
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.fast_dataclass import fast_dataclass
-
-LOST_AT = 0.5
-"""Where on its link a lost message disappears, unless it is already past that point."""
+from learnetcd.view_model.facts.messages import LOST_AT, as_heartbeat_reply, client_message
+from learnetcd.view_model.model import Fate, Frame, Message
+from learnetcd.view_model.model.ids import message_id
 
 
 @fast_dataclass(slots=True)
@@ -110,11 +103,6 @@ def _sent_message(packet: Packet, step: Step, world: World) -> Message:
     return message
 
 
-def as_heartbeat_reply(message: Message) -> Message:
-    """Draw an acknowledgment as the reply to a heartbeat."""
-    return replace(message, kind="heartbeat-reply", label=DOT, purpose="")
-
-
 def _client_journeys(span: Span) -> Iterator[Journey]:
     for step in span.steps:
         if isinstance(step.decision, Submit):
@@ -145,14 +133,3 @@ def responses_in(span: Span) -> list[tuple[int, ClientRecord]]:
             step = record.answered_in if not record.notices else span.steps[-1].number
             responses.append((max(step, span.steps[0].number), record))
     return responses
-
-
-def client_message(client: Client, kind: str) -> Message:
-    """A client's "request", or the "response" to it."""
-    name = f"{kind}-{client.id}"
-    if kind == "request":
-        label = message_label(client.request)
-        return Message(name, "request", CLIENT, client.member, label, client.request)
-    return Message(
-        name, "response", client.member, CLIENT, brief_label(client.response), client.response
-    )

@@ -29,22 +29,16 @@ from learnetcd.stepping.simulator.decisions import Crash, Drop, Sync
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet
-from learnetcd.stepping.stage.frames.messages import LOST_POSITION
-from learnetcd.stepping.stage.frames.meters import read_meter, vote_meters, voters_in
-from learnetcd.stepping.stage.model import Frame, Member, Message, Meter
-from learnetcd.stepping.stage.model.needs import LOST_IN_TRANSIT, SENT_TO_CRASHED, Need
+from learnetcd.stepping.stage.frames.meters import voters_in
 from learnetcd.stepping.stage.steps.journeys import responses_in
 from learnetcd.stepping.stage.steps.spans import Span, lost_indexes
 from learnetcd.stepping.stage.steps.step import ACTIONS, Step, is_uneventful
 from learnetcd.util.fast_dataclass import fast_dataclass
-
-
-class _EntryCopy(NamedTuple):
-    """An entry in one member's log."""
-
-    member: int
-    log_index: int
-    term: int
+from learnetcd.view_model.facts.members import _EntryCopy, _with_commits
+from learnetcd.view_model.facts.messages import LOST_POSITION
+from learnetcd.view_model.facts.meters import read_meter, vote_meters
+from learnetcd.view_model.model import Frame, Member, Message, Meter
+from learnetcd.view_model.model.needs import LOST_IN_TRANSIT, SENT_TO_CRASHED, Need
 
 
 class _Discard(NamedTuple):
@@ -267,7 +261,13 @@ def _confirmed_read(span: Span) -> Meter | None:
                 continue
             facts = event.verdict.facts
             if facts.confirmed and not facts.lease:
-                meter = read_meter(member, member_name(member), facts)
+                meter = read_meter(
+                    member,
+                    member_name(member),
+                    facts.voters,
+                    facts.answered,
+                    is_confirmed=facts.confirmed,
+                )
     return meter
 
 
@@ -310,45 +310,3 @@ def _with_own_losses(member: Member, discarded: Collection[_Discard]) -> Member:
         is_own = any(tile.index in indexes for indexes in own)
         log.append(tile if is_own else replace(tile, was=""))
     return replace(member, log=tuple(log))
-
-
-def with_earlier_commits(frame: Frame, earlier: Frame) -> Frame:
-    """Remember the commits of the previous frame, in a run that has no `Memory`."""
-    tiles = {
-        _EntryCopy(member.id, tile.index, tile.term): tile
-        for member in earlier.members
-        for tile in member.log
-        if tile.is_committed
-    }
-    marked = {copy for copy, tile in tiles.items() if not tile.is_forgotten}
-    return replace(
-        frame, members=tuple(_with_commits(member, marked, tiles) for member in frame.members)
-    )
-
-
-def _with_commits(
-    member: Member, marked: Collection[_EntryCopy], known: Collection[_EntryCopy]
-) -> Member:
-    """Keep the check marks of a member that is down, and note what else it has once `known`.
-
-    On a running member, a check mark means that it knows of the commit now.
-    """
-    if not (marked or known):
-        return member
-    last_marked = 0 if member.up else _last_index_among(member, marked)
-    last_known = _last_index_among(member, known)
-    log = []
-    for tile in member.log:
-        if tile.state == "disk" and tile.index <= last_marked:
-            log.append(replace(tile, state="committed"))
-        elif tile.state == "disk" and tile.index <= last_known:
-            log.append(replace(tile, is_forgotten=True))
-        else:
-            log.append(tile)
-    return replace(member, log=tuple(log))
-
-
-def _last_index_among(member: Member, copies: Collection[_EntryCopy]) -> int:
-    """All entries before a committed one are committed too, and a disk may have more of them."""
-    own = (tile for tile in member.log if _EntryCopy(member.id, tile.index, tile.term) in copies)
-    return max((tile.index for tile in own), default=0)

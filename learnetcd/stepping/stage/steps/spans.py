@@ -21,9 +21,9 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Campaign, Decision, FireTimer
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.stepping.stage.steps.step import ACTIONS, MINOR_KINDS, Step, Tracer
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.view_model.model.kinds import BeatKind
 
 REPETITION_WINDOW_MS = 60
 """Repetitions of a cause within this time share a beat."""

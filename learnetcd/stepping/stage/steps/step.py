@@ -30,8 +30,8 @@ from learnetcd.stepping.simulator.disks.disk_faults import MemberStopped
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.sentences import intervention_sentence
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model.kinds import BeatKind
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.view_model.model.kinds import ELECTION_KINDS, BeatKind
 
 ACTIONS: dict[type[Decision], BeatKind] = {
     decisions.Submit: "request",
@@ -120,9 +120,6 @@ RECENT_REQUESTS = 50
 
 _FREQUENT = (decisions.Deliver, decisions.Drop, decisions.FireTimer, decisions.Sync)
 
-ELECTION_KINDS = frozenset(
-    {"timeout", "vote", "vote-counted", "vote-denied", "vote-ignored", "defeat"}
-)
 
 VOTING = (RequestVote, RequestVoteReply, RequestPreVote, RequestPreVoteReply)
 

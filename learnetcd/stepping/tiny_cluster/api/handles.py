@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
-from learnetcd.stepping import stage
 from learnetcd.stepping.cluster.entry import Entry
 from learnetcd.stepping.cluster.guesses.errors import corrects_guesses, with_advice
 from learnetcd.stepping.cluster.member import Member
@@ -14,6 +13,7 @@ from learnetcd.stepping.tiny_cluster.api.alternatives import missing_attribute_e
 from learnetcd.stepping.tiny_cluster.events import decode_entry
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.view_model import model
 
 if TYPE_CHECKING:
     from learnetcd.stepping.tiny_cluster.api.cluster import TinyCluster
@@ -107,7 +107,7 @@ class TinyMember:
 class TinyMessage:
     """A message between two members of a `TinyCluster`."""
 
-    def __init__(self, cluster: TinyCluster, message: stage.Message) -> None:
+    def __init__(self, cluster: TinyCluster, message: model.Message) -> None:
         self._cluster = cluster
         self._message = message
 

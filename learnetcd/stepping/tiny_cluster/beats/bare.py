@@ -6,11 +6,11 @@ which is most of a step's cost. To show a failure, the TUI plays the scenario ag
 
 from __future__ import annotations
 
-from learnetcd.stepping import stage
 from learnetcd.stepping.tiny_cluster.beats import frames
 from learnetcd.stepping.tiny_cluster.beats.recorder import Recorder
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
+from learnetcd.view_model import model
 
 
 class BareRecorder(Recorder):
@@ -21,7 +21,7 @@ class BareRecorder(Recorder):
         world = self.world
         world.records_calls = False
         step = await self._dispatch(command)
-        frame = stage.Frame(
+        frame = model.Frame(
             step=0,
             now_ms=world.now_ms,
             members=(),
@@ -34,7 +34,7 @@ class BareRecorder(Recorder):
             last_index=0,
             violation=world.safety.violation,
         )
-        beat = stage.Beat(
+        beat = model.Beat(
             first=0,
             last=0,
             kind=step.effect or step.cause,

@@ -6,16 +6,16 @@ from dataclasses import replace
 from functools import partial
 from itertools import combinations
 
-from learnetcd.stepping import stage
-from learnetcd.stepping.stage.beats.tiny.drawing import Animation
-from learnetcd.stepping.stage.model import Progress
 from learnetcd.stepping.tiny_cluster.safety import Safety
 from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.world import World
+from learnetcd.stepping.tiny_frames.drawing import Animation
 from learnetcd.tiny.raft import Entry
+from learnetcd.view_model import model
+from learnetcd.view_model.model import Progress
 
 
-def draw_members(animation: Animation, world: World) -> list[stage.Member]:
+def draw_members(animation: Animation, world: World) -> list[model.Member]:
     """The members as they are now, with what has changed since the previous beat."""
     states = world.states.values()
     conflicts = (a.log.first_conflict(b.log) for a, b in combinations(states, 2))
@@ -29,7 +29,7 @@ def draw_members(animation: Animation, world: World) -> list[stage.Member]:
     return list(map(_with_past, members, earlier))
 
 
-def _member(animation: Animation, state: State, world: World, diverges_at: int) -> stage.Member:
+def _member(animation: Animation, state: State, world: World, diverges_at: int) -> model.Member:
     member = animation.member(
         state.name,
         state.role,
@@ -60,7 +60,7 @@ def _member(animation: Animation, state: State, world: World, diverges_at: int) 
     return member
 
 
-def _with_lost_entries(safety: Safety, member: stage.Member, old: stage.Member) -> stage.Member:
+def _with_lost_entries(safety: Safety, member: model.Member, old: model.Member) -> model.Member:
     """Keep showing the committed entries that others have overwritten."""
     log = []
     for tile in member.log:
@@ -71,7 +71,7 @@ def _with_lost_entries(safety: Safety, member: stage.Member, old: stage.Member) 
     return replace(member, log=tuple(log))
 
 
-def _with_past(member: stage.Member, old: stage.Member) -> stage.Member:
+def _with_past(member: model.Member, old: model.Member) -> model.Member:
     if (member.term, member.role) == (old.term, old.role):
         return member
     was_term = old.term if old.term != member.term else 0

@@ -5,9 +5,9 @@ Each design has its own messages, so they are recognized by who sends them and w
 
 from __future__ import annotations
 
-from learnetcd.stepping.stage.beats.tiny.drawing import message_kind_and_label
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet, World
+from learnetcd.stepping.tiny_frames.drawing import message_kind_and_label
 
 
 def classify(packet: Packet, step: Step, world: World) -> None:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from learnetcd.stepping.labels import key_label
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.words import (
     entries_text,
@@ -20,6 +19,7 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     writes_among,
     writes_text,
 )
+from learnetcd.view_model.labels import key_label
 
 
 def clauses(step: Step) -> list[str]:

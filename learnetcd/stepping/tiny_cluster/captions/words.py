@@ -5,13 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from learnetcd.stepping.labels import Label, fit_label, key_label
-from learnetcd.stepping.stage.beats.tiny.drawing import NOUNS, command_text, message_kind_and_label
-from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
-from learnetcd.stepping.stage.model.sentence import MAX_LABEL_WIDTH
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet
+from learnetcd.stepping.tiny_frames.drawing import (
+    NOUNS,
+    command_text,
+    message_kind_and_label,
+)
 from learnetcd.tiny.raft import Entry
+from learnetcd.view_model.labels import Label, fit_label, key_label
+from learnetcd.view_model.model import MAX_CAPTION_WORDS
+from learnetcd.view_model.model.sentence import MAX_LABEL_WIDTH
 
 MAX_PAIR_LENGTH = 20
 """Two writes whose names are longer than this are only counted."""

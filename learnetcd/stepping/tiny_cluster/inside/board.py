@@ -6,12 +6,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from learnetcd.stepping.code_view.task_outline import TaskOutline
-from learnetcd.stepping.stage.model import Beat
-from learnetcd.stepping.stage.model.board import Board
-from learnetcd.stepping.stage.pictures.focus import with_context
-from learnetcd.stepping.stage.pictures.picture import build_board
-from learnetcd.stepping.stage.pictures.request.path import COLUMNS
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.inside.parts import rows
 from learnetcd.stepping.tiny_cluster.inside.route import (
@@ -21,6 +15,12 @@ from learnetcd.stepping.tiny_cluster.inside.route import (
     steps_of,
 )
 from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.view_model.code.task_outline import TaskOutline
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.focus.boards import with_context
+from learnetcd.view_model.inside import COLUMNS
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.board import Board
 
 
 def with_inside(

@@ -5,10 +5,32 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.etcd.raft.quorum import majority
-from learnetcd.stepping.labels import Label, pair_label
-from learnetcd.stepping.stage.beats.tiny.drawing import command_text
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.inside.route import CLIENT, Route
+from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.stepping.tiny_frames.drawing import command_text
+from learnetcd.tiny.raft import Entry
+from learnetcd.util.text import count
+from learnetcd.view_model.facts.boards import TILE_LENGTH, format_contents
+from learnetcd.view_model.facts.meters import majority
+from learnetcd.view_model.inside import (
+    BRIEF_PURPOSES,
+    DUE_NOW,
+    ERASED,
+    HTTP,
+    MAX_ENTRIES,
+    NO_KEYS,
+    NO_SNAPSHOT,
+    PARTS,
+    RAFT,
+    SNAPSHOT,
+    STORE,
+    WAL,
+    describe_state,
+)
+from learnetcd.view_model.labels import Label, pair_label
+from learnetcd.view_model.model.board import (
     COMMITTED_MARK,
     BoardRow,
     Card,
@@ -18,15 +40,6 @@ from learnetcd.stepping.stage.model.board import (
     Text,
     Tone,
 )
-from learnetcd.stepping.stage.pictures import contents
-from learnetcd.stepping.stage.pictures.inside import holdings as held
-from learnetcd.stepping.stage.pictures.request.path import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL
-from learnetcd.stepping.tiny_cluster.client import Request
-from learnetcd.stepping.tiny_cluster.inside.route import CLIENT, Route
-from learnetcd.stepping.tiny_cluster.moment import Moment
-from learnetcd.stepping.tiny_cluster.state import State
-from learnetcd.tiny.raft import Entry
-from learnetcd.util.text import count
 
 STATUSES = {"waiting": (Text("waiting", "active"),), "unknown": (Text("got no response", "bad"),)}
 
@@ -50,15 +63,15 @@ def _part_rows(now: Moment, route: Route, request: Request | None) -> list[Board
     state = now.states[route.name]
     holdings = {
         HTTP: _waiting(now, route.name, request),
-        STORE: Holding(tuple(map(Item, _keys(state))), held.NO_KEYS),
+        STORE: Holding(tuple(map(Item, _keys(state))), NO_KEYS),
         RAFT: _log(state, route.entry),
         WAL: _wal(state, route.entry),
         SNAPSHOT: _snapshot(state),
     }
     if not state.is_up:
-        holdings |= dict.fromkeys((HTTP, STORE, RAFT), Holding((), held.ERASED))
+        holdings |= dict.fromkeys((HTTP, STORE, RAFT), Holding((), ERASED))
         vote = now.id_of(state.voted_for) if state.voted_for in now.states else 0
-        holdings[WAL] = replace(holdings[WAL], state=held.describe_state(state.term, vote))
+        holdings[WAL] = replace(holdings[WAL], state=describe_state(state.term, vote))
     role = _role(state)
     row = BoardRow("", "", group=f"inside {state.name} ({role})", member=now.id_of(state.name))
     notes = {RAFT: _fate(now, route)}
@@ -69,7 +82,7 @@ def _part_rows(now: Moment, route: Route, request: Request | None) -> list[Board
             label=part,
             role=role,
             notes=notes.get(part, ()),
-            holds=replace(holdings[part], purposes=(purpose, *held.BRIEF_PURPOSES.get(part, ()))),
+            holds=replace(holdings[part], purposes=(purpose, *BRIEF_PURPOSES.get(part, ()))),
         )
         for part, purpose in PARTS.items()
     ]
@@ -89,7 +102,7 @@ def _keys(state: State) -> list[str]:
 
 
 def _log(state: State, own: Entry | None) -> Holding:
-    entries = state.log.entries[-held.MAX_ENTRIES :]
+    entries = state.log.entries[-MAX_ENTRIES:]
     items = (
         _item(entry, "good" if entry.index <= state.commit_index else "active", own)
         for entry in entries
@@ -105,19 +118,19 @@ def _wal(state: State, own: Entry | None) -> Holding:
     items = [_item(entry, "plain", own) for entry in durable.entries]
     items += (_item(entry, "active", own) for entry in unsynced)
     return Holding(
-        tuple(items[-held.MAX_ENTRIES :]),
+        tuple(items[-MAX_ENTRIES:]),
         Text("no entries", "muted"),
         Text("not synced yet", "active") if unsynced else None,
-        has_earlier=len(items) > held.MAX_ENTRIES,
+        has_earlier=len(items) > MAX_ENTRIES,
     )
 
 
 def _snapshot(state: State) -> Holding:
     index = state.durable.snapshot.index
-    due = held.DUE_NOW if state.log.snapshot.index > index else None
+    due = DUE_NOW if state.log.snapshot.index > index else None
     if not index:
-        return Holding((), due or held.NO_SNAPSHOT)
-    return Holding((Item(f"up to entry {index}"),), held.NO_SNAPSHOT, due)
+        return Holding((), due or NO_SNAPSHOT)
+    return Holding((Item(f"up to entry {index}"),), NO_SNAPSHOT, due)
 
 
 def _item(entry: Entry, tone: Tone, own: Entry | None) -> Item:
@@ -159,7 +172,7 @@ def _summary(state: State) -> tuple[Text, ...]:
     if state.is_up:
         keys = _keys(state)
         parts["log"] = _log(state, None).items
-        text = contents.format_contents(keys, contents.TILE_LENGTH)
+        text = format_contents(keys, TILE_LENGTH)
         parts["keys"] = [Item(text) if keys else Item("none", "muted")]
     parts["WAL"] = [item for item in _wal(state, None).items if item.tone != "active"]
     none = Item("compacted" if state.durable.snapshot.index else "none", "muted")

@@ -11,9 +11,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.stage.beats.tiny.drawing import command_text
-from learnetcd.stepping.stage.model.board import BoardArrow, Tile, Tone
-from learnetcd.stepping.stage.pictures.request.path import (
+from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.stepping.tiny_frames.drawing import command_text
+from learnetcd.tiny.raft import Entry
+from learnetcd.view_model.inside import (
     HTTP,
     MAX_PEERS,
     RAFT,
@@ -23,10 +26,7 @@ from learnetcd.stepping.stage.pictures.request.path import (
     WAL,
     stage_id,
 )
-from learnetcd.stepping.tiny_cluster.client import Request
-from learnetcd.stepping.tiny_cluster.moment import Moment
-from learnetcd.stepping.tiny_cluster.state import State
-from learnetcd.tiny.raft import Entry
+from learnetcd.view_model.model.board import BoardArrow, Tile, Tone
 
 CLIENT = "client"
 

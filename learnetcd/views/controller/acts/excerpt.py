@@ -6,7 +6,7 @@ A web page holds the whole run if that fits once its long idle stretches are fol
 from __future__ import annotations
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.controller.idle_time import unfolded_beats
+from learnetcd.view_model.layout.idle_beats import unfolded_beats
 
 MAX_BEATS = 300
 

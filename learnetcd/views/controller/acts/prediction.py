@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.predictions import Prediction
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.controller.view_state import PredictionCard
+from learnetcd.view_model.model.tasks import PredictionCard
 
 if TYPE_CHECKING:
     from learnetcd.views.controller.controller import Controller

@@ -11,6 +11,7 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.stores import READ_MODES
 from learnetcd.stepping.simulator.setup import V3
 from learnetcd.util.search import search
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.arguments import (
     V2_READS,
     V3_VERBS,
@@ -19,7 +20,6 @@ from learnetcd.views.controller.arguments import (
     parse_key_value,
 )
 from learnetcd.views.controller.glossary import ENTRIES, GLOSSARY
-from learnetcd.views.controller.target import Target
 
 if TYPE_CHECKING:
     from learnetcd.views.controller.controller import Controller

@@ -12,8 +12,8 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import Campaign, Decision
 from learnetcd.stepping.simulator.defaults import default_setup, with_timeouts
 from learnetcd.stepping.simulator.log_tables.outlook import outlook_of, plan_loss
+from learnetcd.view_model.target import Target
 from learnetcd.views.controller.acts.session_setup import report_kept_run
-from learnetcd.views.controller.target import Target
 
 if TYPE_CHECKING:
     from learnetcd.views.controller.controller import Controller

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from learnetcd.stepping.stage import Frame
+from learnetcd.view_model.model import Frame
 from learnetcd.views.controller import key_defaults, preconditions
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.keys import Key

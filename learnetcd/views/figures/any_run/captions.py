@@ -7,13 +7,13 @@ from collections.abc import Iterator, Sequence
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator import decisions, load, world_queries
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.beats.outline import Passage
+from learnetcd.stepping.stage.assembly.outline import Passage
 from learnetcd.stepping.stage.captions import BeatText
 from learnetcd.stepping.stage.captions.requests import describe_request
 from learnetcd.stepping.stage.frames.clients import client_from_record, is_drawn
-from learnetcd.stepping.stage.model.sentence import Sentence
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import count, join_with_and
+from learnetcd.view_model.model.sentence import Sentence
 from learnetcd.views.figures.any_run.passes.summary import PREDICATES
 
 CONDITIONS = (

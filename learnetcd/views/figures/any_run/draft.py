@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
-from learnetcd.stepping.stage.model import Client
-from learnetcd.stepping.stage.model.occurrences import Occurrence
+from learnetcd.view_model.model import Client
+from learnetcd.view_model.model.occurrences import Occurrence
 from learnetcd.views.figures.sequence.steps import Step
 
 

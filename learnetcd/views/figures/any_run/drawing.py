@@ -14,24 +14,24 @@ from math import inf
 from typing import NamedTuple
 
 from learnetcd.old_names.scenes import current_scene_name
-from learnetcd.stepping.labels.requests import brief_label
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.beats import titles
-from learnetcd.stepping.stage.run import Beats
+from learnetcd.stepping.stage.assembly import titles
+from learnetcd.view_model.labels.entries import brief_label
+from learnetcd.view_model.model import Beat, Frame
+from learnetcd.view_model.run import Beats
 from learnetcd.views.figures.any_run.excerpt import Excerpt, excerpt_of, excerpt_of_history
 from learnetcd.views.figures.any_run.passes.order import select
 from learnetcd.views.figures.any_run.passes.summary import MAX_LISTED_REQUESTS
 from learnetcd.views.figures.any_run.state import StatePanel
 from learnetcd.views.figures.any_run.wording import RunWording
 from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.images.colors import DIM
 from learnetcd.views.figures.sequence.diagram import Diagram
 from learnetcd.views.figures.sequence.glosses import Gloss
 from learnetcd.views.figures.sequence.lanes import Lanes, lane_shares
 from learnetcd.views.figures.sequence.sheet import Sheet
 from learnetcd.views.figures.sequence.steps import Band
-from learnetcd.views.figures.stage.colors import DIM
 from learnetcd.views.figures.svg import Markup
 
 MIN_ROWS_AFTER_NAMES = 12

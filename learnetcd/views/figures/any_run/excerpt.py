@@ -15,12 +15,12 @@ from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.table_runs import is_at_table, table_of
 from learnetcd.stepping.simulator.decisions import FailDisk, SlowDisk
-from learnetcd.stepping.stage import Beat, Stage
-from learnetcd.stepping.stage.captions.deferred_endings import defer_endings
-from learnetcd.stepping.stage.diagram.history import condensed_occurrences
+from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.frames.marks import rules_of
-from learnetcd.stepping.stage.model import StageView, Stop
-from learnetcd.stepping.stage.run import Beats
+from learnetcd.view_model.layout.deferred_endings import defer_endings
+from learnetcd.view_model.layout.diagram.history import condensed_occurrences
+from learnetcd.view_model.model import Beat, StageView, Stop
+from learnetcd.view_model.run import Beats
 from learnetcd.views.figures.any_run.draft import Draft
 from learnetcd.views.figures.any_run.passes.joining import CAUSES
 from learnetcd.views.figures.any_run.replay import Replay

@@ -9,7 +9,6 @@ from itertools import chain, groupby, pairwise
 from operator import attrgetter
 
 from learnetcd.etcd.tracing.storage import EntryApplied
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.session.ground_truth import GroundTruth
@@ -18,21 +17,21 @@ from learnetcd.stepping.session.table_runs import table_of
 from learnetcd.stepping.simulator import decisions, load
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.beats.building import build_still_beat
-from learnetcd.stepping.stage.beats.outline import Outline, Passage
+from learnetcd.stepping.stage.assembly.building import build_still_beat
+from learnetcd.stepping.stage.assembly.outline import Outline, Passage
 from learnetcd.stepping.stage.captions import opening_text
-from learnetcd.stepping.stage.diagram.causes import condense
 from learnetcd.stepping.stage.frames import annotate_client, client_from_record, frame_from_world
 from learnetcd.stepping.stage.frames.marks import without_rule_marks
 from learnetcd.stepping.stage.frames.stores import stores_in
-from learnetcd.stepping.stage.model import Tile, map_frames
-from learnetcd.stepping.stage.model.occurrences import Change, Content, Occurrence, Transit
-from learnetcd.stepping.stage.pictures.catalog import RAFT
 from learnetcd.stepping.stage.pictures.log_table import with_row_names
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.steps.memory import Memory
 from learnetcd.stepping.stage.steps.reports.span import occurrences_in
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.layout.diagram.causes import condense
+from learnetcd.view_model.model import Beat, Frame, Tile, map_frames
+from learnetcd.view_model.model.occurrences import Change, Content, Occurrence, Transit
+from learnetcd.view_model.pictures import RAFT
 from learnetcd.views.figures.any_run.captions import CONDITIONS, text_of
 from learnetcd.views.figures.any_run.draft import SKIMMED, Draft
 from learnetcd.views.figures.any_run.skimming import (

@@ -17,7 +17,7 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.timeline import FRAME_INTERVAL, Timeline
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members, violations
-from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS
+from learnetcd.view_model.layout.diagram.delays import LONG_FLIGHT_MS
 from learnetcd.views.figures.any_run.draft import OMITTED, SKIMMED
 
 MAX_REPLAYED_STEPS = 20_000

@@ -11,13 +11,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from learnetcd.stepping.labels import Label, fit_label, join_labels
-from learnetcd.stepping.stage import Frame
-from learnetcd.stepping.stage.model import Member
-from learnetcd.stepping.stage.model.stores import StoreRow, Stores
 from learnetcd.util.text import count
+from learnetcd.view_model.labels import Label, fit_label, join_labels
+from learnetcd.view_model.model import Frame, Member
+from learnetcd.view_model.model.stores import StoreRow, Stores
 from learnetcd.views.figures.any_run.excerpt import Excerpt
 from learnetcd.views.figures.any_run.passes.joining import is_housekeeping
+from learnetcd.views.figures.images.colors import DIM, INK, WHITE
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.cells import (
     CELL_HEIGHT,
     ROW_HEIGHT,
@@ -28,8 +29,6 @@ from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.sequence.lanes import Lanes
 from learnetcd.views.figures.sequence.shapes import SMALL_SIZE, text, width_of
 from learnetcd.views.figures.sequence.sheet import CAPTION_LEFT, LEADING, Sheet
-from learnetcd.views.figures.stage.colors import DIM, INK, WHITE
-from learnetcd.views.figures.stage.stage_layout import PixelBox
 
 MAX_COMMON_ENTRIES = 6
 """Of the entries before the first difference between two logs."""

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from learnetcd.stepping.labels import Label, fit_label
-from learnetcd.stepping.labels.entries import is_no_op
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.diagram.model import Arrow, Note
-from learnetcd.stepping.stage.model.occurrences import Change, Party, Transit
+from learnetcd.view_model.labels import Label, fit_label
+from learnetcd.view_model.labels.entries import is_no_op
+from learnetcd.view_model.layout.diagram.model import Arrow, Note
+from learnetcd.view_model.model import Beat, Frame
+from learnetcd.view_model.model.occurrences import Change, Party, Transit
 from learnetcd.views.figures.any_run.excerpt import Excerpt
 from learnetcd.views.figures.any_run.passes.joining import has_request, is_housekeeping
 from learnetcd.views.figures.sequence.glosses import Gloss

@@ -22,6 +22,7 @@ from learnetcd.stepping.session.views import (
     ProxyView,
 )
 from learnetcd.stepping.simulator.formatting import outcome_text
+from learnetcd.util.text import format_ms
 
 MARKS = {Mark.STORED: "·", Mark.DURABLE: "▪", Mark.COMMITTED: "▣", Mark.APPLIED: "█"}
 """The four marks of an entry."""
@@ -159,11 +160,6 @@ def arrival_text(packet: PacketView) -> str:
     if packet.held:
         return "‖ held"
     return f"in {format_ms(packet.arrives_in_ms)}" if packet.arrives_in_ms else "now"
-
-
-def format_ms(amount: int) -> str:
-    """Format a duration: `1,240 ms`."""
-    return f"{amount:,} ms"
 
 
 def proxy_text(proxy: ProxyView) -> str:

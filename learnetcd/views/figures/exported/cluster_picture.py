@@ -13,23 +13,23 @@ import sys
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.labels.wrapping import break_lines
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.table_runs import table_of
 from learnetcd.stepping.session.views import ClusterView
-from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.frames import frame_from_view, frame_from_world
-from learnetcd.stepping.stage.frames.log_columns import Column, fit_columns
 from learnetcd.stepping.stage.frames.stores import stores_in
-from learnetcd.util.text import printable
+from learnetcd.util.text import format_ms, printable
+from learnetcd.view_model.facts.log_columns import Column, fit_columns
+from learnetcd.view_model.labels.wrapping import break_lines
+from learnetcd.view_model.model import Frame
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.canvas.symbols import for_screen_reader, format_ms
+from learnetcd.views.figures.canvas.symbols import for_screen_reader
 from learnetcd.views.figures.exported.cluster_text import describe_cluster, safety_status, title_of
-from learnetcd.views.figures.stage.board_labels import MAX_DISPLAYED_WIDTH
-from learnetcd.views.figures.stage.colors import DIM, FAULT, INK
-from learnetcd.views.figures.stage.entry_sprites import column_sprites, measure_columns
-from learnetcd.views.figures.stage.stage_layout import (
+from learnetcd.views.figures.images.board_labels import MAX_DISPLAYED_WIDTH
+from learnetcd.views.figures.images.colors import DIM, FAULT, INK
+from learnetcd.views.figures.images.entry_sprites import column_sprites, measure_columns
+from learnetcd.views.figures.images.stage_layout import (
     NAME_WIDTH,
     STORE_WIDTH,
     PixelBox,
@@ -37,9 +37,9 @@ from learnetcd.views.figures.stage.stage_layout import (
     cells_in,
     lay_out,
 )
-from learnetcd.views.figures.stage.stage_sprites import text
-from learnetcd.views.figures.stage.stage_still import WIDE, assemble, image, picture, placed
-from learnetcd.views.figures.stage.store_sprites import store_sprites
+from learnetcd.views.figures.images.stage_sprites import text
+from learnetcd.views.figures.images.stage_still import WIDE, assemble, image, picture, placed
+from learnetcd.views.figures.images.store_sprites import store_sprites
 from learnetcd.views.figures.svg import Markup
 
 MARGIN = 14

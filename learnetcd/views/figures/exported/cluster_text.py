@@ -10,13 +10,12 @@ from __future__ import annotations
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.real.member_status import with_names
 from learnetcd.stepping.session.views import ClientView, ClusterView, MemberView
-from learnetcd.util.text import count
+from learnetcd.util.text import count, format_ms
 from learnetcd.views.figures.canvas.symbols import (
     MARKS,
     ROLES,
     arrival_text,
     client_response_text,
-    format_ms,
     role_details,
     role_label,
     timer_text,

@@ -8,10 +8,10 @@ from learnetcd.etcd.member.api_v3.v3_descriptions import describe_response, desc
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest
-from learnetcd.stepping.labels import Label, lease_label, option
 from learnetcd.stepping.labels.requests import request_label
 from learnetcd.stepping.simulator.histories.v3_linearizability import StoreModel, contents_of
 from learnetcd.stepping.simulator.histories.v3_operation import V3Operation
+from learnetcd.view_model.labels import Label, lease_label, option
 
 
 def describe_v3_operation(operation: V3Operation) -> str:

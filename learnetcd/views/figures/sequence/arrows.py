@@ -7,13 +7,13 @@ from itertools import pairwise
 from math import atan, atan2, cos, degrees, dist, sin
 from typing import NamedTuple, TypeVar
 
-from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow
-from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
+from learnetcd.view_model.layout.diagram.model import UNDER_WAY, Arrow
+from learnetcd.view_model.layout.diagram.rows import ELECTION_MESSAGES
 from learnetcd.views.figures.canvas.geometry import interpolate
+from learnetcd.views.figures.images.colors import ENTRY, INK, VOTE
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.shapes import cross, line, rectangle, text, width_of
 from learnetcd.views.figures.sequence.sheet import Sheet
-from learnetcd.views.figures.stage.colors import ENTRY, INK, VOTE
-from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup, Point, element, points_text
 
 Option = TypeVar("Option")

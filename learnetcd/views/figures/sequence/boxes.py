@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from learnetcd.stepping.stage.diagram.model import Note
-from learnetcd.views.figures.sequence.shapes import disk, rectangle, text, width_of
-from learnetcd.views.figures.sequence.sheet import Sheet
-from learnetcd.views.figures.stage.colors import (
+from learnetcd.view_model.layout.diagram.model import Note
+from learnetcd.views.figures.images.colors import (
     COMMITTED,
     ENTRY,
     FAULT,
@@ -17,7 +15,9 @@ from learnetcd.views.figures.stage.colors import (
     VOTE,
     WHITE,
 )
-from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.images.stage_layout import PixelBox
+from learnetcd.views.figures.sequence.shapes import disk, rectangle, text, width_of
+from learnetcd.views.figures.sequence.sheet import Sheet
 
 ROW_HEIGHT = 12.5
 BOX_HEIGHT = 10.4

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from learnetcd.stepping.stage import Frame
+from learnetcd.view_model.model import Frame
+from learnetcd.views.figures.images.colors import COMMITTED, WHITE, WIRE
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.shapes import rectangle
 from learnetcd.views.figures.sequence.sheet import Sheet
-from learnetcd.views.figures.stage.colors import COMMITTED, WHITE, WIRE
-from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup
 
 ROW_HEIGHT = 12.5

@@ -19,10 +19,13 @@ from collections.abc import Mapping, Sequence
 from itertools import groupby
 from math import copysign
 
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Divider, Mark, Note
-from learnetcd.stepping.stage.model.occurrences import Party
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.model import Arrow, DiagramRow, Divider, Mark, Note
+from learnetcd.view_model.model import Beat, Frame
+from learnetcd.view_model.model.occurrences import Party
+from learnetcd.views.figures.images.board_layout import between
+from learnetcd.views.figures.images.colors import DIM, FAULT, INK, VOTE
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence import remarks
 from learnetcd.views.figures.sequence.arrows import (
     INKS,
@@ -43,9 +46,6 @@ from learnetcd.views.figures.sequence.shapes import (
 from learnetcd.views.figures.sequence.sheet import Sheet
 from learnetcd.views.figures.sequence.steps import Band, Step, parties
 from learnetcd.views.figures.sequence.wording import Wording, network_words
-from learnetcd.views.figures.stage.board_layout import between
-from learnetcd.views.figures.stage.colors import DIM, FAULT, INK, VOTE
-from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Point
 
 FAN_SPREAD = 5.5

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from enum import Enum
 
-from learnetcd.stepping.labels import Label
-from learnetcd.stepping.labels.entries import is_no_op
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.labels.entries import is_no_op
 
 
 class Gloss(Enum):

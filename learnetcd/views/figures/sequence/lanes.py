@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from learnetcd.stepping.stage import Frame
-from learnetcd.stepping.stage.model.occurrences import Party
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.model.occurrences import Party
+from learnetcd.views.figures.images.colors import DIM, WHITE
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.shapes import SMALL_SIZE, rectangle, text, width_of
 from learnetcd.views.figures.sequence.sheet import Sheet
 from learnetcd.views.figures.sequence.steps import Band, parties
-from learnetcd.views.figures.stage.colors import DIM, WHITE
-from learnetcd.views.figures.stage.stage_layout import PixelBox
 
 CLIENT_SHARE = 0.6
 MIN_WIDTH_FOR_TERM = 56

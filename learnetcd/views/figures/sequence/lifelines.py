@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from itertools import groupby
 
-from learnetcd.stepping.stage import Frame
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.model import Note
-from learnetcd.stepping.stage.diagram.order import walls
-from learnetcd.stepping.stage.model.occurrences import Party
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.model import Note
+from learnetcd.view_model.layout.diagram.order import walls
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.model.occurrences import Party
+from learnetcd.views.figures.images.board_layout import between
+from learnetcd.views.figures.images.colors import DIM, FAULT, INK, LEADER, OUTLINES, VOTE, WHITE
 from learnetcd.views.figures.sequence.shapes import line, rectangle
-from learnetcd.views.figures.stage.board_layout import between
-from learnetcd.views.figures.stage.colors import DIM, FAULT, INK, LEADER, OUTLINES, VOTE, WHITE
 from learnetcd.views.figures.svg import Markup
 
 PLAIN = "follower or client"

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from enum import Enum
 
-from learnetcd.stepping.stage import Beat
+from learnetcd.view_model.model import Beat
 
 
 class Topic(Enum):

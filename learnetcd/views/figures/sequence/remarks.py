@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
-from learnetcd.stepping.labels.entries import is_no_op
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.notes import build_note
-from learnetcd.stepping.stage.frames.marks import RuleOff
-from learnetcd.stepping.stage.model.board import Board
-from learnetcd.stepping.stage.model.occurrences import Change, Transit
-from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
-from learnetcd.stepping.stage.pictures.memory.board import AXIS as LOG_AXIS
+from learnetcd.view_model.labels.entries import is_no_op
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.notes import build_note
+from learnetcd.view_model.model import Beat, Frame
+from learnetcd.view_model.model.board import AuthorNote, Board
+from learnetcd.view_model.model.occurrences import Change, Transit
+from learnetcd.view_model.model.titles import RuleOff
+from learnetcd.view_model.pictures import AXIS as LOG_AXIS
 from learnetcd.views.figures.sequence.glosses import Gloss
 from learnetcd.views.figures.sequence.mentions import Topic, mentions
 from learnetcd.views.figures.sequence.shapes import without_symbol
@@ -36,8 +34,7 @@ def _in_words(mark: str) -> str:
     """Explain a mark such as `rule off: one-vote at S2`. Paper has no list of the rules' names."""
     if not isinstance(mark, RuleOff):
         return mark
-    effect = BROKEN_RULES[mark.rule].sentence if mark.rule in BROKEN_RULES else mark.rule
-    return f"A safety rule is turned off{mark.where}. {effect}"
+    return f"A safety rule is turned off{mark.where}. {mark.effect}"
 
 
 def cluster_changes(frame: Frame, previous: Frame | None) -> str:

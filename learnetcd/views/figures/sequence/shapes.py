@@ -6,8 +6,8 @@ import re
 from functools import lru_cache
 
 from learnetcd.util.graphemes import graphemes
-from learnetcd.views.figures.stage.colors import FAULT, INK
-from learnetcd.views.figures.stage.stage_layout import PixelBox, prose_width
+from learnetcd.views.figures.images.colors import FAULT, INK
+from learnetcd.views.figures.images.stage_layout import PixelBox, prose_width
 from learnetcd.views.figures.svg import Markup, Point, element
 
 LABEL_SIZE = 7.5

@@ -5,8 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from learnetcd.stepping.stage.model.palette import PALETTE, recede
+from learnetcd.view_model.model.palette import PALETTE, recede
 from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.figures.images.board_layout import between
+from learnetcd.views.figures.images.colors import DIM, ENTRY, INK, RULE, WHITE, dark_theme
+from learnetcd.views.figures.images.stage_layout import PixelBox
+from learnetcd.views.figures.images.stage_sprites import SANS
+from learnetcd.views.figures.images.stage_still import placed
 from learnetcd.views.figures.sequence.glosses import Gloss
 from learnetcd.views.figures.sequence.shapes import (
     LABEL_SIZE,
@@ -18,11 +23,6 @@ from learnetcd.views.figures.sequence.shapes import (
     wrap,
 )
 from learnetcd.views.figures.sequence.steps import Step
-from learnetcd.views.figures.stage.board_layout import between
-from learnetcd.views.figures.stage.colors import DIM, ENTRY, INK, RULE, WHITE, dark_theme
-from learnetcd.views.figures.stage.stage_layout import PixelBox
-from learnetcd.views.figures.stage.stage_sprites import SANS
-from learnetcd.views.figures.stage.stage_still import placed
 from learnetcd.views.figures.svg import Markup, element
 
 WIDTH = 425

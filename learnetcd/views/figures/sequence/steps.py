@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Mark, Note
-from learnetcd.stepping.stage.model.occurrences import Change, Occurrence, Party, Transit
+from learnetcd.view_model.layout.diagram.model import Arrow, DiagramRow, Mark, Note
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.occurrences import Change, Occurrence, Party, Transit
 from learnetcd.views.figures.sequence.mentions import Topic, mentions
 
 AFTERMATH = ("learned-commit", "followed", "saw-old-term", "rejected-old-term", "entered-term")

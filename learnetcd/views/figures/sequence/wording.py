@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from learnetcd.stepping.labels import Label, fit_label
-from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.model import Arrow, Note
-from learnetcd.stepping.stage.model.message_labels import Gist
-from learnetcd.stepping.stage.model.occurrences import Change
+from learnetcd.view_model.labels import Label, fit_label
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.model import Arrow, Note
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.message_labels import Gist
+from learnetcd.view_model.model.occurrences import Change
 from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.sequence.remarks import author_labels
 from learnetcd.views.figures.sequence.shapes import without_symbol

@@ -8,21 +8,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from learnetcd.stepping.labels import Label
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
+from learnetcd.stepping.stage.pictures.request.path import ACK
+from learnetcd.view_model.inside import RAFT, stage_id
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.board import (
     RECORD_AXIS,
     RESOURCE_VERSION_AXIS,
     REVISION_AXIS,
     TIME_AXIS,
     Board,
 )
-from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
-from learnetcd.stepping.stage.pictures.memory.board import AXIS as LOG_AXIS
-from learnetcd.stepping.stage.pictures.request.path import ACK, RAFT, stage_id
+from learnetcd.view_model.pictures import AXIS as LOG_AXIS
+from learnetcd.views.figures.images.colors import COMMITTED, DIM, ENTRY, INK, WHITE
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.sequence.shapes import line, rectangle
-from learnetcd.views.figures.stage.colors import COMMITTED, DIM, ENTRY, INK, WHITE
-from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup, element
 
 Key = Iterator[tuple[str, Markup]]

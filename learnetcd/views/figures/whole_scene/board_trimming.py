@@ -13,9 +13,9 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from learnetcd.stepping.labels import Label, join_labels
-from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.view_model.labels import Label, join_labels
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.board import (
     COMMITTED_MARK,
     Board,
     BoardArrow,

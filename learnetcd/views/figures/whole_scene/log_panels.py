@@ -5,17 +5,22 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.labels import Label, fit_label
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.model.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
-from learnetcd.stepping.stage.model.palette import term_color
-from learnetcd.stepping.stage.pictures.logs import (
-    MATCH,
-    NEXT,
-    REPLIES,
-    incoming_label,
-    noted_message,
+from learnetcd.view_model.focus.logs import MATCH, NEXT, REPLIES, incoming_label, noted_message
+from learnetcd.view_model.labels import Label, fit_label
+from learnetcd.view_model.model import Beat, Frame
+from learnetcd.view_model.model.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
+from learnetcd.view_model.model.palette import term_color
+from learnetcd.views.figures.images.colors import (
+    DIM,
+    FAULT,
+    INK,
+    LEADER,
+    LIGHT,
+    ON_LEADER,
+    RULE,
+    WHITE,
 )
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.cells import (
     CELL_HEIGHT,
     KNOWN_COMMITTED,
@@ -39,17 +44,6 @@ from learnetcd.views.figures.sequence.shapes import (
 )
 from learnetcd.views.figures.sequence.sheet import CAPTION_LEFT, WIDTH, Sheet
 from learnetcd.views.figures.sequence.steps import Step, sent_in
-from learnetcd.views.figures.stage.colors import (
-    DIM,
-    FAULT,
-    INK,
-    LEADER,
-    LIGHT,
-    ON_LEADER,
-    RULE,
-    WHITE,
-)
-from learnetcd.views.figures.stage.stage_layout import PixelBox
 from learnetcd.views.figures.svg import Markup
 
 MARGIN = 136

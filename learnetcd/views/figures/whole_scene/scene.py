@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.stepping.stage import Beat, Stage
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.order import lane_order
-from learnetcd.stepping.stage.model import partitions_in
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.order import lane_order
+from learnetcd.view_model.model import Beat, partitions_in
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.sequence.diagram import Diagram
 from learnetcd.views.figures.sequence.lanes import Lanes, lane_shares

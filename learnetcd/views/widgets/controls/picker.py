@@ -42,7 +42,7 @@ class Picker(NamedTuple):
             raise UserError(f"Nothing in that list matches {self.typed!r}.")
 
     def to_json(self) -> dict[str, Any]:
-        """`PickerState` in `stage/pane_types.d.ts`."""
+        """`PickerState` in `player/pane_types.d.ts`."""
         choices = [{"text": one.text, "note": one.note, "group": one.group} for one in self.choices]
         return {
             "key": self.key,

@@ -1,11 +1,11 @@
-"""The commands of `stage/menus.js` and `stage/what_if.js`, as actions of a `stage.run.Run`."""
+"""The commands of `player/menus.js` and `player/what_if.js`, as actions of a `stage.run.Run`."""
 
 from __future__ import annotations
 
 from functools import partial
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage.run import Action, Verb
+from learnetcd.view_model.run import Action, Verb
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.run_controller import RunController
 

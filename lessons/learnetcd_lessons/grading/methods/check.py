@@ -13,9 +13,9 @@ from tempfile import TemporaryDirectory
 
 from learnetcd.checks.raft_lab.film import MISTAKE
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage import Beat
 from learnetcd.stepping.tiny_cluster.folds import apply_folds, folds_in
 from learnetcd.util.text import join_with_and, read_text
+from learnetcd.view_model.model import Beat
 from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.verdict import ExerciseResult

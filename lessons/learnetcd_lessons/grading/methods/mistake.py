@@ -3,8 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.model import Waypoint
+from learnetcd.view_model.model import Beat, Waypoint
 
 SAFETY_CHAPTER = 8
 """The chapter that names Raft's safety properties."""

@@ -13,13 +13,13 @@ from typing import Any
 from unittest.mock import patch
 
 from learnetcd.checks.tiny import editions
-from learnetcd.stepping import code_view
-from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.beats.tiny.drawing import Animation
-from learnetcd.stepping.stage.beats.tiny.journal import Journal, Status
-from learnetcd.stepping.stage.model.kinds import BeatKind
+from learnetcd.stepping.tiny_frames.drawing import Animation
+from learnetcd.stepping.tiny_frames.journal import Journal, Status
 from learnetcd.tiny.raft import Log
 from learnetcd.util.text import count
+from learnetcd.view_model import code as code_view
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.kinds import BeatKind
 from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.grading.methods.mistake import Mistake

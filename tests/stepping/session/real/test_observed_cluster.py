@@ -20,8 +20,8 @@ from learnetcd.stepping.session.real.member_status import status_of
 from learnetcd.stepping.session.real.observed_cluster import ObservedCluster
 from learnetcd.stepping.simulator.decisions import Deliver
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.diagram.history import History
-from learnetcd.stepping.stage.model.occurrences import Change, Transit
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.view_model.model.occurrences import Change, Transit
 from learnetcd.views.controller.acts.file_export import render_export
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.pages.catalog import SECTIONS

@@ -6,11 +6,11 @@ from typing import Any
 import pytest
 
 from learnetcd.etcd.server.observe.known_keys import KEYS
-from learnetcd.stepping.labels.label import Label, pack_label, pair_label
 from learnetcd.stepping.session.real import remote_events
 from learnetcd.stepping.session.real.etcd_status import event_to_trace_line, parse_status
 from learnetcd.stepping.session.real.remote_events import RemoteEvents
 from learnetcd.stepping.session.views import ClientView
+from learnetcd.view_model.labels.label import Label, pack_label, pair_label
 
 
 def line(kind: str, sentence: str = "It did.", **fields: Any) -> dict[str, Any]:

@@ -7,11 +7,12 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.scene_file import parse
-from learnetcd.stepping.stage import CLIENT, Stage
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.model import CLIENT
 from learnetcd_lessons.terminal.pages import played
-from learnetcd_tui.stage.picture import draw_picture
-from learnetcd_tui.stage.player import Player
-from learnetcd_tui.stage.timing import duration_s
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.painters.timing import duration_s
+from learnetcd_tui.players.player import Player
 from tests.stepping.stage.claims.frames import check_animations, merged_beats
 from tests.stepping.stage.claims.reader import Reader
 

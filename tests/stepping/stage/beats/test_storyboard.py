@@ -17,9 +17,10 @@ from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd.stepping.simulator.language.scene_runner import play
 from learnetcd.stepping.simulator.language.storyboard import Storyboard, build_storyboard
 from learnetcd.stepping.simulator.share import read_code
-from learnetcd.stepping.stage import CLIENT, Stage
-from learnetcd.stepping.stage.beats import titles
-from learnetcd.stepping.stage.beats.hops import OUTER_HOPS
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.assembly import titles
+from learnetcd.stepping.stage.assembly.hops import OUTER_HOPS
+from learnetcd.view_model.model import CLIENT
 from learnetcd_book.storyboards import storyboard_from_json, storyboard_to_json
 from learnetcd_lectures.spoilers import without_warnings
 from learnetcd_lessons.terminal.pages import played

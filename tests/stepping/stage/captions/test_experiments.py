@@ -8,10 +8,10 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.model.occurrences import Change
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.student_code.file import load_source
+from learnetcd.view_model.model.occurrences import Change
 
 
 def staged(commands, size=3):

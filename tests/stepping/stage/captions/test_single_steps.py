@@ -18,15 +18,15 @@ from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator import decisions, formatting, sentences
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.beats.race import race_of
 from learnetcd.stepping.stage.captions import details
-from learnetcd.stepping.stage.diagram.history import History
-from learnetcd.stepping.stage.diagram.model import Arrow, Note
-from learnetcd.stepping.stage.diagram.notes import WORDINGS
 from learnetcd.stepping.stage.frames import frame_from_world
-from learnetcd.stepping.stage.model.occurrences import ChangeKind
 from learnetcd.stepping.stage.steps.step import ACTIONS, KINDS
-from learnetcd_tui.stage.meters import meters_of
+from learnetcd.view_model.facts.race import race_of
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.view_model.layout.diagram.model import Arrow, Note
+from learnetcd.view_model.layout.diagram.notes import WORDINGS
+from learnetcd.view_model.model.occurrences import ChangeKind
+from learnetcd_tui.painters.meters import meters_of
 
 ELECTION = "→→→→→→"
 

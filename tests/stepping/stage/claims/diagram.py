@@ -11,7 +11,7 @@ from learnetcd import Cluster, events
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import Drop, Hold, SetRule
-from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, Divider, Note
+from learnetcd.view_model.layout.diagram.model import UNDER_WAY, Arrow, Divider, Note
 
 NOTES = {
     "ElectionStarted": {"timed-out", "forced", "campaigned", "pre-campaigned"},

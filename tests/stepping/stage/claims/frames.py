@@ -7,9 +7,9 @@ from random import Random
 from typing import NamedTuple
 
 from learnetcd.stepping.simulator.decisions import Deliver, Drop
-from learnetcd.stepping.stage import CLIENT
-from learnetcd.stepping.stage.beats.building import build_beat
+from learnetcd.stepping.stage.assembly.building import build_beat
 from learnetcd.stepping.stage.captions import opening_text
+from learnetcd.view_model.model import CLIENT
 
 
 class State(NamedTuple):

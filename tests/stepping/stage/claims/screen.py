@@ -6,15 +6,15 @@
 import math
 import re
 
-from learnetcd.stepping.stage.diagram.history import History
-from learnetcd.stepping.stage.model.occurrences import Change, Transit
-from learnetcd.views.figures.stage.message_sprites import message_sprites
-from learnetcd.views.figures.stage.stage_layout import lay_out
-from learnetcd.views.figures.stage.stage_still import WIDE, picture
-from learnetcd_tui.stage.diagram.cards import draw_cards
-from learnetcd_tui.stage.diagram.drawing import Viewport
-from learnetcd_tui.stage.diagram.lanes import Lanes
-from learnetcd_tui.stage.state import StageState
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.view_model.model.occurrences import Change, Transit
+from learnetcd.views.figures.images.message_sprites import message_sprites
+from learnetcd.views.figures.images.stage_layout import lay_out
+from learnetcd.views.figures.images.stage_still import WIDE, picture
+from learnetcd_tui.painters.diagram.cards import draw_cards
+from learnetcd_tui.painters.diagram.drawing import Viewport
+from learnetcd_tui.painters.diagram.lanes import Lanes
+from learnetcd_tui.painters.state import StageState
 
 WIDTH = 200
 """Enough for every word on a card."""

@@ -14,7 +14,7 @@ from collections import Counter
 from contextlib import contextmanager
 from pathlib import Path
 
-from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.views.pages import Subject
 from tests.stepping.stage.claims.audit import Audit, FalseClaimError
 from tests.stepping.stage.claims.code import check_code, code_page

@@ -5,10 +5,10 @@
 
 import re
 
-from learnetcd.stepping.stage.diagram.notes import build_note
-from learnetcd.stepping.stage.model.occurrences import Change
-from learnetcd.stepping.stage.model.sentence import Sentence
-from learnetcd_tui.stage.meters import draw_meter, meters_of
+from learnetcd.view_model.layout.diagram.notes import build_note
+from learnetcd.view_model.model.occurrences import Change
+from learnetcd.view_model.model.sentence import Sentence
+from learnetcd_tui.painters.meters import draw_meter, meters_of
 from tests.stepping.stage.claims.diagram import number
 
 DEEDS = {

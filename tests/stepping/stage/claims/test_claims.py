@@ -11,9 +11,9 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.captions import elections, messages, replication
-from learnetcd.stepping.stage.diagram import packing, rows
 from learnetcd.stepping.stage.pictures.memory.board import DiskDrawing
 from learnetcd.stepping.stage.steps.memory import Memory
+from learnetcd.view_model.layout.diagram import packing, rows
 from learnetcd_lectures.catalogue import lecture_names
 from tests.lectures.helpers import rehearsed_lecture
 from tests.samples.shipped import drawn_scenes

@@ -5,7 +5,7 @@ import pytest
 from learnetcd.stepping.repeat import outbox
 from learnetcd.stepping.repeat.excerpt import not_run
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.beats import code
+from learnetcd.stepping.stage.assembly import code
 from learnetcd.stepping.stage.reasons import disks, replication
 from tests.stepping.stage.claims.audit import Audit, FalseClaimError
 from tests.stepping.stage.claims.search import audit_visit

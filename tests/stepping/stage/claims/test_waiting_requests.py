@@ -8,7 +8,7 @@ import pytest
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.formatting import payload_text
 from learnetcd.stepping.simulator.language.scene_file import parse
-from learnetcd.stepping.stage.model.member_map.plan import plan_map
+from learnetcd.view_model.layout.member_map.plan import plan_map
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.menu import menu_items
 from learnetcd.views.controller.menu.search import find_items

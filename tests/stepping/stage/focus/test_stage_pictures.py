@@ -4,7 +4,8 @@ from learnetcd.stepping.labels.requests import OBJECT_SYMBOLS, object_label
 from learnetcd.stepping.session.run_tree import Origin, start_history
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import load_scene
-from learnetcd.stepping.stage import Beat, Frame, Stage
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.model import Beat, Frame
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 from tests.samples.logs import shown_indexes

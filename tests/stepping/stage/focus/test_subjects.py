@@ -6,7 +6,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.figures.stage.stage_still import draw_beat
+from learnetcd.views.figures.images.stage_still import draw_beat
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 

@@ -6,18 +6,18 @@ import pytest
 
 from learnetcd import Cluster
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.frames.log_columns import (
+from learnetcd.view_model.facts.log_columns import (
     Column,
     fit_columns,
     fold_text,
     named_indexes,
     tiles_by_index,
 )
-from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
-from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage.logs import draw_entries, draw_logs
-from learnetcd_tui.stage.player import Player
-from learnetcd_tui.stage.timing import duration_s
+from learnetcd.view_model.target import Target
+from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
+from learnetcd_tui.painters.logs import draw_entries, draw_logs
+from learnetcd_tui.painters.timing import duration_s
+from learnetcd_tui.players.player import Player
 from tests.samples.logs import (
     backlog,
     puts,

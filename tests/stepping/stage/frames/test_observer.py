@@ -12,8 +12,8 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.focus.remarks import remark_after
 from learnetcd.stepping.stage.frames import frame_from_view
+from learnetcd.view_model.focus.remarks import remark_after
 from tests.samples.renderers import still_words
 from tests.stepping.stage.claims.reader import Reader
 

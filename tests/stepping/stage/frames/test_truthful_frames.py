@@ -1,10 +1,10 @@
 """A frame and its words claim no more than the run has done."""
 
 from learnetcd import Cluster
-from learnetcd.stepping.stage.diagram.history import History
-from learnetcd.stepping.stage.diagram.model import Note
-from learnetcd_tui.stage.picture import draw_picture
-from learnetcd_tui.stage.player import Player
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.view_model.layout.diagram.model import Note
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.players.player import Player
 from tests.samples.logs import stage_right_after
 
 LEADER = ("elect S1", "settle")

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from learnetcd.stepping.stage.model.board import Board, BoardArrow, BoardRow, Tile
+from learnetcd.view_model.model.board import Board, BoardArrow, BoardRow, Tile
 from tests.samples.board_checks import defects
 
 

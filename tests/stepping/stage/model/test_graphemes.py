@@ -6,16 +6,22 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd import Cluster
-from learnetcd.stepping.labels import fit_label, pair_label, value_label, width_in_cells, wrap_label
 from learnetcd.stepping.session.build_views.v3_keyspace import describe_version
 from learnetcd.util.graphemes import graphemes
 from learnetcd.util.text import escape_terminal_codes, printable, shorten
-from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
+from learnetcd.view_model.labels import (
+    fit_label,
+    pair_label,
+    value_label,
+    width_in_cells,
+    wrap_label,
+)
+from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
 from learnetcd.views.widgets.stage_script import build_script
 from learnetcd_tui.canvas import fit, split_to_width, width_of, wrap
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.players.player import Player
 from learnetcd_tui.shell_input import mask_controls
-from learnetcd_tui.stage.picture import draw_picture
-from learnetcd_tui.stage.player import Player
 from tests.samples.writes import Write, stage_with
 
 FAMILY = "👨\u200d👩\u200d👧"

@@ -8,17 +8,17 @@ import pytest
 from hypothesis import Phase, example, given, settings
 from hypothesis import strategies as st
 
-from learnetcd.stepping.labels import fit_label, pair_label, width_in_cells, wrap_label
 from learnetcd.stepping.labels.reported import parse_entry
 from learnetcd.stepping.session.real.member_status import build_member_view, status_of
-from learnetcd.stepping.stage import to_json
 from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.views.figures.stage.board_labels import fit_boards
-from learnetcd.views.figures.stage.board_layout import between, lay_out_boards
-from learnetcd.views.figures.stage.board_routes import place_labels, route_arrows
-from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
-from learnetcd_tui.stage.picture import draw_picture
-from learnetcd_tui.stage.player import Player
+from learnetcd.view_model.json_form import to_json
+from learnetcd.view_model.labels import fit_label, pair_label, width_in_cells, wrap_label
+from learnetcd.views.figures.images.board_labels import fit_boards
+from learnetcd.views.figures.images.board_layout import between, lay_out_boards
+from learnetcd.views.figures.images.board_routes import place_labels, route_arrows
+from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
+from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.players.player import Player
 from tests.samples.writes import (
     KEYS,
     MARKS,

@@ -2,10 +2,10 @@
 
 from typing import get_args
 
-from learnetcd.stepping.labels import pair_label
 from learnetcd.stepping.stage.frames.messages import MESSAGE_TOPICS
-from learnetcd.stepping.stage.model.message_labels import FORMS, Gist
-from learnetcd.stepping.stage.model.occurrences import MessageKind, Purpose
+from learnetcd.view_model.labels import pair_label
+from learnetcd.view_model.model.message_labels import FORMS, Gist
+from learnetcd.view_model.model.occurrences import MessageKind, Purpose
 
 
 def test_each_kind_and_purpose_of_a_message_between_members_has_a_label():

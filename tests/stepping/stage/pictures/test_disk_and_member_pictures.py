@@ -6,9 +6,9 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.beats.outline import Outline
-from learnetcd.stepping.stage.model.board import Board
+from learnetcd.stepping.stage.assembly.outline import Outline
 from learnetcd.stepping.stage.pictures.catalog import PICTURES
+from learnetcd.view_model.model.board import Board
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 from tests.samples.shipped import drawn_scenes

@@ -11,14 +11,14 @@ from learnetcd.stepping.simulator.language.scene_runner import play
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import v3_value_at
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.model.board import Board
 from learnetcd.stepping.stage.pictures import history
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.views.figures.stage.board_layout import lay_out_boards
-from learnetcd.views.figures.stage.board_routes import marker_x
+from learnetcd.view_model.model.board import Board
+from learnetcd.views.figures.images.board_layout import lay_out_boards
+from learnetcd.views.figures.images.board_routes import marker_x
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
-from learnetcd_tui.stage.board_layout import lay_out
+from learnetcd_tui.painters.board_layout import lay_out
 from tests.samples.shipped import drawn_scenes
 
 

@@ -13,8 +13,9 @@ from learnetcd.stepping.prompt import Prompt
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import Submit
 from learnetcd.stepping.simulator.language.scene_file import parse
-from learnetcd.stepping.stage import Beat, Stage
-from learnetcd.stepping.stage.model.board import Board
+from learnetcd.stepping.stage import Stage
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.board import Board
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 

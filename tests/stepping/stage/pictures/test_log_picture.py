@@ -12,8 +12,8 @@ from learnetcd.stepping.simulator.log_tables.outlook import current_logs
 from learnetcd.stepping.simulator.log_tables.table import parse_table
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.pictures.log_table import table_grid
-from learnetcd.stepping.stage.pictures.logs import CONFLICT, MATCH, NEXT
-from learnetcd.views.figures.stage.stage_animation import animate_beats
+from learnetcd.view_model.focus.logs import CONFLICT, MATCH, NEXT
+from learnetcd.views.figures.images.stage_animation import animate_beats
 from learnetcd_lectures.spoilers import Spoilers
 
 FIGURE_7 = """\

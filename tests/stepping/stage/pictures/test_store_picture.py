@@ -12,7 +12,7 @@ from learnetcd.stepping.prompt import Prompt
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import Submit
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.model.board import Board, BoardRow
+from learnetcd.view_model.model.board import Board, BoardRow
 from tests.samples.board_checks import defects_of_run
 from tests.suite.tiers import IS_LONG
 

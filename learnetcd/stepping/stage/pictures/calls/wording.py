@@ -5,20 +5,21 @@ from __future__ import annotations
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import Method, ReadKind
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
-from learnetcd.stepping.labels import Label, key_label, pair_label
-from learnetcd.stepping.labels.requests import brief_label, request_label
+from learnetcd.stepping.labels.requests import request_label
 from learnetcd.stepping.session.build_views.request_outcomes import is_read
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.histories.history import Present
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.requests import describe_absence, describe_request
-from learnetcd.stepping.stage.model.board import Card, Text, Tone
-from learnetcd.stepping.stage.model.sentence import Actor, Look, Noun, compose
 from learnetcd.stepping.stage.pictures.calls.call import ClientCall
 from learnetcd.stepping.stage.pictures.calls.single_key import sole_put
 from learnetcd.stepping.stage.pictures.calls.verdicts import Point, State
 from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.view_model.labels import Label, key_label, pair_label
+from learnetcd.view_model.labels.entries import brief_label
+from learnetcd.view_model.model.board import Card, Text, Tone
+from learnetcd.view_model.model.sentence import Actor, Look, Noun, compose
 
 
 def state_text(key: str, value: State) -> str:

@@ -9,19 +9,11 @@ from collections.abc import Hashable
 from dataclasses import replace
 
 from learnetcd.etcd.tracing import member_name
-from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.captions.nouns import CaptionSubject
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.model.board import (
-    Board,
-    BoardRow,
-    Card,
-    FaultText,
-    Text,
-)
+from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import as_notes
 from learnetcd.stepping.stage.pictures.inside import overlaps as member_waits
@@ -31,19 +23,20 @@ from learnetcd.stepping.stage.pictures.inside.recovery import recovery_route, wi
 from learnetcd.stepping.stage.pictures.memory import board as disk
 from learnetcd.stepping.stage.pictures.memory import captions as disk_captions
 from learnetcd.stepping.stage.pictures.memory import recovery
-from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
+from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stepping.stage.pictures.request.path import (
     APPLIED,
-    COLUMNS,
-    RAFT,
-    WAL,
     RequestPath,
     entry_state,
     is_stale_read,
-    stage_id,
 )
 from learnetcd.stepping.stage.pictures.request.trace import current_request, trace
 from learnetcd.stepping.stage.reasons import NO_REASON, replication
+from learnetcd.util.text import describe_entries
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.inside import COLUMNS, RAFT, WAL, stage_id
+from learnetcd.view_model.model.board import Board, BoardRow, Card, FaultText, Text
+from learnetcd.view_model.pictures import INSIDE
 
 SLOW_DISK_MS = 50
 """The picture mentions an fsync or a wait that takes at least this long."""
@@ -274,4 +267,4 @@ def _planned_snapshot_index(world: World, member: int) -> int:
     return index if world.config(member).snapshot_entries == usual_limit else 0
 
 
-MEMBER = Picture("member", "Inside", draw, describe, progress)
+MEMBER = Picture(INSIDE, draw, describe, progress)

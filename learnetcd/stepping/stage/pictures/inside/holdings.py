@@ -8,40 +8,32 @@ from dataclasses import replace
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.raft.config import UNLIMITED
 from learnetcd.etcd.raft.entry import Entry, Snapshot
-from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.labels import Label, join_labels, width_in_cells
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.stage.frames.wal import WalContents, read_wal
-from learnetcd.stepping.stage.model.board import COMMITTED_MARK, Holding, Item, Text, Tone
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.inside.waits import pending_at
-from learnetcd.stepping.stage.pictures.request.path import (
+from learnetcd.stepping.stage.pictures.request.path import RequestPath
+from learnetcd.stepping.stage.reasons import snapshots
+from learnetcd.view_model.facts.boards import TILE_LENGTH
+from learnetcd.view_model.inside import (
+    BRIEF_PURPOSES,
+    DUE_NOW,
+    ERASED,
     HTTP,
+    MAX_ENTRIES,
+    NO_KEYS,
+    NO_SNAPSHOT,
     PARTS,
     RAFT,
     SNAPSHOT,
     STORE,
     WAL,
-    RequestPath,
+    describe_state,
 )
-from learnetcd.stepping.stage.reasons import snapshots
+from learnetcd.view_model.labels import Label, join_labels, width_in_cells
+from learnetcd.view_model.model.board import COMMITTED_MARK, Holding, Item, Text, Tone
 
-MAX_ENTRIES = 6
-BRIEF_PURPOSES = {
-    HTTP: ("for clients",),
-    STORE: ("the keys",),
-    RAFT: ("orders the writes", "orders writes", "the log"),
-    WAL: ("the log on disk", "saves the log", "saved log"),
-    SNAPSHOT: ("the store on disk", "saves the store", "saved keys"),
-}
-
-ERASED = Text("erased by the crash", "bad")
 NOT_SYNCED = Text("not synced yet", "active")
-NO_KEYS = Text("no keys", "muted")
-NO_SNAPSHOT = Text("none yet", "muted")
-"""The member has no snapshot, and none is planned."""
-DUE_NOW = Text("due now", "active")
-"""A new snapshot is not on disk yet."""
 
 
 def holdings(path: RequestPath) -> dict[str, Holding]:
@@ -67,11 +59,6 @@ def saved_state(path: RequestPath) -> str:
     return describe_state(state.term, state.vote)
 
 
-def describe_state(term: int, vote: int) -> str:
-    """A term and a vote, in the lower border of a box."""
-    return f"term {term}, vote {member_name(vote)}" if vote else f"term {term}, no vote"
-
-
 def peer_lines(path: RequestPath, peer: int) -> list[Text]:
     """A peer in brief: its last entry, its keys, and the last entry on its disk."""
     path = replace(path, id=peer)
@@ -89,7 +76,7 @@ def _keys_in_brief(path: RequestPath, member: Member) -> list[Item]:
     """All of a few keys, or else that of the request: `x=1 +2`."""
     keys = contents.store_contents(member)
     text = join_labels(keys, " ")
-    if len(keys) > 1 and width_in_cells(text) > contents.TILE_LENGTH:
+    if len(keys) > 1 and width_in_cells(text) > TILE_LENGTH:
         written = contents.entry_tile_text(path.entry, path.world, path.id) if path.entry else ""
         prefix = written.partition("=")[0] + "="
         key = next((key for key in keys if key.startswith(prefix)), keys[0])

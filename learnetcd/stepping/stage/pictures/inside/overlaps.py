@@ -8,18 +8,19 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.stale_reads import missed_change
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.machine import SLOW_MS
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model.board import BoardRow, FaultText, Holding, Item, Text
-from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.inside.waiting import Crowd, ended_requests
 from learnetcd.stepping.stage.pictures.inside.waits import Backlog
-from learnetcd.stepping.stage.pictures.request.path import HTTP, STORE, RequestPath
+from learnetcd.stepping.stage.pictures.request.path import RequestPath
 from learnetcd.util.text import count
+from learnetcd.view_model.inside import HTTP, STORE
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.layout.member_map.wires import QUEUE
+from learnetcd.view_model.model.board import BoardRow, FaultText, Holding, Item, Text
 
 
 def client_rows(path: RequestPath, crowd: Crowd) -> list[BoardRow]:

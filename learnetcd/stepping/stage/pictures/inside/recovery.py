@@ -7,17 +7,11 @@ from itertools import pairwise
 
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.stage.frames.wal import read_wal
-from learnetcd.stepping.stage.model.board import BoardArrow, BoardRow, Holding, Text, Tile, Tone
-from learnetcd.stepping.stage.pictures.inside.holdings import describe_state, saved_state
+from learnetcd.stepping.stage.pictures.inside.holdings import saved_state
 from learnetcd.stepping.stage.pictures.memory import recovery
-from learnetcd.stepping.stage.pictures.request.path import (
-    RAFT,
-    SNAPSHOT,
-    STORE,
-    WAL,
-    RequestPath,
-    stage_id,
-)
+from learnetcd.stepping.stage.pictures.request.path import RequestPath
+from learnetcd.view_model.inside import RAFT, SNAPSHOT, STORE, WAL, describe_state, stage_id
+from learnetcd.view_model.model.board import BoardArrow, BoardRow, Holding, Text, Tile, Tone
 
 LEADER = "leader"
 STEPS = {

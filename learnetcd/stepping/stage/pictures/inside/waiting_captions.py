@@ -8,7 +8,6 @@ from learnetcd.stepping.simulator.decisions import ApplyCommitted, FinishBackend
 from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.captions.requests import describe_request, describe_response
 from learnetcd.stepping.stage.frames.clients import request_kind
-from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures.inside.waiting import (
     Crowd,
     ended_requests,
@@ -26,6 +25,7 @@ from learnetcd.stepping.stage.pictures.request.path import find_entry
 from learnetcd.stepping.stage.reasons import disks
 from learnetcd.stepping.stage.reasons.store import CONCURRENT
 from learnetcd.util.text import count
+from learnetcd.view_model.layout.member_map.wires import QUEUE
 
 
 def describe(context: BeatContext, crowd: Crowd) -> Caption | None:

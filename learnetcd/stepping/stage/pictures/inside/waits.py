@@ -13,16 +13,16 @@ from functools import cached_property
 from typing import NamedTuple
 
 from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import ApplyCommitted
 from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model.member_map.wires import QUEUE
 from learnetcd.stepping.stage.pictures import contents
-from learnetcd.stepping.stage.pictures.request.path import RAFT, WAL
 from learnetcd.stepping.stage.steps.spans import Span
+from learnetcd.view_model.inside import RAFT, WAL
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.layout.member_map.wires import QUEUE
 
 
 class Wait(NamedTuple):

@@ -14,19 +14,7 @@ from collections.abc import Container, Iterable
 
 from learnetcd.etcd.member.request import KeyRequest
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
-from learnetcd.stepping.labels import Label, join_labels
 from learnetcd.stepping.labels.requests import with_locality
-from learnetcd.stepping.stage.model.board import (
-    MAX_NOTES,
-    BoardArrow,
-    BoardRow,
-    ColumnBand,
-    Line,
-    Marker,
-    Part,
-    Text,
-    Tone,
-)
 from learnetcd.stepping.stage.pictures.contents import client_fault_notes
 from learnetcd.stepping.stage.pictures.keys import beliefs
 from learnetcd.stepping.stage.pictures.keys.cards import build_client_card
@@ -42,6 +30,18 @@ from learnetcd.stepping.stage.pictures.keys.versions import (
     value_text,
 )
 from learnetcd.util.text import text_to_bytes
+from learnetcd.view_model.labels import Label, join_labels
+from learnetcd.view_model.model.board import (
+    MAX_NOTES,
+    BoardArrow,
+    BoardRow,
+    ColumnBand,
+    Line,
+    Marker,
+    Part,
+    Text,
+    Tone,
+)
 
 MAX_ARROWS = 3
 

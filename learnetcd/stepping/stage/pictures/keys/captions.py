@@ -19,7 +19,6 @@ from learnetcd.etcd.wire.rpcpb.lease import (
     LeaseRevokeRequest,
     LeaseTimeToLiveResponse,
 )
-from learnetcd.stepping.labels import Label, join_labels, lease_label
 from learnetcd.stepping.session.build_views.request_outcomes import is_read
 from learnetcd.stepping.session.stale_reads import missed_change
 from learnetcd.stepping.simulator.decisions import Note
@@ -27,7 +26,6 @@ from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
 from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.captions.requests import describe_absence
 from learnetcd.stepping.stage.frames.clients import request_kind
-from learnetcd.stepping.stage.model.sentence import Actor, Noun, compose
 from learnetcd.stepping.stage.pictures.keys import beliefs
 from learnetcd.stepping.stage.pictures.keys.clients import UNNAMED, StoreClient, StoreRun
 from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, range_text
@@ -37,6 +35,8 @@ from learnetcd.stepping.stage.reasons import NO_REASON, leases, requests
 from learnetcd.stepping.stage.reasons.replication import APPLY
 from learnetcd.stepping.stage.reasons.store import LOST_UPDATE, UNCHANGED
 from learnetcd.util.text import count
+from learnetcd.view_model.labels import Label, join_labels, lease_label
+from learnetcd.view_model.model.sentence import Actor, Noun, compose
 
 FAULTS_AND_ELECTIONS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})
 """The kinds of step that the Raft picture's captions describe best."""

@@ -13,9 +13,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
-from learnetcd.stepping.labels import Label, join_labels, key_label, lease_label, width_in_cells
 from learnetcd.stepping.simulator.histories.v3_operation import leased_puts
-from learnetcd.stepping.stage.model.board import Card, Text
 from learnetcd.stepping.stage.pictures.contents import build_card
 from learnetcd.stepping.stage.pictures.keys import beliefs
 from learnetcd.stepping.stage.pictures.keys.clients import StoreClient, StoreRun
@@ -28,6 +26,8 @@ from learnetcd.stepping.stage.pictures.keys.versions import (
     latest_version,
 )
 from learnetcd.util.text import count
+from learnetcd.view_model.labels import Label, join_labels, key_label, lease_label, width_in_cells
+from learnetcd.view_model.model.board import Card, Text
 
 LINE_WIDTH = 26
 MAX_KEYS = 4

@@ -14,7 +14,6 @@ from learnetcd.etcd.store_v3.key_range import KeyRange, end_of_prefix, key_range
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb import kv
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.labels.requests import request_label, v3_label
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage.pictures.keys.versions import (
@@ -29,6 +28,7 @@ from learnetcd.stepping.stage.pictures.keys.versions import (
 )
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import text_to_bytes
+from learnetcd.view_model.labels import Label
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -13,18 +13,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from learnetcd.etcd.store_v3.key_range import KeyRange
-from learnetcd.stepping.labels import width_in_cells
 from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage.model.board import (
-    BoardRow,
-    ColumnBand,
-    Line,
-    Part,
-    Text,
-    Tile,
-    TileStyle,
-    Tone,
-)
 from learnetcd.stepping.stage.pictures.keys import beliefs
 from learnetcd.stepping.stage.pictures.keys.clients import StoreRun
 from learnetcd.stepping.stage.pictures.keys.timers import ttl_notes
@@ -38,6 +27,17 @@ from learnetcd.stepping.stage.pictures.keys.versions import (
     value_text,
 )
 from learnetcd.util.text import count
+from learnetcd.view_model.labels import width_in_cells
+from learnetcd.view_model.model.board import (
+    BoardRow,
+    ColumnBand,
+    Line,
+    Part,
+    Text,
+    Tile,
+    TileStyle,
+    Tone,
+)
 
 MAX_COLUMNS = 7
 WIDE_COLUMNS = 4

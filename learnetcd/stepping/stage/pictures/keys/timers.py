@@ -6,10 +6,10 @@ from math import ceil
 
 from learnetcd.etcd.store_v3.lease_clock import SECOND_NS
 from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
-from learnetcd.stepping.stage.model.board import CountdownRing, Text
 from learnetcd.stepping.stage.pictures.keys.beliefs import assumed_lease_id
 from learnetcd.stepping.stage.pictures.keys.clients import StoreClient, StoreRun
 from learnetcd.stepping.stage.pictures.keys.versions import Version
+from learnetcd.view_model.model.board import CountdownRing, Text
 
 MILLISECOND_NS = 1_000_000
 

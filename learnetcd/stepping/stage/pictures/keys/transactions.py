@@ -14,12 +14,12 @@ from learnetcd.etcd.store_v3.key_range import key_range
 from learnetcd.etcd.store_v3.rules import TARGETS
 from learnetcd.etcd.wire.rpcpb.kv import Compare, CompareResult, RequestOp, TxnRequest, TxnResponse
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
-from learnetcd.stepping.labels import Label, abbreviation, join_labels
-from learnetcd.stepping.stage.model.board import MAX_NOTES, Text
 from learnetcd.stepping.stage.pictures.keys.beliefs import tests_absence
 from learnetcd.stepping.stage.pictures.keys.clients import StoreRun
 from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, range_text, request_text
 from learnetcd.stepping.stage.pictures.keys.versions import Version, value_text
+from learnetcd.view_model.labels import Label, abbreviation, join_labels
+from learnetcd.view_model.model.board import MAX_NOTES, Text
 
 MAX_COMPARES = 3
 MAX_OPERATIONS = 4

@@ -24,9 +24,9 @@ from learnetcd.stepping.simulator.decisions import Note, TypeLine
 from learnetcd.stepping.simulator.kubernetes.apiserver import COMPACT_KEY
 from learnetcd.stepping.simulator.kubernetes.narration import OK, program_of
 from learnetcd.stepping.simulator.kubernetes.old_notes import with_data
-from learnetcd.stepping.stage.model.board import Tone
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.view_model.model.board import Tone
 
 KUBECTL = "kubectl"
 """The actor of a kubectl command that has no other name."""

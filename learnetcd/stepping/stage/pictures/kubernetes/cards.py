@@ -14,13 +14,11 @@ from learnetcd.etcd.store_v3.key_space import KeySpace
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb.kv import RangeResponse, TxnResponse
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
-from learnetcd.stepping.labels import Label, width_in_cells
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.disks.database_file import is_size_shown
 from learnetcd.stepping.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
 from learnetcd.stepping.simulator.kubernetes.watch_cache import WatchCache
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.model.board import BoardRow, Card, CountdownRing, Text, Tone
 from learnetcd.stepping.stage.pictures.contents import (
     LINE_LENGTH,
     as_notes,
@@ -31,6 +29,8 @@ from learnetcd.stepping.stage.pictures.keys.exchanges import exchange_from_recor
 from learnetcd.stepping.stage.pictures.kubernetes import texts
 from learnetcd.stepping.stage.pictures.kubernetes.calls import DIRECT, Access, ApiCall
 from learnetcd.stepping.stage.pictures.kubernetes.objects import is_missing, owned_objects, tile_id
+from learnetcd.view_model.labels import Label, width_in_cells
+from learnetcd.view_model.model.board import BoardRow, Card, CountdownRing, Text, Tone
 
 ETCD_ROW = "etcd"
 CACHE_ROW = "cache"

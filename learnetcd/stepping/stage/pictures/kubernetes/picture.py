@@ -10,21 +10,11 @@ from learnetcd.etcd.kubernetes.keys import PREFIX
 from learnetcd.etcd.kubernetes.objects import format_object_name
 from learnetcd.etcd.store_v3.key_range import end_of_prefix
 from learnetcd.etcd.store_v3.key_space import KeySpace
-from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.simulator.kubernetes.objects import API_VERSIONS
 from learnetcd.stepping.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, watch_cache
 from learnetcd.stepping.simulator.language.scene_commands import YOU
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption
-from learnetcd.stepping.stage.model.board import (
-    RESOURCE_VERSION_AXIS,
-    Board,
-    BoardArrow,
-    BoardRow,
-    Line,
-    Part,
-)
-from learnetcd.stepping.stage.model.sentence import Actor, Noun, compose
 from learnetcd.stepping.stage.pictures.contents import LINE_LENGTH, RECENT_REQUESTS
 from learnetcd.stepping.stage.pictures.keys.versions import most_up_to_date_member
 from learnetcd.stepping.stage.pictures.kubernetes import cards, texts
@@ -43,9 +33,21 @@ from learnetcd.stepping.stage.pictures.kubernetes.objects import (
     row_id,
     tile_id,
 )
-from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
+from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stepping.stage.pictures.store import STORE
 from learnetcd.stepping.stage.reasons import Reason
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.labels import fit_label
+from learnetcd.view_model.model.board import (
+    RESOURCE_VERSION_AXIS,
+    Board,
+    BoardArrow,
+    BoardRow,
+    Line,
+    Part,
+)
+from learnetcd.view_model.model.sentence import Actor, Noun, compose
+from learnetcd.view_model.pictures import OBJECTS
 
 MAX_CARDS = 3
 MAX_ARROWS = 3
@@ -280,4 +282,4 @@ def _event_arrows(context: BeatContext, caches: dict[str, WatchCache]) -> Iterat
                 )
 
 
-KUBERNETES = Picture("kubernetes", "Kubernetes", draw, describe, progress)
+KUBERNETES = Picture(OBJECTS, draw, describe, progress)

@@ -8,8 +8,8 @@ from typing import NamedTuple
 from learnetcd.etcd.kubernetes.keys import parse_key
 from learnetcd.etcd.kubernetes.objects import flatten, to_readable
 from learnetcd.etcd.kubernetes.values import Encrypted, decode
-from learnetcd.stepping.labels import Label, key_label, value_label
-from learnetcd.stepping.stage.pictures.contents import TILE_LENGTH
+from learnetcd.view_model.facts.boards import TILE_LENGTH
+from learnetcd.view_model.labels import Label, key_label, value_label
 
 
 class Summary(NamedTuple):

@@ -29,7 +29,6 @@ from learnetcd.etcd.raft.entry import Entry, Snapshot
 from learnetcd.etcd.raft.messages import InstallSnapshot
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import member_name, replication, storage
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id, is_read
 from learnetcd.stepping.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.stepping.simulator import world_queries
@@ -41,7 +40,16 @@ from learnetcd.stepping.simulator.language.scene_commands import YOU
 from learnetcd.stepping.simulator.setup import V3
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import WalContents, has_torn_record, read_wal
-from learnetcd.stepping.stage.model.board import (
+from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.contents import as_notes, entry_tile_text, member_events
+from learnetcd.stepping.stage.pictures.memory import recovery
+from learnetcd.stepping.stage.pictures.memory.captions import describe
+from learnetcd.stepping.stage.pictures.memory.recovery_arrows import UNUSED_SNAPSHOT, with_arrows
+from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
+from learnetcd.util.text import count
+from learnetcd.view_model.facts.boards import TILE_LENGTH, build_board, format_contents
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.board import (
     COMMITTED_MARK,
     Board,
     BoardArrow,
@@ -55,20 +63,8 @@ from learnetcd.stepping.stage.model.board import (
     Tile,
     Tone,
 )
-from learnetcd.stepping.stage.pictures import contents
-from learnetcd.stepping.stage.pictures.contents import (
-    as_notes,
-    entry_tile_text,
-    format_contents,
-    member_events,
-)
-from learnetcd.stepping.stage.pictures.memory import recovery
-from learnetcd.stepping.stage.pictures.memory.captions import describe
-from learnetcd.stepping.stage.pictures.memory.recovery_arrows import UNUSED_SNAPSHOT, with_arrows
-from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
-from learnetcd.util.text import count
+from learnetcd.view_model.pictures import AXIS, MEMORY
 
-AXIS = "log index"
 MIN_COLUMNS = 4
 MAX_COLUMNS = 7
 CHARACTERS_PER_COLUMN = 7
@@ -555,7 +551,7 @@ class DiskDrawing:
     def _prefix_tile(self, row: str, index: int, *words: str) -> Tile:
         """A tile that represents all entries up to an index, with as many words as fit."""
         width = CHARACTERS_PER_COLUMN * (index - self.first + 1)
-        text = format_contents(words, max(contents.TILE_LENGTH, width))
+        text = format_contents(words, max(TILE_LENGTH, width))
         last_column = max(0, min(index, self.last) - self.first)
         return Tile(f"{row} prefix", row, 0, last_column, text)
 
@@ -680,11 +676,6 @@ def draw(context: BeatContext) -> Board:
     return DiskDrawing(context).board()
 
 
-def is_memory(board: Board) -> bool:
-    """Whether a board is one of this picture's."""
-    return board.axis == AXIS and any(row.id == "log" for row in board.rows)
-
-
 def progress(world: World, member: int) -> Hashable:
     """Summarize a member's log, store and disk."""
     if member not in world.member_ids:
@@ -697,4 +688,4 @@ def progress(world: World, member: int) -> Hashable:
     return indexes, machine.member.applied_index
 
 
-DISK = Picture("disk", "Memory", draw, describe, progress)
+DISK = Picture(MEMORY, draw, describe, progress)

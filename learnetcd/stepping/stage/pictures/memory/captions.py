@@ -6,11 +6,12 @@ from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.simulator.decisions import CommitBackend, Crash
 from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.frames.wal import WalContents, has_torn_record, read_wal
-from learnetcd.stepping.stage.model.sentence import Look, Noun
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.reasons import disks, faults, restarts, snapshots
 from learnetcd.stepping.stage.reasons import replication as log_reasons
+from learnetcd.util.text import describe_entries
+from learnetcd.view_model.model.sentence import Look, Noun
 
 WAL = Noun("WAL", "plain", ("WAL",))
 STORE = Noun("store", "plain", ("store",))
@@ -129,4 +130,4 @@ def _describe_progress(
 
 def _entries(first: int, last: int, look: Look) -> Noun:
     tiles = tuple(f"WAL {index}" for index in range(first, last + 1))
-    return Noun(replication.describe_entries(first, last), look, tiles)
+    return Noun(describe_entries(first, last), look, tiles)

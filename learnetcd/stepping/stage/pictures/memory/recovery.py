@@ -22,9 +22,9 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.pictures.request.path import RAFT, SNAPSHOT, STORE, WAL
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.inside import RAFT, SNAPSHOT, STORE, WAL
 
 PARTS = {
     "load": STORE,

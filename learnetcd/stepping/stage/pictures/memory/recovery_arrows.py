@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.stage.model.board import Board, BoardArrow, Tile
 from learnetcd.stepping.stage.pictures.memory.recovery_story import tell
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
+from learnetcd.view_model.model.board import Board, BoardArrow, Tile
 
 SAVED = ("snapshot", "database")
 STORES = ("store", "v2 store")

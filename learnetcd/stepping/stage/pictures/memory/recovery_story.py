@@ -9,12 +9,10 @@ from __future__ import annotations
 
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.tracing import elections, member_name, replication, storage
-from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import has_torn_record, read_wal
-from learnetcd.stepping.stage.model.sentence import compose
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.memory.recovery import latest_recovery
 from learnetcd.stepping.stage.pictures.picture import BeatContext
@@ -22,6 +20,9 @@ from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.pictures.request.story import Story
 from learnetcd.stepping.stage.reasons import Reason, disks, restarts
 from learnetcd.stepping.stage.reasons import replication as reasons
+from learnetcd.util.text import describe_entries
+from learnetcd.view_model.facts.boards import format_contents
+from learnetcd.view_model.model.sentence import compose
 
 KEYS_LENGTH = 20
 """The characters that a caption has for the keys of a store."""
@@ -202,9 +203,9 @@ def _describe_lag(world: World, member: Member) -> str:
 
 
 def _entries(box: TracedStage) -> str:
-    return replication.describe_entries(box.indexes[0], box.indexes[-1])
+    return describe_entries(box.indexes[0], box.indexes[-1])
 
 
 def _keys(member: Member) -> str:
     keys = contents.store_contents(member)
-    return contents.format_contents(keys, KEYS_LENGTH) if keys else "no keys"
+    return format_contents(keys, KEYS_LENGTH) if keys else "no keys"

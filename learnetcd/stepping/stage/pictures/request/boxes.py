@@ -5,21 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.stage.model import Beat
-from learnetcd.stepping.stage.model.board import Board, BoardRow, Card, Item, Text, Tile
-from learnetcd.stepping.stage.pictures.focus import with_context
 from learnetcd.stepping.stage.pictures.inside.holdings import NOT_SYNCED
-from learnetcd.stepping.stage.pictures.picture import build_board
-from learnetcd.stepping.stage.pictures.request.path import (
-    ACK,
-    HTTP,
-    RAFT,
-    RESULT,
-    STORE,
-    WAL,
-    stage_id,
-)
+from learnetcd.stepping.stage.pictures.request.path import ACK
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.focus.boards import with_context
+from learnetcd.view_model.inside import HTTP, RAFT, RESULT, STORE, WAL, stage_id
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.board import Board, BoardRow, Card, Item, Text, Tile
 
 
 def with_lit_box(beat: Beat, boxes: Sequence[TracedStage], data: str, *, is_cut: bool) -> Beat:

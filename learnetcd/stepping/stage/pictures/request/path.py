@@ -28,34 +28,14 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import RECENT_RECORDS
-from learnetcd.stepping.stage.model.board import Board, BoardArrow, Text, Tile, TileStyle, Tone
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.reasons import Reason, disks
-
-HTTP = "HTTP server"
-STORE = "store"
-RAFT = "Raft"
-WAL = "WAL"
-SNAPSHOT = "snapshot"
-PARTS = {
-    HTTP: "talks to clients",
-    STORE: "holds the keys",
-    RAFT: "agrees on the order of writes",
-    WAL: "keeps the log on disk",
-    SNAPSHOT: "is a copy of the store on disk",
-}
-"""From the client's side down to the disk."""
-
-COLUMNS = ("",) * 8
-"""A tile's column is its place on the path. A write at a follower needs them all."""
-
-RESULT = "result"
-"""The ID of the tile on the client's row."""
+from learnetcd.view_model.inside import MAX_PEERS, RAFT, stage_id
+from learnetcd.view_model.model.board import Board, BoardArrow, Text, Tile, TileStyle, Tone
 
 ACK = "ack"
 """The text of an acknowledgment that is on its way to the leader."""
 
-MAX_PEERS = 2
 
 MISSING, WRITTEN, SYNCED, COMMITTED, APPLIED = range(5)
 """How far an entry has come on one member."""
@@ -236,11 +216,6 @@ def leads_in_term(world: World, member: int, term: int) -> bool:
 def has_stage(board: Board, row: str, verb: str) -> bool:
     """Whether the request on a board has reached a stage."""
     return any(tile.id == stage_id(row, verb) for tile in board.tiles)
-
-
-def stage_id(row: str, verb: str) -> str:
-    """The ID of a stage's tile."""
-    return f"{row} {verb}"
 
 
 def is_stale_read(world: World, record: ClientRecord) -> bool:

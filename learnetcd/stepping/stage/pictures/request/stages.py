@@ -38,17 +38,9 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import synced_index
 from learnetcd.stepping.stage.captions.requests import describe_request, describe_response
 from learnetcd.stepping.stage.frames.clients import request_kind
-from learnetcd.stepping.stage.model.board import Board
-from learnetcd.stepping.stage.pictures.request.path import (
-    HTTP,
-    RAFT,
-    SNAPSHOT,
-    STORE,
-    WAL,
-    gives_read_index,
-    stage_id,
-    uses_read_index,
-)
+from learnetcd.stepping.stage.pictures.request.path import gives_read_index, uses_read_index
+from learnetcd.view_model.inside import HTTP, RAFT, SNAPSHOT, STORE, WAL, stage_id
+from learnetcd.view_model.model.board import Board
 
 MAX_STEPS = 2000
 """How far a request is followed. It times out well before that."""

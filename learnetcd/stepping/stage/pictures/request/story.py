@@ -20,7 +20,6 @@ from learnetcd.etcd.tracing import join_member_names, member_name, membership, r
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
 from learnetcd.etcd.wire.rpcpb.values import Response
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
@@ -28,7 +27,6 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import describe_entry
 from learnetcd.stepping.stage.captions.requests import describe_request, describe_response
 from learnetcd.stepping.stage.frames.clients import request_kind
-from learnetcd.stepping.stage.model.sentence import compose
 from learnetcd.stepping.stage.pictures.contents import entry_tile_text, request_label
 from learnetcd.stepping.stage.pictures.request.path import (
     APPLIED,
@@ -43,6 +41,8 @@ from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.reasons import Reason, disks, faults, requests, routine, snapshots
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.util.text import count
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.sentence import compose
 
 
 class Story(NamedTuple):

@@ -23,7 +23,6 @@ from learnetcd.etcd.raft.replication import collect_commit_facts
 from learnetcd.etcd.tracing import TraceEvent, member_name
 from learnetcd.etcd.tracing.membership import ReadIndexGiven
 from learnetcd.etcd.tracing.replication import EntryCommitted
-from learnetcd.stepping.labels import Label
 from learnetcd.stepping.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
@@ -36,8 +35,6 @@ from learnetcd.stepping.stage.captions.requests import (
 )
 from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.frames.wal import read_wal
-from learnetcd.stepping.stage.model.board import Text, Tile, Tone
-from learnetcd.stepping.stage.model.sentence import Actor, Noun, compose
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import entry_tile_text
 from learnetcd.stepping.stage.pictures.picture import BeatContext
@@ -45,14 +42,8 @@ from learnetcd.stepping.stage.pictures.request.path import (
     ACK,
     APPLIED,
     COMMITTED,
-    HTTP,
     MISSING,
-    RAFT,
-    RESULT,
-    SNAPSHOT,
-    STORE,
     SYNCED,
-    WAL,
     PathStage,
     RequestPath,
     acknowledging_members,
@@ -64,11 +55,14 @@ from learnetcd.stepping.stage.pictures.request.path import (
     is_stale_read,
     leads_in_term,
     receivers_of,
-    stage_id,
     uses_read_index,
 )
 from learnetcd.stepping.stage.reasons import disks, replication, safety
 from learnetcd.util.text import count
+from learnetcd.view_model.inside import HTTP, RAFT, RESULT, SNAPSHOT, STORE, WAL, stage_id
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.board import Text, Tile, Tone
+from learnetcd.view_model.model.sentence import Actor, Noun, compose
 
 NOT_INVOLVED = Text("not involved", "muted")
 SKIPPED = Text("read skips it", "muted")

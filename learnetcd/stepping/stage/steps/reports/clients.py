@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from learnetcd.stepping.labels import Label, option
-from learnetcd.stepping.labels.requests import brief_label, short_request_label, with_locality
+from learnetcd.stepping.labels.requests import short_request_label, with_locality
 from learnetcd.stepping.labels.responses import notification_label
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.clients import ClientRecord
@@ -15,8 +14,10 @@ from learnetcd.stepping.stage.frames.clients import (
     request_kind,
     request_summary,
 )
-from learnetcd.stepping.stage.model.occurrences import ChangeKind, Content, Phase, Transit
 from learnetcd.stepping.stage.steps.reports.report import Report
+from learnetcd.view_model.labels import Label, option
+from learnetcd.view_model.labels.entries import brief_label
+from learnetcd.view_model.model.occurrences import ChangeKind, Content, Phase, Transit
 
 FAULTS: dict[type[decisions.Decision], ChangeKind] = {
     decisions.PauseClient: "paused",

@@ -15,7 +15,6 @@ from learnetcd.etcd.tracing import (
     storage,
     v3,
 )
-from learnetcd.stepping.labels import join_labels, key_label, lease_label
 from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.session.ground_truth import GroundTruth
@@ -23,14 +22,10 @@ from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.disks.disk_faults import LYING
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.meters import voters_in
-from learnetcd.stepping.stage.model.occurrences import (
-    MAX_LISTED_ENTRIES,
-    REMOVALS,
-    ChangeKind,
-    Tally,
-)
 from learnetcd.stepping.stage.steps.reports.report import MAX_NAMED_ENTRIES, Report, entry_names
 from learnetcd.stepping.stage.steps.spans import is_log_behind, lost_indexes
+from learnetcd.view_model.labels import join_labels, key_label, lease_label
+from learnetcd.view_model.model.occurrences import MAX_LISTED_ENTRIES, REMOVALS, ChangeKind, Tally
 
 
 def report_event(report: Report, member: int, event: TraceEvent) -> None:

@@ -9,17 +9,18 @@ from learnetcd.etcd.tracing import elections, replication
 from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.network import Packet
-from learnetcd.stepping.stage.frames.messages import message_gist, message_id, message_kind
-from learnetcd.stepping.stage.model.message_labels import Gist
-from learnetcd.stepping.stage.model.occurrences import (
+from learnetcd.stepping.stage.frames.messages import message_gist, message_kind
+from learnetcd.stepping.stage.steps.reports.report import Report, entry_names
+from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.ids import message_id
+from learnetcd.view_model.model.message_labels import Gist
+from learnetcd.view_model.model.occurrences import (
     MAX_LISTED_ENTRIES,
     NO_CONTENT,
     Content,
     Phase,
     Transit,
 )
-from learnetcd.stepping.stage.steps.reports.report import Report, entry_names
-from learnetcd.stepping.stage.steps.step import Step
 
 CONTENTS: dict[type[raft.Message], Content] = {
     raft.RequestPreVote: Content("pre-vote"),

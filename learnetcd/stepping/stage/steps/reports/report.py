@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from learnetcd.stepping.stage.model.occurrences import Change, ChangeKind, Occurrence, Party, Tally
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.occurrences import Change, ChangeKind, Occurrence, Party, Tally
 
 MAX_NAMED_ENTRIES = 64
 """Of a longer range of entries, only the last ones can be found as causes."""

@@ -6,13 +6,13 @@ from collections.abc import Iterator, Mapping
 
 from learnetcd.etcd.tracing.storage import EntryApplied
 from learnetcd.stepping.simulator.decisions import Cut, Heal
-from learnetcd.stepping.stage.model.occurrences import NetworkChange, Occurrence
 from learnetcd.stepping.stage.steps.reports.clients import report_request, report_responses
 from learnetcd.stepping.stage.steps.reports.members import report_event, report_process
 from learnetcd.stepping.stage.steps.reports.messages import report_arrival, report_departures
 from learnetcd.stepping.stage.steps.reports.report import Report
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.occurrences import NetworkChange, Occurrence
 
 
 def occurrences_in(span: Span, client_names: Mapping[int, str]) -> Iterator[Occurrence]:

@@ -20,11 +20,11 @@ from functools import partial
 from itertools import takewhile
 from operator import attrgetter
 
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.causes import ENDS
-from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS, reasons_for_delay
-from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Note
-from learnetcd.stepping.stage.model.occurrences import Transit
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.causes import ENDS
+from learnetcd.view_model.layout.diagram.delays import LONG_FLIGHT_MS, reasons_for_delay
+from learnetcd.view_model.layout.diagram.model import Arrow, DiagramRow, Note
+from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.views.figures.any_run.passes.rows import present_frame
 from learnetcd.views.figures.sequence.steps import Band, occurrences_of, sent_in
 

@@ -13,14 +13,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import takewhile, zip_longest
 
-from learnetcd.stepping.labels import Label
-from learnetcd.stepping.labels.entries import is_no_op
-from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.diagram.causes import is_routine
-from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES, MIN_WAIT_MS
 from learnetcd.stepping.stage.frames.clients import OK
-from learnetcd.stepping.stage.model.occurrences import Change, Occurrence, Transit
-from learnetcd.stepping.stage.model.sentence import ElapsedTime, Sentence, without_suggestion
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.labels.entries import is_no_op
+from learnetcd.view_model.layout.diagram.causes import is_routine
+from learnetcd.view_model.layout.diagram.rows import ELECTION_MESSAGES, MIN_WAIT_MS
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.occurrences import Change, Occurrence, Transit
+from learnetcd.view_model.model.sentence import ElapsedTime, Sentence, without_suggestion
 from learnetcd.views.figures.any_run.passes.repetition import is_dropped
 from learnetcd.views.figures.sequence.remarks import new_conditions
 from learnetcd.views.figures.sequence.steps import Step, changes_in, sent_in

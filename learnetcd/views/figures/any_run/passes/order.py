@@ -7,10 +7,9 @@ from dataclasses import replace
 from itertools import permutations
 from typing import NamedTuple
 
-from learnetcd.stepping.stage import Beat, Frame
-from learnetcd.stepping.stage.diagram.order import is_grouped, lane_order
-from learnetcd.stepping.stage.model import Sides, partitions_in
-from learnetcd.stepping.stage.model.occurrences import Transit
+from learnetcd.view_model.layout.diagram.order import is_grouped, lane_order
+from learnetcd.view_model.model import Beat, Frame, Sides, partitions_in
+from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.views.figures.any_run.excerpt import Excerpt
 from learnetcd.views.figures.any_run.passes.departures import late_messages, put_sends_before_saves
 from learnetcd.views.figures.any_run.passes.joining import join_beats

@@ -19,13 +19,13 @@ from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import accumulate, groupby
 
-from learnetcd.stepping.labels import Label
-from learnetcd.stepping.stage.diagram.causes import with_causes
-from learnetcd.stepping.stage.diagram.delays import LONG_FLIGHT_MS
-from learnetcd.stepping.stage.diagram.rows import ELECTION_MESSAGES
 from learnetcd.stepping.stage.frames.clients import NOT_FOUND
-from learnetcd.stepping.stage.model import ClientState
-from learnetcd.stepping.stage.model.occurrences import Change, NetworkChange, Occurrence, Transit
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.layout.diagram.causes import with_causes
+from learnetcd.view_model.layout.diagram.delays import LONG_FLIGHT_MS
+from learnetcd.view_model.layout.diagram.rows import ELECTION_MESSAGES
+from learnetcd.view_model.model import ClientState
+from learnetcd.view_model.model.occurrences import Change, NetworkChange, Occurrence, Transit
 from learnetcd.views.figures.any_run.draft import OMITTED, SKIMMED, Draft
 
 MIN_REPEATS = 3

@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.stage import Beat
-from learnetcd.stepping.stage.model.sentence import Sentence
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.sentence import Sentence
 from learnetcd.views.figures.sequence.steps import Step, changes_in, sent_in
 
 FORGOTTEN_COMMITS = " Its restart has erased what it knew to be committed."

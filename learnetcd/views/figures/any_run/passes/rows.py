@@ -14,11 +14,11 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from operator import attrgetter
 
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Mark, Note
-from learnetcd.stepping.stage.diagram.rows import BeatSection, rows_by_beat
-from learnetcd.stepping.stage.model import Frame
-from learnetcd.stepping.stage.model.occurrences import Occurrence, Party, Transit
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.model import UNDER_WAY, Arrow, DiagramRow, Mark, Note
+from learnetcd.view_model.layout.diagram.rows import BeatSection, rows_by_beat
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.model.occurrences import Occurrence, Party, Transit
 from learnetcd.views.figures.any_run.passes.joining import has_request
 from learnetcd.views.figures.any_run.passes.story import CAMPAIGNS
 from learnetcd.views.figures.sequence.mentions import Topic, mentions

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Sequence
 from itertools import groupby
 
-from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Note
+from learnetcd.view_model.layout.diagram.model import Arrow, DiagramRow, Note
 from learnetcd.views.figures.any_run.passes.repetition import MIN_REPEATS
 from learnetcd.views.figures.sequence.steps import Band, Step, changes_in, sent_in
 

@@ -13,14 +13,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Iterator, Sequence
 
-from learnetcd.stepping.stage.diagram.causes import with_causes
-from learnetcd.stepping.stage.model.occurrences import (
-    Change,
-    NetworkChange,
-    Occurrence,
-    Party,
-    Transit,
-)
+from learnetcd.view_model.layout.diagram.causes import with_causes
+from learnetcd.view_model.model.occurrences import Change, NetworkChange, Occurrence, Party, Transit
 from learnetcd.views.figures.any_run.passes.joining import has_request
 from learnetcd.views.figures.any_run.passes.repetition import is_dropped
 from learnetcd.views.figures.sequence.steps import AFTERMATH, Step, changes_in, sent_in

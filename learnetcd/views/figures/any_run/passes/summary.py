@@ -15,12 +15,12 @@ from dataclasses import replace
 from operator import attrgetter
 from typing import NamedTuple
 
-from learnetcd.stepping.labels import Label, fit_label
-from learnetcd.stepping.stage import Frame
-from learnetcd.stepping.stage.diagram.rows import MIN_WAIT_MS
 from learnetcd.stepping.stage.frames.clients import NOT_FOUND
-from learnetcd.stepping.stage.model.occurrences import Transit
 from learnetcd.util.text import count
+from learnetcd.view_model.labels import Label, fit_label
+from learnetcd.view_model.layout.diagram.rows import MIN_WAIT_MS
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.views.figures.any_run.draft import OMITTED, Draft
 from learnetcd.views.figures.any_run.passes.joining import CAUSES
 from learnetcd.views.figures.any_run.passes.repetition import (

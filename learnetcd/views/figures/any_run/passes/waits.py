@@ -15,11 +15,11 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import groupby, pairwise
 from operator import attrgetter
 
-from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Note
-from learnetcd.stepping.stage.diagram.packing import pack
-from learnetcd.stepping.stage.model import Frame
-from learnetcd.stepping.stage.model.occurrences import Transit
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.model import UNDER_WAY, Arrow, DiagramRow, Note
+from learnetcd.view_model.layout.diagram.packing import pack
+from learnetcd.view_model.model import Frame
+from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.views.figures.any_run.passes.joining import CAUSES
 from learnetcd.views.figures.sequence.steps import Band, Step, changes_in, is_about_a_count, sent_in
 

@@ -1,0 +1,613 @@
+"""The outline of a run: its division into beats, for each picture.
+
+    parts      request  stored  commit  response | commit-learned  request  stored  commit ...
+    raft       one beat for each part
+    store      |------ Ann writes x=1 -----------|------------- Bob writes x=2 ------------ ...
+
+A *part* is one cause and its effect in Raft. A *passage* is the parts of one beat. Every picture
+groups the same parts, so the learner can switch pictures without moving in the run. As far as a run
+follows its scene, the scene's captions decide the groups (`simulator/language/storyboard.py`).
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import groupby
+
+from learnetcd.old_names.scenes import current_scene_name
+from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.session.run_tree import History
+from learnetcd.stepping.session.session import StepSize
+from learnetcd.stepping.session.table_runs import table_of
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.decisions import (
+    ChangeSettings,
+    MeasureDatabase,
+    PassTime,
+    Restart,
+    Submit,
+    TypeLine,
+)
+from learnetcd.stepping.simulator.language.storyboard import Caption
+from learnetcd.stepping.simulator.setup import V3
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.assembly.background import only_closes_connections
+from learnetcd.stepping.stage.assembly.passage import (
+    BEAT_ENDING_KINDS,
+    FAULTS,
+    HEADLINES,
+    LONG_WAIT_MS,
+    Passage,
+)
+from learnetcd.stepping.stage.captions.no_op import belongs_to_no_op, no_op_caption
+from learnetcd.stepping.stage.pictures.catalog import (
+    PICTURES,
+    default_picture,
+    picture_of_new_cluster,
+    source_of_beats,
+)
+from learnetcd.stepping.stage.pictures.inside import waits
+from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.stepping.stage.steps.memory import BeatPart, Memory, opening_memory
+from learnetcd.stepping.stage.steps.spans import Span, awaits_expiry, recorded_span
+from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.util.progress import checkpoint
+from learnetcd.view_model.pictures import LOGS, MEMORY, RAFT
+
+__all__ = [
+    "BEAT_ENDING_KINDS",
+    "BRIEF_MS",
+    "FAULTS",
+    "HEADLINES",
+    "MAX_TYPED_REQUESTS",
+    "REMEMBERED_BEATS",
+    "WINDOW",
+    "BeatPart",
+    "Outline",
+    "Passage",
+]
+
+WINDOW = 1_500
+"""A long run is divided into beats only within this many steps of the current one."""
+
+WIDEST_WINDOW = 10_000
+
+BRIEF_MS = 400
+"""A shorter wait within a typed command gets no beat."""
+
+REMEMBERED_BEATS = 30
+"""How many earlier worlds a picture can consult."""
+
+MAX_TYPED_REQUESTS = 20
+
+CACHED_SINGLE_STEPS = 8
+
+RECOVERY_KINDS = ("restart", "snapshot", "compact")
+RECOVERY_PARTS = 8
+
+
+class Outline:
+    """The beats of the current branch of one history, from the world `origin` on."""
+
+    def __init__(self, history: History, opening: int, *, hides_watchers: bool = False) -> None:
+        """The steps up to `opening` only set the scene."""
+        self.history = history
+        self.opening = opening
+        self.hides_watchers = hides_watchers
+        self.scene = current_scene_name(history.origin.title)
+        self.heading = history.origin.heading
+        self.shows_disks = history.origin.step_size is StepSize.EFFECT
+        self.storyboard = history.storyboard.for_run(())
+        """As much of the history's storyboard as this branch follows."""
+        self.chosen_member = 0
+        """Whose disk or inside the user wants to see; 0 for the scene's or the picture's choice."""
+        self.stops_at_waits = False
+        self.parts: list[BeatPart] = []
+        self._client_names: dict[int, str] = {}
+        """The names that the run itself has, by request ID."""
+        self._background_until = 0
+        self._typed_lines: list[range] = []
+        """The steps that each line typed at the prompt has caused. No beat spans two commands."""
+        self._origin: World | None = None
+        self._origin_memory = Memory()
+        self._branch = history.timeline.branch
+        self._length = -1  # unlike any real length, so that the first update reads the branch
+        self._passages: dict[tuple[object, ...], Passage] = {}
+        self._single_steps: dict[tuple[object, ...], Passage] = {}
+
+    # -- parts ----------------------------------------------------------------------------------
+
+    def update(self) -> None:
+        """Follow the timeline to its current branch and step."""
+        timeline = self.history.timeline
+        if (timeline.branch, timeline.played_to) != (self._branch, self._length):
+            self._follow_branch()
+        self._move_window(timeline.step)
+        self._add_parts(timeline.step + WINDOW)
+
+    def cover(self, steps: range) -> None:
+        """Move the window ahead to exactly these steps. It keeps its memory of the earlier ones."""
+        timeline = self.history.timeline
+        is_next = bool(self.parts) and self.end.step == steps.start - 1
+        world = self.end if is_next else timeline.world_at(steps.start - 1)
+        if self.parts:
+            self._origin_memory = self.parts[-1].memory_after
+        else:
+            self._follow_branch()
+            self._origin_memory = opening_memory(timeline, world)
+        self._origin = world
+        self.parts = []
+        self._add_parts(steps.stop - 1, is_exact=True)
+
+    def widen(self) -> None:
+        """Let the window reach from the opening to the end, unless that would take too long."""
+        timeline = self.history.timeline
+        limit = self.opening + WIDEST_WINDOW
+        if not self.opening <= timeline.step <= timeline.played_to <= limit:
+            return
+        if self.origin.step > self.opening:
+            self._origin = None
+            self._move_window(self.opening)
+        self._add_parts(timeline.played_to)
+
+    def _move_window(self, step: int) -> None:
+        """Start again if a step is outside the known parts, or drop those far before it."""
+        timeline = self.history.timeline
+        first = self.opening if step >= self.opening else 0
+        if self._is_outside_window(step, first):
+            start = first if step - first <= WINDOW else step - WINDOW // 5
+            self._origin = timeline.world_at(start)
+            self._origin_memory = Memory()
+            if start == self.opening:
+                self._origin_memory = opening_memory(timeline, self._origin)
+            self.parts = []
+        elif len(self.parts) > WINDOW and self.parts[WINDOW // 2].last < step:
+            self.parts = self.parts[WINDOW // 2 :]
+            self._origin = self.parts[0].span.before
+
+    def _is_outside_window(self, step: int, first: int) -> bool:
+        """Whether a step needs a new window. No window starts before the step `first`."""
+        if self._origin is None:
+            return True
+        is_before = step <= self._origin.step and self._origin.step > first
+        return is_before or step > self.end.step + WINDOW
+
+    def _add_parts(self, step: int, *, is_exact: bool = False) -> None:
+        """Divide the recorded run into parts, up to the one that has a step, or exactly to it."""
+        last = step if is_exact else self.history.timeline.played_to
+        while (world := self.end).step < min(last, step):
+            checkpoint("Building the timeline", world.step)
+            memory = self.parts[-1].memory_after if self.parts else self._origin_memory
+            part = self._build_part(world, last, memory)
+            if self._continues_last_part(part.span):
+                previous = self.parts.pop()
+                steps = previous.span.steps + part.span.steps
+                part = BeatPart(Span(previous.span.before, steps, part.span.after), previous.memory)
+            self.parts.append(part)
+
+    def _continues_last_part(self, span: Span) -> bool:
+        """Whether a span is too slight for a part of its own, and may join the previous one."""
+        if not self.parts or span.before.step in self._scripted_boundaries():
+            return False
+        only_measures = all(isinstance(step.decision, MeasureDatabase) for step in span.steps)
+        if only_measures and span.before.setup.beginnings:  # real members do so at any time
+            return True
+        if only_closes_connections(span, hides_watchers=self.hides_watchers):
+            return True
+        if self._only_changes_settings(self.parts[-1].span):  # as a lecture does before a step
+            return True
+        return self._is_rest_of_command(span) or _is_brief_wait_of_program(span)
+
+    @property
+    def origin(self) -> World:
+        """The world before the first part."""
+        assert self._origin is not None, "call `update` first"
+        return self._origin
+
+    @property
+    def end(self) -> World:
+        """The world after the last part."""
+        return self.parts[-1].span.after if self.parts else self.origin
+
+    def has_left_scene(self, step: int) -> bool:
+        """Whether the run has departed from the script by a step, and so misses some captions."""
+        shared = self.storyboard
+        written = self.history.storyboard
+        return step > len(shared.decisions) and len(shared.captions) < len(written.captions)
+
+    def recovering_member(self) -> int:
+        """A member that has just restarted, or saved or received a snapshot; 0 if none has."""
+        end = bisect_left(self.parts, self.history.timeline.step, key=lambda part: part.last) + 1
+        for part in reversed(self.parts[max(0, end - RECOVERY_PARTS) : end]):
+            for step in part.span.causes:
+                if step.cause and step.cause.kind in RECOVERY_KINDS:
+                    return step.cause.member
+        return 0
+
+    def unscripted_steps(self, since: int) -> Iterator[Step]:
+        """The steps after `since`, up to the current one, that belong to no script."""
+        since = max(since, len(self.storyboard.decisions))
+        now = self.history.timeline.step
+        for part in self.parts[bisect_right(self.parts, since, key=lambda part: part.last) :]:
+            yield from (step for step in part.span.steps if since < step.number <= now)
+
+    def _follow_branch(self) -> None:
+        """Catch up with a timeline that has grown, or has switched to another branch."""
+        timeline = self.history.timeline
+        if timeline.branch == self._branch:
+            known = max(0, self._length)
+        else:
+            self._drop_unshared_parts()
+            known = 0
+        self._branch = timeline.branch
+        self._length = timeline.played_to
+        decisions = map(timeline.decision, range(1, timeline.played_to + 1))
+        self.storyboard = self.history.storyboard.for_run(decisions)
+        self._background_until = self._last_named_request()
+        self._read_clients_after(known)
+
+    def _drop_unshared_parts(self) -> None:
+        """Drop the parts of the previous branch that the timeline's current one does not share."""
+        timeline = self.history.timeline
+        is_known = any(branch.name == self._branch for branch in timeline.branches())
+        shared = timeline.last_shared_step(self._branch) if is_known else -1
+        self.parts = [part for part in self.parts if part.last <= shared]
+        if self._origin and self._origin.step > shared:
+            self._origin = None
+
+    def _last_named_request(self) -> int:
+        """The ID of the script's last request by a named client, capped where the run leaves it."""
+        decisions = self.storyboard.decisions
+        followed = [decision.request_id for decision in decisions if isinstance(decision, Submit)]
+        last_named = max(self.history.storyboard.client_names, default=0)
+        return min(last_named, max(followed, default=0))
+
+    def _read_clients_after(self, known: int) -> None:
+        """Record the client names and the typed lines in the steps after `known`."""
+        timeline = self.history.timeline
+        added = timeline.decisions_between(known, timeline.played_to)
+        if not known:
+            self._client_names = {}
+        self._client_names |= {
+            decision.request_id: decision.client
+            for decision in added
+            if isinstance(decision, Submit) and decision.client
+        }
+        if self._typed_lines or any(isinstance(decision, TypeLine) for decision in added):
+            from learnetcd.stepping.prompt.follower import shell_through  # lazy: it needs `ctl`
+
+            shell = shell_through(self.history, timeline.played_to)
+            self._typed_lines = list(shell.line_steps)
+            self._client_names |= shell.scheduler.client_names  # older recordings have no names
+
+    def _typed_line_at(self, step: int) -> range | None:
+        """The steps of the typed line that has caused a step, if one has."""
+        after = bisect_right(self._typed_lines, step, key=lambda steps: steps.start)
+        if after and step in self._typed_lines[after - 1]:
+            return self._typed_lines[after - 1]
+        return None
+
+    def _only_changes_settings(self, span: Span) -> bool:
+        """Whether a span changes settings that neither the script nor a typed line has named."""
+        are_settings = all(isinstance(step.decision, ChangeSettings) for step in span.steps)
+        return are_settings and self._is_free_play(span.after.step)
+
+    def _is_rest_of_command(self, span: Span) -> bool:
+        """Whether a span only finishes a typed line, whose effect should stay in the picture."""
+        is_brief = span.after.now - span.before.now < BRIEF_MS
+        is_typed = self._typed_line_at(span.after.step) is not None
+        return is_brief and is_typed and self._is_mere_wait(span)
+
+    def _is_mere_wait(self, span: Span) -> bool:
+        """Whether nothing happens in a span. In a player, the end of a slow apply is something."""
+        if self._shows_waits_in(span) and waits.has_slow_apply(span):
+            return False
+        return not any(step.cause for step in span.steps)
+
+    def _shows_waits_in(self, span: Span) -> bool:
+        """A script keeps its beats, even in a player."""
+        return self.stops_at_waits and span.after.step > len(self.storyboard.decisions)
+
+    def _scripted_boundaries(self) -> list[int]:
+        """The steps at which written beats start and end, as far as the run follows the script."""
+        captions = self.history.storyboard.captions
+        shared = len(self.storyboard.decisions)
+        steps = (step for caption in captions for step in (caption.first - 1, caption.last))
+        return [step for step in steps if step <= shared]
+
+    def _build_part(self, world: World, last: int, memory: Memory) -> BeatPart:
+        """The part that starts at `world`, and ends by the step `last` and within its caption."""
+        boundaries = self._scripted_boundaries()
+        for line in self._typed_lines:
+            boundaries += [line.start - 1, line.stop - 1]
+        ahead = [step for step in boundaries if step > world.step]
+        last = min([last, *ahead])
+        recorded = map(self.history.timeline.decision, range(world.step + 1, last + 1))
+        return BeatPart(recorded_span(world, recorded, shows_disks=self.shows_disks), memory)
+
+    # -- passages -------------------------------------------------------------------------------
+
+    @property
+    def default_picture(self) -> str:
+        """The picture whose beats get the author's captions."""
+        return source_of_beats(self.own_picture)
+
+    @property
+    def own_picture(self) -> str:
+        """The picture that the scene names, or else the one that suits the run."""
+        named, _, _ = self.storyboard.picture.partition(" ")
+        if named:
+            return named
+        if table_of(self.history.timeline):
+            return LOGS
+        origin = self.history.origin
+        is_scene = origin.scene is not None
+        if is_scene or V3 not in (origin.api, self.end.setup.api):
+            return default_picture(self.end, is_scene=is_scene)
+        latest = self.end.clients.latest(MAX_TYPED_REQUESTS)
+        typed = [record for record in latest if self._typed_line_at(record.asked_in)]
+        return picture_of_new_cluster(self.end, typed)
+
+    def lazy_beats(self, picture: str) -> list[Passage]:
+        """All beats of a picture, starting with the opening.
+
+        Unchanged passages are reused from the previous call, with whatever they have computed.
+        """
+        known = self._passages
+        self._passages = {}
+        passages: list[Passage] = []
+        opening = None
+        question = self.storyboard.question
+        if question and self.origin.step == self.opening and picture == self.default_picture:
+            opening = Caption(first=0, last=0, text=question)
+        for parts, caption in [([], opening), *self._group_parts(picture)]:
+            predecessor = passages[-1] if passages else id(self.origin)
+            key = (picture, self.chosen_member, caption, *parts, predecessor)
+            passage = known.get(key) or self._build_lazy_beat(picture, parts, caption, passages)
+            passages.append(self._passages.setdefault(key, passage))
+        return passages
+
+    def partial_beat(self, picture: str, passages: Sequence[Passage], step: int) -> Passage:
+        """The last of these passages, up to a step within it at which another view has stopped."""
+        parts = [part for part in passages[-1].parts if part.last <= step]
+        if not parts or parts[-1].last < step:
+            cut = passages[-1].parts[len(parts)]
+            parts.append(self._build_part(cut.span.before, step, cut.memory))
+        while parts[-1].last < step:
+            parts.append(self._build_part(parts[-1].span.after, step, parts[-1].memory_after))
+        if picture == RAFT:
+            parts = parts[-1:]
+        return self._build_lazy_beat(picture, parts, None, passages[:-1])
+
+    def single_step(self, picture: str, passages: Sequence[Passage], steps: range) -> Passage:
+        """The passage of one message or timer, whichever of these passages its steps belong to."""
+        start = bisect_left(self.parts, steps[0], key=lambda part: part.last)
+        end = bisect_left(self.parts, steps[-1], key=lambda part: part.last)
+        parts = self.parts[start : end + 1]
+        key = (picture, self.chosen_member, steps, *parts)
+        if key not in self._single_steps:
+            if len(self._single_steps) >= CACHED_SINGLE_STEPS:
+                self._single_steps.clear()
+            earlier = passages[: bisect_left(passages, steps[0], key=lambda passage: passage.last)]
+            if picture != RAFT and earlier[-1].last < steps[0] - 1:
+                begun = passages[: len(earlier) + 1]
+                earlier = [*earlier, self.partial_beat(picture, begun, steps[0] - 1)]
+            self._single_steps[key] = self._build_lazy_beat(
+                picture, [self._excerpt(parts, steps)], None, earlier, is_single_step=True
+            )
+        return self._single_steps[key]
+
+    def _excerpt(self, parts: Sequence[BeatPart], steps: range) -> BeatPart:
+        """Some steps of consecutive parts, as a part of their own."""
+        world_at = self.history.timeline.world_at
+        before = parts[0].span.before
+        memory = parts[0].memory
+        if skipped := parts[0].span.steps[: steps[0] - 1 - before.step]:
+            beginning = Span(before, skipped, world_at(steps[0] - 1))
+            before = beginning.after
+            memory = memory.after(beginning)
+        after = parts[-1].span.after if parts[-1].last == steps[-1] else world_at(steps[-1])
+        taken = (step for part in parts for step in part.span.steps if step.number in steps)
+        return BeatPart(Span(before, tuple(taken), after), memory)
+
+    def ends_beat(self, picture: str, span: Span) -> bool:
+        """Whether a span ends a computed beat of a picture. A wait does, since time has passed."""
+        kinds = {step.cause.kind for step in span.steps if step.cause}
+        if picture == RAFT or not kinds or kinds & BEAT_ENDING_KINDS:
+            return True
+        if span.before.setup.beginnings:  # real clients wait while the user steps; see `live_board`
+            return True
+        if "timeout" in kinds and self._is_free_play(span.after.step) and _is_stalled(span):
+            return True
+        if self._shows_waits_in(span):
+            ends = waits.ends_beat(span, picture, self.member)
+            if ends is not None:
+                return ends
+        progress = PICTURES[picture].progress
+        return progress(span.before, self.member) != progress(span.after, self.member)
+
+    def _group_parts(self, picture: str) -> Iterator[tuple[list[BeatPart], Caption | None]]:
+        """Group the parts by the author's captions, and those between captions by their events."""
+        captions = self.storyboard.captions if picture == self.default_picture else ()
+        if self.joins_no_op(picture):
+            captions = (*captions, *self._no_op_captions())
+
+        def caption_of(part: BeatPart) -> Caption | None:
+            return next((caption for caption in captions if caption.covers(part.last)), None)
+
+        def caption_and_line(part: BeatPart) -> tuple[Caption | None, range | None]:
+            return caption_of(part), self._typed_line_at(part.span.before.step + 1)
+
+        for (caption, line), parts in groupby(self.parts, caption_and_line):
+            if caption:
+                yield list(parts), caption
+            else:
+                for group in self._split_at_beat_ends(picture, parts, is_typed=bool(line)):
+                    yield group, None
+
+    def joins_no_op(self, picture: str) -> bool:
+        """Whether a new leader's no-op takes only one beat of a picture, in free play."""
+        return picture == RAFT and self.storyboard.is_lecture
+
+    def _no_op_captions(self) -> Iterator[Caption]:
+        unscripted = (part.span for part in self.parts if self._is_free_play(part.last))
+        for is_no_op, spans in groupby(unscripted, belongs_to_no_op):
+            if is_no_op and (caption := no_op_caption(list(spans))):
+                yield caption
+
+    def _split_at_beat_ends(
+        self, picture: str, parts: Iterator[BeatPart], *, is_typed: bool
+    ) -> list[list[BeatPart]]:
+        """Divide consecutive parts that have no written caption into beats."""
+        groups: list[list[BeatPart]] = [[]]
+        for part in parts:
+            groups[-1].append(part)
+            if self.ends_beat(picture, part.span):
+                groups.append([])
+        # The rest of a commit, such as the followers learning of it, needs no beat of its own.
+        if len(groups) > 1 and not self._is_skipped_time(groups[-1]):
+            groups[-2:] = [groups[-2] + groups[-1]]
+        # A `sleep` ends on its last event, such as an expiry, and not on the wait after it.
+        is_wait = all(self._is_mere_wait(part.span) for part in groups[-1])
+        if is_typed and is_wait and len(groups) > 1 and picture != RAFT:
+            groups[-2:] = [groups[-2] + groups[-1]]
+        return [group for group in groups if group]
+
+    def _is_free_play(self, step: int) -> bool:
+        """Whether neither the script nor a typed line has caused a step."""
+        return step > len(self.storyboard.decisions) and not self._typed_line_at(step)
+
+    def _is_skipped_time(self, parts: Sequence[BeatPart]) -> bool:
+        """Whether some uneventful parts took a while in free play."""
+        if not parts or not self._is_free_play(parts[-1].last):
+            return False
+        return parts[-1].span.after.now - parts[0].span.before.now >= LONG_WAIT_MS
+
+    def _build_lazy_beat(
+        self,
+        picture: str,
+        parts: list[BeatPart],
+        caption: Caption | None,
+        earlier: Sequence[Passage],
+        *,
+        is_single_step: bool = False,
+    ) -> Passage:
+        before = world = self.origin
+        memory = memory_after = self._origin_memory
+        if parts:
+            before = parts[0].span.before
+            world = parts[-1].span.after
+            memory = parts[0].memory
+            memory_after = parts[-1].memory_after
+        last_id = world.clients.last_id
+        names = {id_: name for id_, name in self._client_names.items() if id_ <= last_id}
+        steps = tuple(step for part in parts for step in part.span.steps)
+        line = self._typed_line_at(world.step) or range(0)
+        # A line that causes nothing, such as `help`, joins the beat of the one before it.
+        last_cause = max((step.number for step in steps if step.cause), default=world.step)
+        captioned_line = self._typed_line_at(last_cause) or line
+        recent = world.clients.latest(MAX_TYPED_REQUESTS)
+        box = ""
+        if caption and self._pauses_after_restart(world):
+            box = "load"
+        elif caption and self._pauses_after_restart(before):
+            box = "read"
+            steps = (*earlier[-1].context.steps[-1:], *steps)
+        context = BeatContext(
+            world=world,
+            before=before,
+            steps=steps,
+            earlier=tuple(passage.context.world for passage in earlier[-REMEMBERED_BEATS:]),
+            client_names={**names, **self._scripted_names()},
+            member=self.member,
+            decision_at=self.history.timeline.decision,
+            background_until=self._background_until,
+            is_lecture=self.storyboard.is_lecture,
+            typed_requests=frozenset(
+                record.request_id for record in recent if record.asked_in in line
+            ),
+            typed_since=captioned_line.start,
+            furthest=memory_after.furthest,
+            furthest_before=memory.furthest,
+            box=box,
+        )
+        previous = earlier[-1] if earlier else None
+        is_free_play = not caption and self._is_free_play(world.step)
+        return Passage(
+            parts,
+            context,
+            PICTURES.get(picture),
+            previous,
+            caption,
+            is_free_play=is_free_play,
+            is_single_step=is_single_step,
+            gives_advice=self.history.check_goal is None,  # an exercise may forbid what it suggests
+            shows_terms=self.storyboard.shows_terms,
+            shows_stores=self.shows_stores,
+            opening_memory=self._origin_memory,
+            skipped_ms=self._skipped_ms(before, world),
+        )
+
+    @property
+    def shows_stores(self) -> bool:
+        """The keys of a table of logs, or of background requests, are not the user's."""
+        if self.hides_watchers or self.history.is_incident:
+            return False
+        return self.storyboard.shows_stores and not table_of(self.history.timeline)
+
+    def _pauses_after_restart(self, world: World) -> bool:
+        """Whether the script has just restarted the pictured member, and captions `run 1 ms` next.
+
+        Loading the store and reading the WAL are one step. That is how a scene gives each a beat.
+        """
+        script = self.history.storyboard
+        step = world.step
+        if script.decisions[step - 1 : step + 1] != (Restart(self.member), PassTime(world.now + 1)):
+            return False
+        is_disk = self.default_picture == MEMORY
+        return is_disk and {step, step + 1} <= {caption.last for caption in script.captions}
+
+    def _skipped_ms(self, before: World, after: World) -> int:
+        """If a beat is the end of a long move, the time that the move took before the window."""
+        if before.step != self.origin.step or before.step <= self.opening:
+            return 0
+        timeline = self.history.timeline
+        stops = self.history.stops(timeline.branch)
+        for run in stops.free_runs:
+            ends_move = after.step == run.last or after.step in stops.by_step
+            if run.first <= before.step < after.step <= run.last and ends_move:
+                earlier = (step for step in stops.by_step if step <= before.step)
+                return before.now - timeline.world_at(max([run.first - 1, *earlier])).now
+        return 0
+
+    def _scripted_names(self) -> Mapping[int, str]:
+        """The script's names for requests, including those to come while the run follows it."""
+        if len(self.storyboard.decisions) == self._length:
+            return self.history.storyboard.client_names
+        return self.storyboard.client_names
+
+    @property
+    def member(self) -> int:
+        """The chosen member, or the one in a header such as `picture: disk S2`, or 0."""
+        _, _, member = self.storyboard.picture.partition(" S")
+        return self.chosen_member or int(member or 0)
+
+
+def _is_brief_wait_of_program(span: Span) -> bool:
+    """Whether a program only waits for a moment, for example while a response travels."""
+    if not span.after.clients.states or span.causes:
+        return False
+    is_brief = span.after.now - span.before.now < BRIEF_MS
+    return is_brief and isinstance(span.steps[-1].decision, PassTime)
+
+
+def _is_stalled(span: Span) -> bool:
+    """Whether a span starts an election that cannot be won, with nothing else to wait for."""
+    world = span.after
+    if world.clients.pending or awaits_expiry(world):
+        return False
+    if not GroundTruth(world).has_quorum:
+        return True
+    candidate = world_queries.member_of(span.causes[0].decision)
+    return world_queries.can_commit(world) and not world_queries.reaches_a_quorum(world, candidate)

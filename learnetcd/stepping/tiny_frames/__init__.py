@@ -1,0 +1,6 @@
+"""The frames and the occurrences of the tiny edition, whose members emit no trace events.
+
+The tiny cluster and the Raft lab both draw their runs with these.
+
+Modules, in reading order: `drawing`, `journal`.
+"""

@@ -1,0 +1,19 @@
+"""The view model: what a view receives of a run, in either edition.
+
+    tiny -> stepping/tiny_cluster --+                  +--> the terminal's painters
+                                    +--> view_model ---+--> SVG images
+    etcd -> ... -> stepping/stage --+                  +--> JSON, for the browser
+
+It imports only `util` and `errors`, so it can be read and changed without either engine.
+Start with `model/beat.py`.
+
+    model/   the data: beats, frames, boards and sentences
+    labels/  shortens keys and values to fit a picture
+    code/    records which lines ran in a step
+    facts/   derives facts from frames, such as how many votes a candidate has
+    focus/   chooses what a picture shows beside its caption
+    layout/  arranges things in the same way for all painters
+
+Modules, in reading order: `run` (moving through beats), `pictures` (their names), `inside` (the
+parts of a member), `target` (what a user can select), `json_form`.
+"""

@@ -1,0 +1,19 @@
+"""What the title of a run says: its default names, and the marks of unusual conditions."""
+
+from __future__ import annotations
+
+from learnetcd.view_model.labels import Label
+
+PLAIN_TITLE = "A Raft cluster"
+LIVE_TITLE = "A live cluster"
+
+PROFILE_NAMES = {"paper": "Raft paper", "etcd-3.3": "etcd 3.3", "etcd-3.5": "etcd 3.5"}
+
+
+class RuleOff(Label):
+    """The mark of a disabled rule."""
+
+    effect: str
+    """A sentence about what the members now do."""
+    where: str
+    """` at S2`, or nothing if it is disabled everywhere."""

@@ -1,0 +1,157 @@
+"""Paints the map of a member, which `learnetcd.view_model.layout.member_map` has planned."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from itertools import product
+
+from learnetcd.view_model.inside import RAFT
+from learnetcd.view_model.layout.member_map.formats import MAX_COLUMNS, MIN_COLUMNS
+from learnetcd.view_model.layout.member_map.plan import MapFrame, MapTile, Plan, plan_map
+from learnetcd.view_model.layout.member_map.wires import Point
+from learnetcd.view_model.layout.member_map.words import ROAD, Word
+from learnetcd.view_model.model.board import Board, BoardArrow, Tile
+from learnetcd.view_model.target import Target
+from learnetcd_tui.canvas import Line
+from learnetcd_tui.painters.board_arrows import (
+    DOWN,
+    HEADS,
+    LEFT,
+    RIGHT,
+    UP,
+    draw_arrows,
+    path_cells,
+)
+from learnetcd_tui.painters.board_styles import BORDERS, FILLS, TONES
+from learnetcd_tui.painters.grid import Box, Grid, center_text
+
+ITEMS = {"plain": "held", "muted": "dim", "good": "is-committed", "active": "on-disk"}
+JOINTS = {RIGHT: "│├", LEFT: "│┤", DOWN: "─┬", UP: "─┴"}
+"""A border, and what it becomes where a wire leaves it."""
+IN_FLIGHT = ("─╌", "│╎", "▶▷", "◀◁")
+"""What the cells of a wire become while its message has not arrived."""
+PASSED = {"active": "passed-entry", "good": "passed-commit"}
+"""The tiles before the lit one keep their colors, so that the path can be traced."""
+UNFILLED = {"active": "durable", "good": "good"}
+CROWDED_LINES = 13
+"""In so few lines, tiles touch each other, so only the lit one is filled."""
+
+
+def draw_map(
+    board: Board,
+    shown: Board,
+    traveled: Mapping[BoardArrow, float],
+    size: tuple[int, int],
+    subjects: Collection[str],
+) -> list[Line]:
+    """Draw the arrows of `board` as far as they have traveled, and all else as in `shown`."""
+    width, height = size
+    columns = max(MIN_COLUMNS, min(width, MAX_COLUMNS))
+    plan = plan_map(shown, columns, height)
+    grid = Grid(columns, plan.height)
+    lit = _lit_parts(board, subjects)
+    edges = _edges(shown, lit)
+    for frame in plan.frames:
+        _draw_frame(grid, frame, edges.get(frame.id, "faint"))
+    progress = {arrow.id: part for arrow, part in traveled.items()}
+    _draw_wires(grid, plan_map(board, columns, height), progress, lit)
+    _draw_words(grid, plan, lit)
+    passed = PASSED if plan.height > CROWDED_LINES else UNFILLED
+    tiles = {tile.id: tile for tile in shown.tiles_in_focus(subjects)}
+    for place in plan.tiles:
+        _draw_tile(grid, tiles[place.id], place, FILLS if place.id in lit else passed)
+    indent = " " * ((width - columns) // 2)
+    above = [Line()] * ((height - plan.height) // 2)
+    return [*above, *(Line(indent).append(line) for line in grid.lines())][:height]
+
+
+def _lit_parts(board: Board, subjects: Collection[str]) -> set[str]:
+    """The latest of the steps that a beat is about, the arrows to them, and what they send."""
+    if RAFT in board.subjects and RAFT in subjects:  # it waits, which is no step
+        return {*board.subjects, *(tile.id for tile in board.tiles if tile.style == "dashed")}
+    tiles = [tile for tile in board.tiles if tile.id in subjects]
+    last = max((tile.first for tile in tiles if tile.style != "dashed"), default=0)
+    lit = {tile.id for tile in tiles if tile.first >= last}
+    rows = {row.id for row in board.rows}
+    sent = {arrow.id for arrow in board.arrows if arrow.source in lit and arrow.target in rows}
+    return lit | sent | {arrow.id for arrow in board.arrows if arrow.target in lit}
+
+
+def _edges(board: Board, lit: set[str]) -> dict[str, str]:
+    """The styles of the frames that stand out: the leader's, and that of the lit step."""
+    leaders = (row.id if row.card else "member" for row in board.rows if row.role == "leader")
+    steps = (tile for tile in board.tiles if tile.id in lit and tile.style != "dashed")
+    edges = dict.fromkeys(leaders, "leader-line")
+    if RAFT in lit:
+        edges[RAFT] = TONES["active"]
+    return edges | {tile.row: TONES[tile.tone] or "strong" for tile in steps}
+
+
+def _draw_frame(grid: Grid, frame: MapFrame, edge: str) -> None:
+    left, top, right, bottom = frame.area
+    if frame.kind == "disk":
+        grid.put(left + 1, top, "╌" * (right - left - 1), "faint")
+        return
+    edge = {"bad": "cut", "muted": "faint"}.get(frame.tone, edge)
+    border = BORDERS["outline" if frame.tone == "plain" else "dashed"]
+    grid.box(Box(left, top, right - left + 1, bottom - top + 1), border, edge, "")
+
+
+def _draw_wires(grid: Grid, plan: Plan, progress: Mapping[str, float], lit: set[str]) -> None:
+    wires = [(grid, path_cells(road), "faint", 1.0) for road in plan.roads]
+    for id_, points, _ in sorted(plan.arrows, key=lambda arrow: arrow.id in lit):
+        if (part := progress.get(id_, 1)) >= 0:
+            wires.append((grid, path_cells(points), "entry" if id_ in lit else "trail", part))
+    draw_arrows(wires)
+    cells: dict[bool, set[Point]] = {False: set(), True: set()}
+    for arrow in plan.arrows:
+        cells[arrow.is_in_flight].update(path_cells(arrow.points)[1:-1])
+    for (x, y), change in product(cells[True] - cells[False], IN_FLIGHT):
+        grid.join(x, y, change)
+    for _, ((x, y), (next_x, next_y), *rest), style, _ in wires:
+        direction = (next_x - x, next_y - y)
+        grid.join(x, y, JOINTS[direction])
+        if not rest:  # its boxes touch
+            grid.put(x, max(y, next_y), HEADS[direction], style)
+
+
+def _draw_words(grid: Grid, plan: Plan, lit: set[str]) -> None:
+    borders = {(frame.id, y) for frame in plan.frames for y in (frame.area.top, frame.area.bottom)}
+    for word in plan.words:
+        if word.font == "message":
+            grid.put(word.x, word.y, word.text, "entry" if word.owner in lit else "trail")
+        else:
+            is_in_border = (word.owner or "member", word.y) in borders
+            _draw_word(grid, word, is_on_line=is_in_border or word.owner == ROAD)
+
+
+def _draw_word(grid: Grid, word: Word, *, is_on_line: bool) -> None:
+    style = "strong" if word.font in ("title", "heading") else TONES[word.tone]
+    if word.font == "item":
+        grid.put(word.x, word.y, " " * word.width, ITEMS[word.tone])
+        grid.put(word.x + 1, word.y, word.text, ITEMS[word.tone])
+    elif word.font == "badge":
+        grid.put(word.x - 1, word.y, f" {word.text} ", "focus")
+    elif word.font == "rule":
+        grid.put(word.x, word.y, word.text, "faint")
+    elif word.font == "pair":
+        grid.put(word.x, word.y, word.text, "durable" if word.tone == "active" else style)
+        grid.put(word.x, word.y, word.text.split()[0], "dim")
+    elif is_on_line:
+        grid.put(word.x, word.y, word.text, style)
+        for x, stroke in product((word.x - 1, word.x + word.width), "─╌"):
+            grid.join(x, word.y, f"{stroke} ")
+    else:
+        grid.put(word.x, word.y, word.text, style)
+
+
+def _draw_tile(grid: Grid, tile: Tile, place: MapTile, fills: Mapping[str, str]) -> None:
+    text = place.text
+    style = fills.get(tile.tone, "here")
+    if tile.style == "dashed":
+        style = (TONES if fills is FILLS else TONES | {"active": "trail"})[tile.tone]
+    elif tile.style == "outline" and tile.tone == "active":  # it is under way
+        style = "entry"
+        text = f"({text})" if len(text) + 2 <= place.area.width else text
+    text = center_text(text, place.area.width)
+    grid.put(place.area.left, place.area.top, text, style, Target("stage", name=tile.id))

@@ -1,0 +1,211 @@
+"""The tally, which counts toward a majority: a box for each voter, and a line after the majority.
+
+                             majority ┓
+    S2 counts copies of x=1   S2   S1 ┃ S3 (ack on the way)   2 of 3: committed
+
+In a panel of its own, the same boxes are several rows high. Where a box has no room for the reason
+why it is empty, the reasons are listed beside the label of the line.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import groupby, product
+
+from learnetcd.view_model.facts.quorum import Slot, slots_of
+from learnetcd.view_model.model import Frame, Meter
+from learnetcd_tui.canvas import Line, width_of, wrap
+from learnetcd_tui.painters.grid import DASHED, Box, Grid, center_text, clip_text
+
+GAP = "  "
+MAJORITY = "┃"
+WORDINGS = range(3)
+"""A remark has up to this many wordings."""
+MAX_BOX_WIDTH = 22
+BOX_ROWS = 3
+TALL_BOX_ROWS = 5
+
+SLABS = {
+    "vote-fill": "vote",
+    "entry-fill": "entry",
+    "commit-fill": "committed",
+    "entry-quiet": "entry-slab",
+    "commit-quiet": "commit-slab",
+}
+"""The color of the box around a name in each style."""
+
+
+def meters_of(frame: Frame) -> list[Meter]:
+    """The count that the caption is about, or before the first election, what one needs."""
+    return frame.tally or ([frame.empty_meter] if frame.empty_meter else [])
+
+
+def result_style(meter: Meter) -> str:
+    """The style of a count's result."""
+    if meter.reached:
+        return "vote" if meter.kind == "votes" else "committed"
+    return "strong" if meter.is_decided else ""
+
+
+def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
+    """One row: what is counted, the boxes with as many words as fit, and the result."""
+    slots = slots_of(meter, frame)
+    heading = meter.heading or meter.text
+    result = GAP + meter.text if meter.owner else ""
+    # Where there is no room for all remarks, those about what happens next come first.
+    brief = [slot if slot.state == "pending" else slot._replace(remarks=()) for slot in slots]
+    for shown, wording in (*product((slots, brief), WORDINGS), (slots, None)):
+        line = Line(f" {heading} ", "" if meter.owner else "dim")
+        line.append(_draw_slots(shown, meter, wording)).add(result, result_style(meter))
+        if line.width <= width:
+            return line
+    heading = clip_text(heading, width - width_of(result) - 1, frame.labels)
+    return Line(f" {heading}").add(result, result_style(meter))
+
+
+def draw_label(above: Line, row: Line, meter: Meter, frame: Frame) -> Line:
+    """Name the majority line of a count's row in the rule above it, and add what it left out."""
+    grid = Grid(above.width, 1)
+    grid.paste(0, 0, [above])
+    before, line, _ = row.text.partition(MAJORITY)
+    if line:
+        label = f" {_name_of_line(frame)} ┓"
+        x = grid.put(width_of(before) + 1 - len(label), 0, label, "dim")
+        bare = [slot for slot in slots_of(meter, frame) if f"({slot.name})" in row.text]
+        notes = (f" {note} " for note in _notes(bare))
+        room = above.width - x - 1
+        grid.put(x, 0, next((note for note in notes if width_of(note) <= room), ""), "dim")
+    return grid.lines()[0]
+
+
+def _name_of_line(frame: Frame) -> str:
+    return "quorum" if frame.quorum else "majority"
+
+
+def _draw_slots(slots: Sequence[Slot], meter: Meter, wording: int | None) -> Line:
+    line = Line()
+    for number, slot in enumerate(slots):
+        line.add(MAJORITY if number == meter.needed else " ", "strong")
+        if slot.state == "counted":
+            line.add(f" {slot.name} ", _fill(meter))
+        elif slot.state == "refused":
+            line.add(f" {slot.name} ✗ ", "conflict")
+        elif wording is not None and slot.remarks:
+            line.add(f" {slot.name} ({_pick(slot.remarks, wording)}) ", "slot")
+        else:
+            line.add(f"({slot.name})", "slot")
+    return line.add(MAJORITY if meter.needed == len(slots) else "", "strong")
+
+
+def _pick(remarks: Sequence[str], wording: int) -> str:
+    """One of some wordings, or the shortest if there are fewer."""
+    return remarks[min(wording, len(remarks) - 1)]
+
+
+def _notes(slots: Sequence[Slot]) -> Iterator[str]:
+    """`S3 S4: ack on the way, S5: down`, and then its shorter forms."""
+    for wording in WORDINGS:
+        notes = [
+            f"{' '.join(slot.name for slot in alike)}: {_pick(words, wording)}"
+            for words, alike in groupby(slots, lambda slot: slot.remarks)
+            if words
+        ]
+        if notes:
+            yield ", ".join(notes)
+
+
+def _fill(meter: Meter, *, is_quiet: bool = False) -> str:
+    if is_quiet:
+        return "commit-quiet" if meter.reached else "entry-quiet"
+    if meter.kind == "votes":
+        return "vote-fill"
+    return "commit-fill" if meter.reached else "entry-fill"
+
+
+def draw_boxes(meter: Meter, frame: Frame, width: int, height: int, is_quiet: bool) -> list[Line]:
+    """The inside of the panel of one count."""
+    slots = slots_of(meter, frame)
+    pitch = min(MAX_BOX_WIDTH + 1, (width - 1) // max(1, len(slots)))
+    remarks = [_remark_within(slot, pitch - len("││ ")) for slot in slots]
+    notes: list[str] = []
+    if any(slot.remarks and not remark for slot, remark in zip(slots, remarks, strict=True)):
+        remarks = [""] * len(slots)
+        forms = [wrap(note, width) for note in _notes(slots)]
+        notes = min(forms, key=len)
+    is_tall = height > TALL_BOX_ROWS + 1 and pitch > 2 * TALL_BOX_ROWS
+    rows = TALL_BOX_ROWS if is_tall else BOX_ROWS
+    top = max(0, (height - rows - 1) // 2)
+    left = (width - pitch * len(slots) - 1) // 2
+    grid = Grid(width, height)
+    for number, (slot, remark) in enumerate(zip(slots, remarks, strict=True)):
+        box = Box(left + number * pitch + 2 * (number >= meter.needed), top, pitch - 1, rows)
+        if slot.state == "counted":
+            _draw_full_box(grid, box, slot, _fill(meter, is_quiet=is_quiet))
+        else:
+            _draw_empty_box(grid, box, slot, remark, is_quiet)
+    x = left + meter.needed * pitch
+    style = "link" if is_quiet else "strong plain"
+    for y in range(top, top + rows):
+        grid.put(x, y, MAJORITY, style)
+    label = f"{_name_of_line(frame)} ┛"
+    grid.put(x + 1 - len(label), top + rows, label, "dim" if is_quiet else style)
+    # If the notes have no row of their own, they matter more than the label.
+    first = top + rows + (top + rows + len(notes) < height)
+    for y, note in enumerate(notes, first):
+        grid.put(0, y, center_text(note, width), "dim")
+    return grid.lines()
+
+
+def _remark_within(slot: Slot, width: int) -> str:
+    return next((remark for remark in slot.remarks if width_of(remark) <= width), "")
+
+
+def _draw_full_box(grid: Grid, box: Box, slot: Slot, fill: str) -> None:
+    grid.slab(box, SLABS[fill])
+    grid.put(box.x, box.y + box.height // 2, center_text(slot.name, box.width), fill)
+
+
+def _draw_empty_box(grid: Grid, box: Box, slot: Slot, remark: str, is_quiet: bool) -> None:
+    is_lost = slot.state in ("unavailable", "refused")
+    edge = "faint-wall" if is_lost else "frame" if is_quiet else "link"
+    style = "cut" if is_lost else "dim"
+    grid.box(box, DASHED, edge, "")
+    inner = box.width - 2
+    middle = box.y + box.height // 2
+    if not remark:
+        grid.put(box.x + 1, middle, center_text(slot.name, inner), style)
+    elif box.height == BOX_ROWS:
+        grid.put(box.x + 1, box.y, clip_text(f" {slot.name} ", inner), style)
+        grid.put(box.x + 1, middle, center_text(remark, inner), style)
+    else:
+        grid.put(box.x + 1, middle, center_text(slot.name, inner), style)
+        grid.put(box.x + 1, middle + 1, center_text(remark, inner), style)
+
+
+def draw_rivals(meters: Sequence[Meter], frame: Frame, width: int, height: int) -> list[Line]:
+    """The inside of the panel of several counts, such as those of a split vote: a row for each."""
+    names = [meter.group or frame.name(meter.owner) for meter in meters]
+    margin = max(map(width_of, names))
+    spacing = 2 if height > 2 * len(meters) else 1
+    top = max(0, (height - spacing * len(meters) - 1) // 2)
+    grid = Grid(width, height)
+    for number, (name, meter) in enumerate(zip(names, meters, strict=True)):
+        row = Line(name, "strong").pad_to(margin).append(_draw_rival(meter, frame, width - margin))
+        grid.paste(0, top + 1 + number * spacing, [row])
+        if number == 0:
+            label = f"{_name_of_line(frame)} ┓"
+            x = width_of(row.text.partition(MAJORITY)[0])
+            grid.put(x + 1 - len(label), top, label, "dim")
+    return grid.lines()
+
+
+def _draw_rival(meter: Meter, frame: Frame, width: int) -> Line:
+    """Its boxes and its result. The remarks are the first to go, and then the count."""
+    slots = slots_of(meter, frame)
+    results = (meter.text, meter.text.rpartition(": ")[2], "")
+    for result, wording in product(results, (*WORDINGS, None)):
+        line = _draw_slots(slots, meter, wording)
+        line.add(GAP + result, result_style(meter) if meter.owner else "dim")
+        if line.width <= width:
+            break
+    return line

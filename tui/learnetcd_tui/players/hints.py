@@ -1,0 +1,194 @@
+"""Hints: the line below the caption that says what the user can do next."""
+
+from __future__ import annotations
+
+from learnetcd.stepping.code_view.rerun import Rerun
+from learnetcd.stepping.session import table_runs
+from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage.assembly.passage import FAULTS
+from learnetcd.stepping.stage.pictures.request.path import has_stage
+from learnetcd.stepping.stage.reasons.faults import STRANDED_LEADER
+from learnetcd.view_model.inside import DUE_NOW, HTTP, NO_SNAPSHOT
+from learnetcd.view_model.model import Beat, StageView
+from learnetcd.view_model.model.board import Board
+from learnetcd.views.controller.box_walk import REPLAY_OVER
+from learnetcd_tui.canvas import code_lines
+from learnetcd_tui.painters.state import StageState
+from learnetcd_tui.players import tour
+
+END_OF_SCENE = "End of the scene. Press Home to replay it, → to continue, or s for another."
+AT_TABLE = "Press ? for the answers, ← for the history, or J to edit the table."
+LEFT_SCENE = "This run has left the scene's story. Press {}."
+MANY_BEATS = "Several things happened. Press ← to step back through them."
+REJECTED = "Nothing happened. {} Press ? again to explain the step above."
+STAGES = "Press → for the next box, or ? for the code behind this one."
+STAGES_WITH_PANE = "Press → for the next box."
+STAGES_WITH_RERUN = "Press → for the next box, or Enter to step into a running trio handler."
+TAKE_SNAPSHOT = "To save the store in a snapshot, type /take snapshot. Or ← goes back a box."
+STAGES_IN_WHY = "Press ↓ to select a part, and Enter to see its code."
+NEEDS_REQUEST = "That picture needs a request. Press Shift-P to write a key."
+AFTER_CRASH = "Press Shift-U to restart it and watch it recover, or → to go on without it."
+WATCH_RECOVERY = "Press Tab to watch it recover, one part at a time."
+ETCD_RULES = "For a new run with etcd's rules, press Shift-F and choose etcd-3.5."
+MORE_TIME = "To make etcdctl wait longer, add --command-timeout=1h."
+PLAY_FIRST = "Press space and retry, or give etcdctl --command-timeout=1h."
+
+COMMAND_WIDTH = 78
+"""What fits into the caption of a terminal with 80 columns."""
+
+
+class Hints:
+    """What the user has been through, as far as the next hint depends on it."""
+
+    def __init__(self) -> None:
+        self.is_touring = False
+        self._has_followed_request = False
+        """Whether the user has seen a request's last box in Inside, which ends the tour."""
+        self._has_stepped_to_end = False
+        self._left_scene_at: int | None = None
+        """The beat at which the user was told that the run has left the scene."""
+
+    def begin_beat(self, view: StageView, old: StageView | None) -> None:
+        """Notice a step onto the last recorded beat."""
+        self._has_stepped_to_end = False
+        if old and view.beat.first == old.beat.last + 1:
+            self._has_stepped_to_end = view.at_end and not old.at_end and view.stops == old.stops
+
+    def hint(
+        self, session: ReadableSession, state: StageState, *, is_guided: bool, offer: str = ""
+    ) -> str:
+        """What the user could do next; "" if that needs no hint. `offer` is the box walk's."""
+        view = state.view
+        if not view.has_left_scene:
+            self._left_scene_at = None
+        elif self._left_scene_at is None:
+            self._left_scene_at = view.number
+        if self._left_scene_at is not None and view.number <= self._left_scene_at + 1:
+            return _left_scene_hint(session)
+        if is_guided:
+            return offer
+        if self.is_touring and not session.view().scene and view.title != table_runs.HEADING:
+            return self._tour_hint(state, offer)
+        if offer:
+            return offer
+        board = view.beat.board
+        if board and board.request and not (state.selected or session.view().scene):
+            return "" if state.is_playing else _request_hint(view, board)
+        if _offers_recovery(state):
+            return WATCH_RECOVERY
+        if STRANDED_LEADER.rule in view.beat.why:
+            return ETCD_RULES
+        if state.selected or state.is_racing:
+            return ""
+        if self._has_stepped_to_end and session.view().scene:
+            return END_OF_SCENE
+        return _next_action_hint(session, view, is_playing=state.is_playing)
+
+    def _tour_hint(self, state: StageState, offer: str) -> str:
+        view = state.view
+        board = view.beat.board
+        if state.is_playing or state.is_racing:
+            return ""
+        if view.number == 0:  # the tour may be taken again
+            self._has_followed_request = False
+        if board and board.request and not offer:
+            has_response = has_stage(board, HTTP, "respond")
+            self._has_followed_request |= has_response
+            if board.is_replay or not has_response:
+                return AFTER_CRASH if view.beat.kind == "crash" else STAGES
+        if STRANDED_LEADER.rule in view.beat.why:
+            return ETCD_RULES
+        if hint := tour.next_tour_hint(view.beat.after):
+            return hint if offer in ("", REPLAY_OVER) else offer
+        if self._has_followed_request:
+            return tour.FINISHED
+        return tour.last_tour_hint(is_inside=bool(board and board.is_map), offer=offer)
+
+
+def _offers_recovery(state: StageState) -> bool:
+    cycle = state.pictures
+    if cycle is None or not cycle.offered or state.is_playing:
+        return False
+    return state.view.picture == cycle.main and state.view.beat.kind in ("restart", "snapshot")
+
+
+def _request_hint(view: StageView, board: Board) -> str:
+    if view.beat.kind == "crash":
+        return AFTER_CRASH
+    verbs = {tile.text for tile in board.tiles}
+    if "respond" not in verbs:
+        return STAGES if has_waiting_client(view.beat) or not view.at_end else ""
+    if view.beat.kind in FAULTS:
+        return ""
+    *_, snapshot = (row.holds for row in board.rows if row.holds)
+    if DUE_NOW in (snapshot.if_empty, snapshot.remark):
+        return STAGES
+    # That command takes the leader's snapshot, which a follower's picture would not show.
+    is_leaders_write = "apply" in verbs and "forward" not in verbs
+    needs_snapshot = snapshot.if_empty is NO_SNAPSHOT
+    return TAKE_SNAPSHOT if is_leaders_write and needs_snapshot and view.at_end else ""
+
+
+def _left_scene_hint(session: ReadableSession) -> str:
+    """How to get back to the scene that a run has left."""
+    if session.script():
+        return LEFT_SCENE.format("r to restart the scene")
+    if len(session.branches()) > 1:
+        return LEFT_SCENE.format("B to return to its branch")
+    return ""
+
+
+def _next_action_hint(session: ReadableSession, view: StageView, *, is_playing: bool) -> str:
+    if view.beat.caption.startswith(table_runs.QUESTION):
+        return AT_TABLE
+    if view.title == table_runs.HEADING:
+        return ""
+    if isinstance(session, ReadOnlySession):
+        text, _, command = session.hint.partition("\n")
+        return _with_command(text, command) if command else text
+    if isinstance(session, Session) and session.is_live:
+        return _live_hint(session, view.beat, is_playing=is_playing)
+    if view.number == 0:
+        if view.at_end and session.script():
+            return "Press r to load this scene's script, or → to let the cluster run."
+        return "Press → to start, / to search all actions, or s for scenes and lessons."
+    return ""
+
+
+def _live_hint(session: Session, beat: Beat, *, is_playing: bool) -> str:
+    frame = beat.after
+    if has_waiting_client(beat):
+        waiting = session.countdown or "A client is waiting."
+        return waiting if is_playing else f"{waiting} Press → to step its request."
+    if session.background:
+        if not any(member.role == "leader" and member.up for member in frame.members):
+            return "Without a leader, all requests wait. Press → to continue."
+        if frame.clients:
+            return "Press ← to step back through this write, with no time limit."
+    elif session.abandoned_request:
+        advice = MORE_TIME if is_playing else PLAY_FIRST
+        return f"{session.abandoned_request}\n{advice}"
+    if session.example_commands and not frame.clients:
+        text = f"{session.scene_note}\nIn another terminal:".lstrip()
+        return _with_command(text, session.example_commands[0])
+    return ""
+
+
+def _with_command(text: str, command: str) -> str:
+    """The command gets lines of its own, so that it can be copied whole."""
+    first, *others = code_lines(f"$ {command}", COMMAND_WIDTH)
+    return "\n".join([text, first.removeprefix("$ "), *others])
+
+
+def has_waiting_client(beat: Beat) -> bool:
+    """Whether a request has no response at the end of a beat."""
+    return any(client.state == "waiting" for client in beat.after.clients)
+
+
+def describe_rerun(rerun: Rerun) -> str:
+    """Offer to step into the tiny edition."""
+    part = "HTTP handler" if rerun.function == "handle_key" else "fsync"
+    if rerun.is_substitute:
+        return "The tiny edition cannot repeat this request, so Enter steps in with a put."
+    return f"Press Enter to step through the tiny edition's {part} with your {rerun.verb}."

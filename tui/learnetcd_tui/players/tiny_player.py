@@ -1,0 +1,81 @@
+"""The player of the tiny edition, which moves by rounds, also during Play."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.stepping.tiny_cluster.run import TinyRun
+from learnetcd.view_model.facts.race import Race, race_of
+from learnetcd.view_model.model import StageView
+from learnetcd.view_model.pictures import RAFT
+from learnetcd.view_model.run import Run
+from learnetcd.views.controller import idle_time
+from learnetcd.views.controller.tiny_controller import PICTURES, TinyController
+from learnetcd_tui.painters.state import StageState
+from learnetcd_tui.players.race import ShownRace
+from learnetcd_tui.players.run_player import RunPlayer
+
+
+class TinyPlayer(RunPlayer):
+    """The user's place in a run of the tiny edition."""
+
+    controller: TinyController
+
+    def _new_controller(self, run: Run) -> TinyController:
+        assert isinstance(run, TinyRun)
+        return TinyController(run)
+
+    def reopen(self, run: Run) -> None:
+        """Show the same run on other code, in the same picture, and by rounds if it was."""
+        old = self.controller
+        was_between_rounds = self._race or (old.round and old.run.moment.ends_round)
+        self.open(run)
+        self.controller.picture = old.picture
+        if was_between_rounds:
+            self.attempt(self.controller.finish_round)
+
+    def state(self) -> StageState:
+        """The title names the pictures."""
+        return replace(super().state(), pictures=PICTURES)
+
+    def _view(self) -> StageView:
+        return self.controller.view()
+
+    def _next_beat(self) -> None:
+        self.attempt(self.controller.next)
+
+    def back(self) -> None:
+        """Go to the previous call, or else to the previous round."""
+        self.attempt(self.controller.back)
+
+    def _play_next(self) -> bool:
+        """A race must not give away its winner, so the rest of its round waits until it is over."""
+        controller = self.controller
+        with controller.history.playing():
+            has_moved = self.move(lambda: idle_time.step_forward(self.run))
+        if has_moved and not (self._shows_races and race_of(self.run.view().beat)):
+            with controller.history.playing():
+                return self.attempt(controller.finish_round)
+        return has_moved
+
+    @property
+    def _shows_races(self) -> bool:
+        return self.animates and self.controller.picture == RAFT
+
+    def _show_race(self, race: Race) -> ShownRace | None:
+        is_due = self._shows_races and self.controller.round is None
+        return RoundRace(race, self.controller) if is_due else None
+
+
+class RoundRace(ShownRace):
+    """A race between two rounds."""
+
+    def __init__(self, race: Race, controller: TinyController) -> None:
+        super().__init__(race, controller.run)
+        self._controller = controller
+
+    def release(self) -> None:
+        """Put the run at the end of the timeout's round."""
+        super().release()
+        with self._controller.history.playing():
+            self._controller.finish_round()
