@@ -54,7 +54,7 @@ from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stepping.stage.reasons.safety import bypassed_rule
 from learnetcd.stepping.stage.steps.spans import Span, is_log_behind
 from learnetcd.stepping.stage.steps.step import Step
-from learnetcd.view_model.facts.split_vote import describe_split, split_votes
+from learnetcd.view_model.facts.split_vote import SPLIT_VOTE, describe_split, split_votes
 from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd.view_model.model.sentence import Noun, Sentence, compose
 
@@ -267,7 +267,7 @@ def _split_vote(start: Sentence, span: Span) -> Caption | None:
     if sentence.word_count > MAX_CAPTION_WORDS:
         sentence = Sentence(f"The running members have all voted, and the vote is split {split}.")
     tallies = tuple(meter.id for meter in frame.meters if meter.is_split)
-    return Caption(sentence, reasons.SPLIT_VOTE, evidence=tallies)
+    return Caption(sentence, SPLIT_VOTE, evidence=tallies)
 
 
 def _has_unsent_vote(world: World, voter: int, candidates: set[int]) -> bool:
