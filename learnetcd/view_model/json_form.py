@@ -43,6 +43,10 @@ _SOURCE_FIELDS = (
     "whole_lines",
     "purpose",
     "voters",
+    "verb",
+    "verdict",
+    "named_members",
+    "written_caption",
 )
 """A browser gets what is built from these: the meters, the diagram's rows, and a status."""
 

@@ -4,7 +4,11 @@ A scene is short, so its last response can stay in the picture. A lecture goes o
 and the class would keep looking for a connection. A request that still waits is different: in a
 what-if, its fate is what the class wants to know.
 
-A scene can also list the messages that a caption is about. A lecture has only the caption's words.
+A scene can also list the messages that a caption is about. A lecture has only the caption's words:
+
+    S3 gets the read index 2, but still lacks entry 2.      `read index 2` stays beside S3
+
+Only an author's words are searched. A generated caption already has its messages as subjects.
 """
 
 from __future__ import annotations
@@ -12,7 +16,9 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import combinations
 
+from learnetcd.stepping.stage.captions.written import has_phrase, names_topic
 from learnetcd.view_model.focus.key_messages import arrivals, with_labeled_subjects
+from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model import Beat, Frame, map_frames
 from learnetcd.view_model.model.beat import Link, Message
 from learnetcd.view_model.model.message_labels import Gist
@@ -34,13 +40,14 @@ def with_evidence(beat: Beat) -> Beat:
 def _with_named_acks(beat: Beat) -> Beat:
     """Say `ack x=2` if the caption names that write. `ack 3` is misread as three acks."""
     members = {member.id: member for member in beat.after.members}
+    named = Sentence(beat.caption).elements
 
     def reword(message: Message) -> Message:
         sender = members.get(message.sender)
         # In a later term, the sender may have another entry at that index.
         if message.kind == "ack" and message.label and sender and sender.term == message.term:
             tile = sender.tile_at(message.match_index)
-            if tile and "=" in tile.text and tile.text in beat.caption:
+            if tile and Label(tile.text).pairs and f"entry-{sender.id}-{tile.index}" in named:
                 return replace(message, label=Gist("ack").naming(tile.text))
         return message
 
@@ -54,17 +61,30 @@ def _with_named_acks(beat: Beat) -> Beat:
 
 def _with_named_messages(beat: Beat) -> Beat:
     """Label a read's heartbeats, and keep a message such as `read index 2` at its receiver."""
-    transits = (item for item in beat.occurrences if isinstance(item, Transit))
-    checks = {item.id for item in transits if item.content.purpose == "read-check"}
-    sent = [one for one in beat.after.messages if one.id in checks and one.kind in beat.caption]
-    delivered = (flight.message for flight in beat.flights if flight.fate == "arrives")
-    named = [one for one in delivered if one.kind == "other" and one.label in beat.caption]
-    elements = [f"message-{message.id}" for message in (*sent, *named)]
+    named = (*_named_read_checks(beat), *_named_arrivals(beat))
+    elements = [f"message-{message.id}" for message in named]
     if not elements or not beat.subjects:
         return beat
     arrived = (one for one in arrivals(beat, elements) if f"message-{one.id}" in elements)
     after = replace(beat.after, arrived=beat.after.arrived or tuple(arrived))
     return with_labeled_subjects(replace(beat, after=after, subjects=(*beat.subjects, *elements)))
+
+
+def _named_read_checks(beat: Beat) -> list[Message]:
+    """The heartbeats in flight that confirm a leader for a read, if the author mentions them."""
+    if not names_topic(beat.written_caption, "heartbeat"):
+        return []
+    transits = (item for item in beat.occurrences if isinstance(item, Transit))
+    checks = {item.id for item in transits if item.content.purpose == "read-check"}
+    heartbeats = (message for message in beat.after.messages if message.kind == "heartbeat")
+    return [message for message in heartbeats if message.id in checks]
+
+
+def _named_arrivals(beat: Beat) -> list[Message]:
+    """The delivered messages that have no symbol of their own, if the author quotes their label."""
+    delivered = (flight.message for flight in beat.flights if flight.fate == "arrives")
+    labeled = (message for message in delivered if message.kind == "other" and message.label)
+    return [message for message in labeled if has_phrase(beat.written_caption, message.label)]
 
 
 def _with_links_of_membership(frame: Frame) -> Frame:

@@ -228,7 +228,8 @@ def _with_words(meter: Meter, owner: str, headings: Sequence[str], verdict: str)
         wordings.append(f"{owner}: {COUNTED[meter.kind]}")
     wordings += [f"{owner}: {count}", count]
     distinct = tuple(dict.fromkeys(wordings))
-    return replace(meter, heading=headings[0], text=": ".join(result), wordings=distinct)
+    text = ": ".join(result)
+    return replace(meter, heading=headings[0], text=text, wordings=distinct, verdict=verdict)
 
 
 def _has_majorities(voters: Voters, yes: Collection[int], quorum: int) -> bool:

@@ -255,7 +255,7 @@ def with_mentioned_client(beat: Beat, focus: Focus) -> Beat:
     if not (focus.is_written and beat.after.clients):
         return beat
     shown = beat.after.clients[-1]
-    words = re.findall(r"\w+", beat.caption)
+    words = re.findall(r"\w+", beat.written_caption)
     texts = _texts(focus.entries)
     active = _active_requests(beat)
 
@@ -320,7 +320,7 @@ def with_relevant_keys(beat: Beat, focus: Focus) -> Beat:
 
 def without_clutter(beat: Beat, focus: Focus) -> Beat:
     """Leave out the details that no caption mentions."""
-    keeps_votes = focus.is_written and "voted" in re.findall(r"\w+", beat.caption)
+    keeps_votes = "voted" in re.findall(r"\w+", beat.written_caption)
     return map_frames(beat, lambda frame: _declutter(frame, focus, keeps_votes=keeps_votes))
 
 

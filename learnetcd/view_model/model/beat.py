@@ -115,6 +115,8 @@ class Meter:
     """Whether all have voted, and neither its owner nor a rival has a majority."""
     voters: tuple[int, ...] = ()
     """The members of its slots; empty without an owner."""
+    verdict: str = ""
+    """The result without the count: `elected`, `needs 1 more`."""
 
     @property
     def id(self) -> str:
@@ -541,6 +543,10 @@ class Beat:
     """The step with which a written caption appears; 0 if that is the last."""
     aside: str = ""
     """The line below the caption. It depends on earlier beats, so `diagram.stories` adds it."""
+    named_members: tuple[int, ...] = ()
+    """The members that the caption names. Unlike `focus`, they need not have done anything."""
+    written_caption: str = ""
+    """The caption if an author wrote it. Code may search these words, but never generated ones."""
 
     @property
     def hops(self) -> list[Hop]:

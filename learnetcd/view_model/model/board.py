@@ -31,6 +31,20 @@ loss, but never a correct refusal. Color is never the only sign, because the tex
 
 TileStyle = Literal["filled", "outline", "dashed"]
 
+# fmt: off
+StepVerb = Literal[
+    # Any request. Its `result` is the response, at the client.
+    "receive", "wait", "respond", "result",
+    # A write. Its `ack` is on the way to the leader, and `save` takes a snapshot.
+    "forward", "append", "fsync", "ack", "commit", "apply", "save",
+    # A read.
+    "ask", "confirm", "catch up", "read",
+    # A recovery, which also reads, commits and applies.
+    "start", "load", "fetch", "install",
+]
+"""What a tile on the map of a member stands for."""
+# fmt: on
+
 COMMITTED_MARK = " ✓"
 """Follows the text of an entry whose member knows that it is committed."""
 
@@ -166,6 +180,8 @@ class Tile:
     """Whether it starts in the middle of its first column, where a marker would be."""
     ends_midway: bool = False
     """Whether it continues to the middle of the column after its last."""
+    verb: StepVerb | None = None
+    """On a map, its step. Its text may be something else, such as a lost entry."""
 
     def column_shares(self, column_count: int) -> dict[int, float]:
         """The fraction of each column that counts as room for its text."""
@@ -271,6 +287,11 @@ class Board:
     def is_map(self) -> bool:
         """Whether its rows are a client, the five parts of a member, and that member's peers."""
         return any(row.holds for row in self.rows)
+
+    @property
+    def verbs(self) -> set[StepVerb]:
+        """On a map, the steps that have been reached."""
+        return {tile.verb for tile in self.tiles if tile.verb}
 
     @property
     def labels(self) -> set[str]:

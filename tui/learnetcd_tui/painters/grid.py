@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from copy import copy
 from functools import lru_cache
 from itertools import groupby
@@ -116,10 +116,10 @@ class Grid:
         for x in columns:
             row[x] = row[x]._replace(style=f"{style} {row[x].style}")
 
-    def join(self, x: int, y: int, change: str) -> None:
-        """If a cell has the first of two characters, make it the second, in the same style."""
-        if (cell := self._rows[y][x]).text == change[0]:
-            self._rows[y][x] = cell._replace(text=change[1])
+    def translate(self, x: int, y: int, table: Mapping[str, str]) -> None:
+        """If a cell's character is in a table, replace it, and keep its style."""
+        if (cell := self._rows[y][x]).text in table:
+            self._rows[y][x] = cell._replace(text=table[cell.text])
 
     def box(
         self, box: Box, border: str, edge: str, fill: str, target: Target | None = None

@@ -1,9 +1,17 @@
-"""Paints the map of a member, which `learnetcd.view_model.layout.member_map` has planned."""
+"""Paints the map of a member, which `learnetcd.view_model.layout.member_map` has planned.
+
+    ╭─ S1 ────╮            ╭─ Raft ───╮
+    │         │◀───entry───┤ 2: x=1   │
+    │         ├╌╌╌╌ack╌╌╌╌▷│          │      a dashed wire: this message has not arrived
+    ╰─────────╯            ╰──────────╯
+
+The plan has every position and every word. This module only chooses characters and styles, and
+paints from back to front: frames, wires, words, steps.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from itertools import product
+from collections.abc import Collection, Mapping, Sequence
 
 from learnetcd.view_model.inside import RAFT
 from learnetcd.view_model.layout.member_map.formats import MAX_COLUMNS, MIN_COLUMNS
@@ -26,10 +34,12 @@ from learnetcd_tui.painters.board_styles import BORDERS, FILLS, TONES
 from learnetcd_tui.painters.grid import Box, Grid, center_text
 
 ITEMS = {"plain": "held", "muted": "dim", "good": "is-committed", "active": "on-disk"}
-JOINTS = {RIGHT: "│├", LEFT: "│┤", DOWN: "─┬", UP: "─┴"}
-"""A border, and what it becomes where a wire leaves it."""
-IN_FLIGHT = ("─╌", "│╎", "▶▷", "◀◁")
+JOINTS = {RIGHT: {"│": "├"}, LEFT: {"│": "┤"}, DOWN: {"─": "┬"}, UP: {"─": "┴"}}
+"""What a border becomes where a wire leaves it, by the wire's direction."""
+IN_FLIGHT = {"─": "╌", "│": "╎", "▶": "▷", "◀": "◁"}
 """What the cells of a wire become while its message has not arrived."""
+GAP = {"─": " ", "╌": " "}
+"""What a line becomes on either side of a word that interrupts it."""
 PASSED = {"active": "passed-entry", "good": "passed-commit"}
 """The tiles before the lit one keep their colors, so that the path can be traced."""
 UNFILLED = {"active": "durable", "good": "good"}
@@ -103,16 +113,32 @@ def _draw_wires(grid: Grid, plan: Plan, progress: Mapping[str, float], lit: set[
         if (part := progress.get(id_, 1)) >= 0:
             wires.append((grid, path_cells(points), "entry" if id_ in lit else "trail", part))
     draw_arrows(wires)
-    cells: dict[bool, set[Point]] = {False: set(), True: set()}
+    for x, y in _cells_in_flight(plan):
+        grid.translate(x, y, IN_FLIGHT)
+    for _, cells, style, _ in wires:
+        _draw_joint(grid, cells, style)
+
+
+def _cells_in_flight(plan: Plan) -> set[Point]:
+    """Where two wires share a stretch, it stays solid if either one's message has arrived."""
+    in_flight: set[Point] = set()
+    arrived: set[Point] = set()
     for arrow in plan.arrows:
-        cells[arrow.is_in_flight].update(path_cells(arrow.points)[1:-1])
-    for (x, y), change in product(cells[True] - cells[False], IN_FLIGHT):
-        grid.join(x, y, change)
-    for _, ((x, y), (next_x, next_y), *rest), style, _ in wires:
-        direction = (next_x - x, next_y - y)
-        grid.join(x, y, JOINTS[direction])
-        if not rest:  # its boxes touch
-            grid.put(x, max(y, next_y), HEADS[direction], style)
+        between_borders = path_cells(arrow.points)[1:-1]
+        if arrow.is_in_flight:
+            in_flight.update(between_borders)
+        else:
+            arrived.update(between_borders)
+    return in_flight - arrived
+
+
+def _draw_joint(grid: Grid, wire: Sequence[Point], style: str) -> None:
+    """Connect a wire to the border at which it starts."""
+    (x, y), (next_x, next_y), *rest = wire
+    direction = (next_x - x, next_y - y)
+    grid.translate(x, y, JOINTS[direction])
+    if not rest:  # its boxes touch, so the arrowhead needs a cell of a border
+        grid.put(x, max(y, next_y), HEADS[direction], style)
 
 
 def _draw_words(grid: Grid, plan: Plan, lit: set[str]) -> None:
@@ -139,8 +165,8 @@ def _draw_word(grid: Grid, word: Word, *, is_on_line: bool) -> None:
         grid.put(word.x, word.y, word.text.split()[0], "dim")
     elif is_on_line:
         grid.put(word.x, word.y, word.text, style)
-        for x, stroke in product((word.x - 1, word.x + word.width), "─╌"):
-            grid.join(x, word.y, f"{stroke} ")
+        grid.translate(word.x - 1, word.y, GAP)
+        grid.translate(word.x + word.width, word.y, GAP)
     else:
         grid.put(word.x, word.y, word.text, style)
 

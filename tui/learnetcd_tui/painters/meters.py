@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import groupby, product
+from typing import NamedTuple
 
 from learnetcd.view_model.facts.quorum import Slot, slots_of
 from learnetcd.view_model.model import Frame, Meter
@@ -35,6 +36,16 @@ SLABS = {
 """The color of the box around a name in each style."""
 
 
+class MeterRow(NamedTuple):
+    """A count in one row."""
+
+    line: Line
+    mark: int | None = None
+    """The column of the majority line; None if there was no room for the boxes."""
+    unexplained: Sequence[Slot] = ()
+    """The empty boxes that had no room for their remarks."""
+
+
 def meters_of(frame: Frame) -> list[Meter]:
     """The count that the caption is about, or before the first election, what one needs."""
     return frame.tally or ([frame.empty_meter] if frame.empty_meter else [])
@@ -47,7 +58,7 @@ def result_style(meter: Meter) -> str:
     return "strong" if meter.is_decided else ""
 
 
-def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
+def draw_meter(meter: Meter, frame: Frame, width: int) -> MeterRow:
     """One row: what is counted, the boxes with as many words as fit, and the result."""
     slots = slots_of(meter, frame)
     heading = meter.heading or meter.text
@@ -55,24 +66,26 @@ def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
     # Where there is no room for all remarks, those about what happens next come first.
     brief = [slot if slot.state == "pending" else slot._replace(remarks=()) for slot in slots]
     for shown, wording in (*product((slots, brief), WORDINGS), (slots, None)):
-        line = Line(f" {heading} ", "" if meter.owner else "dim")
-        line.append(_draw_slots(shown, meter, wording)).add(result, result_style(meter))
-        if line.width <= width:
-            return line
+        start = Line(f" {heading} ", "" if meter.owner else "dim")
+        row = _draw_slots(start, shown, meter, wording)
+        if row.line.add(result, result_style(meter)).width <= width:
+            return row._replace(unexplained=[_whole(slot, slots) for slot in row.unexplained])
     heading = clip_text(heading, width - width_of(result) - 1, frame.labels)
-    return Line(f" {heading}").add(result, result_style(meter))
+    return MeterRow(Line(f" {heading}").add(result, result_style(meter)))
 
 
-def draw_label(above: Line, row: Line, meter: Meter, frame: Frame) -> Line:
+def _whole(brief: Slot, slots: Sequence[Slot]) -> Slot:
+    return next(slot for slot in slots if slot.name == brief.name)
+
+
+def draw_label(above: Line, row: MeterRow, frame: Frame) -> Line:
     """Name the majority line of a count's row in the rule above it, and add what it left out."""
     grid = Grid(above.width, 1)
     grid.paste(0, 0, [above])
-    before, line, _ = row.text.partition(MAJORITY)
-    if line:
+    if row.mark is not None:
         label = f" {_name_of_line(frame)} ┓"
-        x = grid.put(width_of(before) + 1 - len(label), 0, label, "dim")
-        bare = [slot for slot in slots_of(meter, frame) if f"({slot.name})" in row.text]
-        notes = (f" {note} " for note in _notes(bare))
+        x = grid.put(row.mark + 1 - len(label), 0, label, "dim")
+        notes = (f" {note} " for note in _notes(row.unexplained))
         room = above.width - x - 1
         grid.put(x, 0, next((note for note in notes if width_of(note) <= room), ""), "dim")
     return grid.lines()[0]
@@ -82,9 +95,13 @@ def _name_of_line(frame: Frame) -> str:
     return "quorum" if frame.quorum else "majority"
 
 
-def _draw_slots(slots: Sequence[Slot], meter: Meter, wording: int | None) -> Line:
-    line = Line()
+def _draw_slots(line: Line, slots: Sequence[Slot], meter: Meter, wording: int | None) -> MeterRow:
+    """Continue a line with the boxes."""
+    mark = None
+    unexplained = []
     for number, slot in enumerate(slots):
+        if number == meter.needed:
+            mark = line.width
         line.add(MAJORITY if number == meter.needed else " ", "strong")
         if slot.state == "counted":
             line.add(f" {slot.name} ", _fill(meter))
@@ -94,7 +111,11 @@ def _draw_slots(slots: Sequence[Slot], meter: Meter, wording: int | None) -> Lin
             line.add(f" {slot.name} ({_pick(slot.remarks, wording)}) ", "slot")
         else:
             line.add(f"({slot.name})", "slot")
-    return line.add(MAJORITY if meter.needed == len(slots) else "", "strong")
+            unexplained.append(slot)
+    if meter.needed == len(slots):
+        mark = line.width
+        line.add(MAJORITY, "strong")
+    return MeterRow(line, mark, unexplained)
 
 
 def _pick(remarks: Sequence[str], wording: int) -> str:
@@ -190,22 +211,21 @@ def draw_rivals(meters: Sequence[Meter], frame: Frame, width: int, height: int) 
     top = max(0, (height - spacing * len(meters) - 1) // 2)
     grid = Grid(width, height)
     for number, (name, meter) in enumerate(zip(names, meters, strict=True)):
-        row = Line(name, "strong").pad_to(margin).append(_draw_rival(meter, frame, width - margin))
-        grid.paste(0, top + 1 + number * spacing, [row])
-        if number == 0:
+        row = _draw_rival(Line(name, "strong").pad_to(margin), meter, frame, width)
+        grid.paste(0, top + 1 + number * spacing, [row.line])
+        if number == 0 and row.mark is not None:
             label = f"{_name_of_line(frame)} ┓"
-            x = width_of(row.text.partition(MAJORITY)[0])
-            grid.put(x + 1 - len(label), top, label, "dim")
+            grid.put(row.mark + 1 - len(label), top, label, "dim")
     return grid.lines()
 
 
-def _draw_rival(meter: Meter, frame: Frame, width: int) -> Line:
+def _draw_rival(name: Line, meter: Meter, frame: Frame, width: int) -> MeterRow:
     """Its boxes and its result. The remarks are the first to go, and then the count."""
     slots = slots_of(meter, frame)
-    results = (meter.text, meter.text.rpartition(": ")[2], "")
+    results = (meter.text, meter.verdict or meter.text, "")
     for result, wording in product(results, (*WORDINGS, None)):
-        line = _draw_slots(slots, meter, wording)
-        line.add(GAP + result, result_style(meter) if meter.owner else "dim")
-        if line.width <= width:
+        row = _draw_slots(Line().append(name), slots, meter, wording)
+        row.line.add(GAP + result, result_style(meter) if meter.owner else "dim")
+        if row.line.width <= width:
             break
-    return line
+    return row

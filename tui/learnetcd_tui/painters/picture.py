@@ -8,7 +8,7 @@ from typing import NamedTuple
 from learnetcd.view_model.layout.member_map.formats import heights_for
 from learnetcd.view_model.pictures import DATA, LOGS, TITLES
 from learnetcd_tui.canvas import Line, fill, side_by_side
-from learnetcd_tui.painters import gauges
+from learnetcd_tui.painters import panel_layout, panels
 from learnetcd_tui.painters.board import draw_board
 from learnetcd_tui.painters.diagram.cards import CARD_ROWS, draw_cards
 from learnetcd_tui.painters.diagram.drawing import Viewport
@@ -91,30 +91,36 @@ def draw_picture(state: StageState, width: int, height: int, usual_height: int =
     return [*cards[:CARD_ROWS], *draw_panel([Section([title, *lines], inner)]), *logs]
 
 
-def _plan(state: StageState, width: int, height: int, usual_height: int) -> gauges.Plan | None:
+def _plan(
+    state: StageState, width: int, height: int, usual_height: int
+) -> panel_layout.Plan | None:
     if state.view.beat.board or state.frame.log_grid:
         return None
-    return gauges.plan_panels(state, width, min(usual_height, height + CAPTION_SLACK))
+    return panel_layout.plan_panels(state, width, min(usual_height, height + CAPTION_SLACK))
 
 
-def _draw_with_panels(state: StageState, plan: gauges.Plan, width: int, height: int) -> list[Line]:
+def _draw_with_panels(
+    state: StageState, plan: panel_layout.Plan, width: int, height: int
+) -> list[Line]:
     lanes = _lanes(state, width - plan.side_width)
     cards = _draw_cards(state, lanes, has_timers=False)
     if plan.arrangement == "opening":
-        return [*cards, *gauges.draw_dials_in_a_column(state, width, height - len(cards))]
+        return [*cards, *panels.draw_stacked(state, width, height - len(cards))]
     logs = draw_logs(state, width, has_feet=plan.rows_per_log > 1)
-    rows = gauges.diagram_rows(plan, len(state.frame.members), height) + CARD_ROWS - len(cards)
+    rows = (
+        panel_layout.diagram_rows(plan, len(state.frame.members), height) + CARD_ROWS - len(cards)
+    )
     viewport = Viewport(state, rows, is_roomy=plan.is_roomy)
     upper = [*cards, *_behind_race(state, viewport.draw(lanes))]
     if plan.arrangement == "stacked":
-        return [*upper, *gauges.draw_dials_in_a_row(state, width, plan.dial_rows), *logs]
-    dials = gauges.draw_dials_in_a_column(state, plan.side_width, len(upper))
-    return [*side_by_side(upper, dials, lanes.width), *logs]
+        return [*upper, *panels.draw_side_by_side(state, width, plan.panel_rows), *logs]
+    side = panels.draw_stacked(state, plan.side_width, len(upper))
+    return [*side_by_side(upper, side, lanes.width), *logs]
 
 
 def _draw_logs_below_data(state: StageState, width: int, usual_height: int) -> list[Line]:
     beat = state.view.beat
-    rows = gauges.log_rows(len(beat.after.members), 2)
+    rows = panel_layout.log_rows(len(beat.after.members), 2)
     items = len(beat.board.rows) if beat.board else 0
     needed = max(MIN_ROWS_ABOVE_LOGS, CARD_ROWS + BORDER_ROWS + (ROWS_PER_ITEM + 1) * (items + 1))
     if not (beat.board and beat.after.last_index) or usual_height - rows < needed:
@@ -161,7 +167,7 @@ def draw_panel_picture(state: StageState, width: int, height: int) -> list[Line]
 def scrolled_rows(state: StageState, width: int, height: int, usual_height: int) -> int:
     """By how many rows the diagram is scrolled back, in a picture of this size."""
     if plan := _plan(state, width, height, usual_height):
-        rows = gauges.diagram_rows(plan, len(state.frame.members), height)
+        rows = panel_layout.diagram_rows(plan, len(state.frame.members), height)
         return Viewport(state, rows, is_roomy=plan.is_roomy).scrolled
     return Viewport(state, _divide_height(state, height).diagram).scrolled
 
@@ -212,18 +218,18 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
         return [*cards, *_behind_race(state, lines)]
     if heights.quorum:
         lines = _behind_race(state, Viewport(state, heights.diagram).draw(lanes))
-        return [*cards, *lines, *gauges.draw_quorum_panel(state, width, heights.quorum)][:height]
+        return [*cards, *lines, *panels.draw_quorum_panel(state, width, heights.quorum)][:height]
     lines = Viewport(state, heights.diagram).draw(lanes)
     if heights.logs:
         lines += fill(draw_logs(state, width), heights.logs)
     elif heights.has_rule:
         lines.append(Line("─" * width, "frame"))
     if not state.row_caption:  # the tally belongs to the beat's own caption
-        meters, frame = gauges.shown_tally(state)
-        tally = _draw_tally(state, width)
-        if tally and heights.has_rule:
-            lines[-1] = draw_label(lines[-1], tally[0], meters[0], frame)
-        lines += tally
+        meters, frame = panels.shown_tally(state)
+        rows = [draw_meter(meter, frame, width) for meter in meters]
+        if rows and heights.has_rule:
+            lines[-1] = draw_label(lines[-1], rows[0], frame)
+        lines += (row.line for row in rows)
     return [*cards, *_behind_race(state, lines)][:height]
 
 
@@ -244,8 +250,8 @@ def _lanes(state: StageState, width: int) -> Lanes:
 
 
 def _draw_tally(state: StageState, width: int) -> list[Line]:
-    meters, frame = gauges.shown_tally(state)
-    return [draw_meter(meter, frame, width) for meter in meters]
+    meters, frame = panels.shown_tally(state)
+    return [draw_meter(meter, frame, width).line for meter in meters]
 
 
 def _behind_race(state: StageState, lines: list[Line]) -> list[Line]:
@@ -274,7 +280,7 @@ def _divide_height(state: StageState, height: int) -> _Heights:
     room = height - CARD_ROWS
     if state.row_caption and room < CHAIN_ROWS:
         return _Heights(diagram=max(0, room))
-    quorum = gauges.MIN_QUORUM_ROWS + (len(beat.after.members) > 3)  # a row for notes
+    quorum = panel_layout.MIN_QUORUM_ROWS + (len(beat.after.members) > 3)  # a row for notes
     if beat.after.empty_meter and room - quorum > ROOMY_DIAGRAM_ROWS:
         return _Heights(room - quorum, quorum=quorum)
     room -= max(1, len(meters_of(beat.after)))

@@ -7,9 +7,8 @@ from learnetcd.stepping.session import table_runs
 from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage.assembly.passage import FAULTS
-from learnetcd.stepping.stage.pictures.request.path import has_stage
 from learnetcd.stepping.stage.reasons.faults import STRANDED_LEADER
-from learnetcd.view_model.inside import DUE_NOW, HTTP, NO_SNAPSHOT
+from learnetcd.view_model.inside import DUE_NOW, NO_SNAPSHOT
 from learnetcd.view_model.model import Beat, StageView
 from learnetcd.view_model.model.board import Board
 from learnetcd.views.controller.box_walk import REPLAY_OVER
@@ -93,7 +92,7 @@ class Hints:
         if view.number == 0:  # the tour may be taken again
             self._has_followed_request = False
         if board and board.request and not offer:
-            has_response = has_stage(board, HTTP, "respond")
+            has_response = "respond" in board.verbs
             self._has_followed_request |= has_response
             if board.is_replay or not has_response:
                 return AFTER_CRASH if view.beat.kind == "crash" else STAGES
@@ -116,7 +115,7 @@ def _offers_recovery(state: StageState) -> bool:
 def _request_hint(view: StageView, board: Board) -> str:
     if view.beat.kind == "crash":
         return AFTER_CRASH
-    verbs = {tile.text for tile in board.tiles}
+    verbs = board.verbs
     if "respond" not in verbs:
         return STAGES if has_waiting_client(view.beat) or not view.at_end else ""
     if view.beat.kind in FAULTS:

@@ -294,7 +294,7 @@ class SessionPlayer(Player):
         if gives_way := self._hides_next_election():
             self._uncover_cluster()
         self._animates_next = controller.boxes.is_offered
-        controller.boxes.next(lambda: controller.do("next_beat"))
+        controller.next()
         if gives_way:
             self._announce(SHOWS_ELECTION)
 

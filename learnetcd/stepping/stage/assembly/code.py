@@ -210,8 +210,9 @@ def _narrowed(scope: _Scope) -> _Scope:
 
 def _noted_snapshot(scope: _Scope) -> CodeView | None:
     """The action "take snapshot" ends with a note, a few steps after the snapshot was taken."""
-    notes = [step.decision.sentence for step in scope.steps if isinstance(step.decision, Note)]
-    if scope.beat.topic != "snapshot" or scope.beat.caption not in notes:
+    beat = scope.beat
+    is_action = (beat.kind, beat.topic) == ("action", "snapshot") and not beat.written_caption
+    if not (is_action and any(isinstance(step.decision, Note) for step in scope.steps)):
         return None
     return _code_of_latest(scope, storage.SnapshotTaken)
 
@@ -222,7 +223,7 @@ def _earlier_rejection(scope: _Scope) -> CodeView | None:
     if (
         beat.topic != "log-behind"
         or scope.has_reported
-        or not names_topic(beat.caption, beat.topic)
+        or not names_topic(beat.written_caption, beat.topic)
     ):
         return None
     return _code_of_latest(scope, elections.VoteRefused)
@@ -286,7 +287,7 @@ def _objections(scope: _Scope, candidate: _Emitted) -> tuple[int, ...]:
     """A sort key. Each element is a reason to pass over an event, the strongest first."""
     beat = scope.beat
     step, member, event = candidate
-    is_named = member_name(member) in beat.caption
+    is_named = member in beat.named_members
     is_cause = step.cause is not None and step.cause.event in (event, None)
     return (
         scope.pictured not in (0, member) and not is_named,

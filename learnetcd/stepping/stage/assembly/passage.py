@@ -20,7 +20,12 @@ from learnetcd.stepping.stage.captions.endings import ending_caption
 from learnetcd.stepping.stage.captions.single_step import step_text
 from learnetcd.stepping.stage.captions.text import build_text
 from learnetcd.stepping.stage.captions.unseen_changes import with_applies, with_forgotten_commits
-from learnetcd.stepping.stage.captions.written import last_mentioned, named_event, names_topic
+from learnetcd.stepping.stage.captions.written import (
+    last_mentioned,
+    members_named_in,
+    named_event,
+    names_topic,
+)
 from learnetcd.stepping.stage.frames import (
     annotate_client,
     client_from_record,
@@ -173,7 +178,11 @@ class Passage:
             text = with_forgotten_commits(text, self.parts[-1])
             if self._shows_stores:
                 text = with_applies(text, self.parts[-1].span)
-        beat = self._build_beat(text)
+        beat = replace(
+            self._build_beat(text),
+            named_members=self._named_members(text),
+            written_caption=self._caption.text if self._caption else "",
+        )
         if self.board is None:
             beat = replace(beat, after=label_members(beat.after, self._labels))
             beat = with_focus(beat, self._focus_of(beat))
@@ -182,6 +191,19 @@ class Passage:
         else:
             beat = self._with_board(beat, self.board)
         return _with_elapsed_time(beat, self._skipped_ms) if self._is_free_play else beat
+
+    def _named_members(self, text: BeatText) -> tuple[int, ...]:
+        members = self.context.world.member_ids
+        if self._caption:
+            return members_named_in(self._caption, members)
+        elements = Sentence(text.caption).elements
+        if named := tuple(member for member in members if f"member-{member}" in elements):
+            return named
+        if text.kind == "violation":  # its words are those of an invariant, which has no nouns
+            return text.focus
+        # Nor have those of Inside and Memory, which are about the member that they show.
+        rows = self.board.rows if self.board else ()
+        return tuple({row.member for row in rows if row.member and row.group})
 
     def _focus_of(self, beat: Beat) -> Focus:
         return Focus(

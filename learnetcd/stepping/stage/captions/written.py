@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.language.storyboard import Caption
 from learnetcd.stepping.stage.captions.text import BeatText
 from learnetcd.view_model.model.kinds import Topic
@@ -105,6 +106,16 @@ INSTANTS = (
 
 OUTCOMES = ("response", "elected", "crash", "restart", "partition", "heal", "action")
 """An author may describe these kinds of event in any words."""
+
+
+def members_named_in(caption: Caption, members: Sequence[int]) -> tuple[int, ...]:
+    """Those of some members that a caption names."""
+    return tuple(member for member in members if has_phrase(caption.text, member_name(member)))
+
+
+def has_phrase(text: str, phrase: str) -> bool:
+    """Whether an author's text has a phrase, and not only as the start of a longer word."""
+    return re.search(rf"(?<!\w){re.escape(phrase)}(?!\w)", text) is not None
 
 
 def named_event(caption: Caption, events: Sequence[BeatText]) -> BeatText | None:

@@ -26,7 +26,7 @@ from learnetcd.view_model.inside import (
     WAL,
     stage_id,
 )
-from learnetcd.view_model.model.board import BoardArrow, Tile, Tone
+from learnetcd.view_model.model.board import BoardArrow, StepVerb, Tile, Tone
 
 CLIENT = "client"
 
@@ -98,7 +98,7 @@ class Route:
         assert self.entry is not None
         log = now.states[self.name].log
         receive = self.tiles[stage_id(HTTP, "receive")]
-        verb = "append" if self.leader == self.name else "forward"
+        verb: StepVerb = "append" if self.leader == self.name else "forward"
         taken = self.tiles.get(stage_id(RAFT, verb), receive)
         if log.last_index >= self.entry.index and not log.holds(self.entry):
             taken = replace(
@@ -156,33 +156,34 @@ class Route:
             respond = self._add(HTTP, "respond")
             column = self.tiles[respond].first
             tone: Tone = "good" if request.response.state == "ok" else "plain"
-            self.tiles[RESULT] = Tile(RESULT, CLIENT, column, column, request.response.text, tone)
+            text = request.response.text
+            self.tiles[RESULT] = Tile(RESULT, CLIENT, column, column, text, tone, verb="result")
             self.arrows.append(BoardArrow(f"{respond} to {RESULT}", respond, RESULT))
 
     def _row(self, name: str, part: str) -> str:
         return part if name == self.name else name
 
     def _add(
-        self, row: str, verb: str, sources: Sequence[str] = (), *, is_done: bool = True
+        self, row: str, verb: StepVerb, sources: Sequence[str] = (), *, is_done: bool = True
     ) -> str:
         """Return the ID of a box. Its first time counts, but an fsync may finish later."""
         id_ = stage_id(row, verb)
         if id_ not in self.tiles:
             column = self._column(verb)
             tone: Tone = "good" if verb in ("commit", "apply", "save") else "active"
-            self.tiles[id_] = Tile(id_, row, column, column, verb, tone)
+            self.tiles[id_] = Tile(id_, row, column, column, verb, tone, verb=verb)
             for source in sources or [self._head]:
                 self.arrows.append(BoardArrow(f"{source} to {id_}", source, id_))
         if is_done:
             self.tiles[id_] = replace(self.tiles[id_], style="filled")
         return id_
 
-    def _column(self, verb: str) -> int:
+    def _column(self, verb: StepVerb) -> int:
         """A new box gets the next number, unless it runs beside the previous one."""
         last = next(reversed(self.tiles.values()), None)
         if last is None:
             return 0
-        is_parallel = verb == last.text == "fsync" and last.style != "filled"
+        is_parallel = verb == last.verb == "fsync" and last.style != "filled"
         return last.first if is_parallel or verb == "save" else last.first + 1
 
 

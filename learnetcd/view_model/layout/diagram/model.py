@@ -90,10 +90,17 @@ class Divider(NamedTuple):
 
     id: str
     step: int
-    text: str
+    change: str
     is_fault: bool
     heals: bool = False
     """Whether some link works again."""
+    remark: str = ""
+    """What the change has led to, if no row shows that."""
+
+    @property
+    def text(self) -> str:
+        """The change, with the remark in parentheses."""
+        return f"{self.change} ({self.remark})" if self.remark else self.change
 
 
 Mark = Arrow | Note | Divider

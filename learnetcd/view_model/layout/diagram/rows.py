@@ -178,7 +178,7 @@ class _Builder:
         for position, row in reversed(list(enumerate(rows))):
             match row.marks:
                 case (Divider() as divider,):
-                    announced = divider._replace(text=f"{divider.text} ({move})")
+                    announced = divider._replace(remark=move)
                     rows[position] = row._replace(marks=(announced,))
                     return
 

@@ -1,17 +1,48 @@
-"""The places of a map's steps and of the labels on its wires, in a terminal's cells."""
+"""Where a map's steps go, and the labels on its wires, in a terminal's cells.
+
+    | put x=1 |-[1 receive]>|  HTTP server  |      on the wire that leads to its part
+    |   Raft [4 commit]     |                      inside its part, because nothing travels
+    | [3b S1 saves] |--ack-->                      inside a peer, with a message beside it
+
+No two steps share a cell. Each has a list of places, best first, and takes the first that is free.
+The latest step chooses first, so if a small map is full, only an early step is left out.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from learnetcd.view_model.labels import fit_label, width_in_cells
-from learnetcd.view_model.layout.member_map.wires import REQUESTS, Area, Link, Wiring, verb_of
-from learnetcd.view_model.model.board import Board, Tile
+from learnetcd.view_model.layout.member_map.wires import (
+    FORK_DISTANCE,
+    REQUESTS,
+    TURN_DISTANCE,
+    Area,
+    Link,
+    Wiring,
+)
+from learnetcd.view_model.model.board import Board, StepVerb, Tile
 
-INSIDE = ("commit", "catch up", "fetch", "ask")
+INSIDE: tuple[StepVerb, ...] = ("commit", "catch up", "fetch", "ask")
 """These steps are drawn in their part, and the others on a wire."""
 
-AT_A_PEER = {"fsync": "saves", "append": "appends", "commit": "commits", "confirm": "confirms"}
+UNNUMBERED: tuple[StepVerb, ...] = ("ack", "save", "result")
+"""These happen beside a request's way, or after it."""
+
+PARALLEL: tuple[StepVerb, ...] = ("fsync", "confirm")
+"""Several members do these at the same time."""
+
+AT_A_PEER: dict[StepVerb | None, str] = {
+    "fsync": "saves",
+    "append": "appends",
+    "commit": "commits",
+    "confirm": "confirms",
+}
+
+PADDING = 2
+"""A step has a space on each side of its text."""
+BORDERS = 2
+"""A frame has one on each side."""
 
 
 class Places(Wiring):
@@ -21,7 +52,6 @@ class Places(Wiring):
         super().__init__(board, columns, lines)
         self.texts: dict[str, str] = {}
         self.tiles: dict[str, Area] = {}
-        """In the smallest maps, an earlier step may have no place left."""
         for tile in reversed(board.tiles):
             text = self._text(tile)
             free = (area for area in self._choices(tile, text) if self.is_free(area))
@@ -38,85 +68,123 @@ class Places(Wiring):
         below_title = frame._replace(top=frame.top + 1)
         return [area for area in self.tiles.values() if area.touches(below_title)]
 
+    # -- a step's text --------------------------------------------------------------------------
+
     def _text(self, tile: Tile) -> str:
-        """Steps that run side by side share a number, and differ by a letter."""
-        verb = verb_of(tile)
-        is_step = tile.text.partition(" (")[0] == verb and verb not in ("ack", "save")
-        if not is_step:
+        """`2 append`, or `3b S1 saves`."""
+        is_lost_entry = tile.style == "dashed"
+        if tile.verb in UNNUMBERED or is_lost_entry:
             return tile.text
-        number = str(tile.first + 1)
-        if self.peers and verb in ("fsync", "confirm"):
-            own = [self.wal.id] if verb == "fsync" else []
-            rows = [row for row in (*own, *self.peer_ids) if row != self.leader]
-            # The tiny edition's leader finishes its fsync before those of its followers begin.
-            alike = (other for other in self.board.tiles if verb_of(other) == verb)
-            apart = [other.row for other in alike if other.first != tile.first]
-            if len(rows := [row for row in rows if row not in apart]) > 1 or not apart:
-                number += dict(zip(rows, "abc", strict=False)).get(tile.row, "")
+        number = f"{tile.first + 1}{self._letter(tile)}"
         if tile.row in self.peer_ids:
-            return f"{number} {tile.row} {AT_A_PEER[verb]}"
-        return f"{number} {'learn' if verb == 'commit' and not self.leads else tile.text}"
+            return f"{number} {tile.row} {AT_A_PEER[tile.verb]}"
+        if tile.verb == "commit" and not self.leads:
+            return f"{number} learn"
+        return f"{number} {tile.text}"
+
+    def _letter(self, tile: Tile) -> str:
+        """Steps that run side by side share a number, and differ by a letter."""
+        if not self.peers or tile.verb not in PARALLEL:
+            return ""
+        rows = [row for row in self.peer_ids if row != self.leader]
+        if tile.verb == "fsync":
+            rows.insert(0, self.wal.id)
+        # The tiny edition's leader finishes its fsync before those of its followers begin.
+        alike = (other for other in self.board.tiles if other.verb == tile.verb)
+        at_other_times = [other.row for other in alike if other.first != tile.first]
+        rows = [row for row in rows if row not in at_other_times]
+        if at_other_times and len(rows) <= 1:
+            return ""
+        return dict(zip(rows, "abc", strict=False)).get(tile.row, "")
+
+    # -- a step's place -------------------------------------------------------------------------
 
     def _choices(self, tile: Tile, text: str) -> Iterator[Area]:
         """The places that would suit a step, best first."""
-        width = width_in_cells(text) + 2
-        frame = self.frames[tile.row]
-        if verb_of(tile) == "ack":
+        if tile.verb == "ack":
             links = (link for link, arrow in self.arrows.items() if arrow.id == tile.id)
             for link in filter(self.is_network, links):
                 yield from self.beside_peer(link, len(text))
             return
+        width = width_in_cells(text) + PADDING
         if wire := self._wire_of(tile):
-            yield self.on_wire(wire, min(width, frame.width))
-        if frame.left == 0 and tile.row not in self.peer_ids and len(self.clients) > 1:
-            return  # the list of clients has each response
-        width = min(width, frame.width - 2)
-        left = frame.left + 1 + (width < frame.width - 3)
-        lines = list(reversed(frame.lines))
-        if len(lines) == 1 and tile.row != self.server.id:  # the contents need that line
-            lines.insert(0, frame.bottom)
-        for y in lines:
-            yield Area(left, y, left + width - 1, y)
+            yield self.on_wire(wire, min(width, self.frames[tile.row].width))
+        is_at_client = self._is_outside(tile.row) and tile.row not in self.peer_ids
+        if not (is_at_client and len(self.clients) > 1):  # a list of clients has each response
+            yield from self._in_frame(tile.row, width)
+
+    def _is_outside(self, row: str) -> bool:
+        """Whether a row is a client or a peer, which are to the left of the member."""
+        return self.frames[row].right < self.member.left
 
     def _wire_of(self, tile: Tile) -> Link | None:
         """A step is on the wire by which it leaves the member, or else on that into its part."""
-        verb = verb_of(tile)
         for link, arrow in reversed(self.arrows.items()):
-            leaves = verb == "respond" or (verb in REQUESTS and link.is_request)
+            leaves = tile.verb == "respond" or (tile.verb in REQUESTS and link.is_request)
             if leaves and arrow.source == tile.id:
                 return link
-        if verb in INSIDE or self.frames[tile.row].left == 0:
+        if tile.verb in INSIDE or self._is_outside(tile.row):
             return None
         for link, arrow in reversed(self.arrows.items()):
             if (arrow.target, link.target) == (tile.id, tile.row) and not self.is_way_back(link):
                 return link
         return None
 
+    def _in_frame(self, row: str, width: int) -> Iterator[Area]:
+        """The lines of a frame, from the last one up, since its contents begin at the top."""
+        frame = self.frames[row]
+        room = frame.width - BORDERS
+        left = frame.left + 1
+        if width + 1 < room:  # line it up with the contents, which are indented
+            left += 1
+        lines = list(reversed(frame.lines))
+        if len(lines) == 1 and row != self.server.id:  # the contents need that line
+            lines.insert(0, frame.bottom)
+        for y in lines:
+            yield Area.of_line(left, y, min(width, room))
+
+    # -- labels on wires ------------------------------------------------------------------------
+
     def on_wire(self, link: Link, width: int) -> Area:
         """The place for a label on a straight wire, or beside it if the wire is too short."""
-        (x1, y1), (x2, y2) = self.wire(link)
-        if y1 == y2:
-            room = abs(x2 - x1) - 2  # one cell has the arrowhead
-            width = min(width, room)
-            left = min(x1, x2) + 1 + (x2 < x1) + (room - width) // 2
-            return Area(left, y1, left + width - 1, y1)
-        left = x1 - width // 2
-        y = (y1 + y2) // 2
-        if abs(y1 - y2) == 3:  # the other line has the arrowhead
-            y = y1 + (y2 - y1) // 3
-        elif abs(y1 - y2) < 3:
-            left = x1 + 2 if x1 < self.member.middle else x1 - 1 - width
-        return Area(left, y, left + width - 1, y)
+        (x, y), (end_x, end_y) = self.wire(link)
+        if y == end_y:
+            return _on_horizontal_wire(x, end_x, y, width)
+        # A wire's ends are on borders, and the cell before its last is the arrowhead.
+        free_lines = abs(end_y - y) - 2
+        middle = (y + end_y) // 2
+        if free_lines > 1:
+            return Area.of_line(x - width // 2, middle, width)
+        if free_lines == 1:
+            return Area.of_line(x - width // 2, y + 1 if y < end_y else y - 1, width)
+        # Beside the wire, with a gap, on the side that faces the member's middle.
+        left = x + 2 if x < self.member.middle else x - 1 - width
+        return Area.of_line(left, middle, width)
 
     def beside_peer(self, link: Link, width: int) -> list[Area]:
         """The place for the name of a message, at a peer's end of its wire, if there is room."""
-        corners = self.wire(link)
-        x, y = min(corners)
         if self.raft.id not in link.ends:
-            first = self.frames[self.leader].middle + 1 if self.is_way_back(link) else 0
-            has_room = abs(corners[0][1] - corners[1][1]) > 1 and x - width >= first
-            return [Area(x - width, y + 1, x - 1, y + 1)] if has_room else []
+            return self._between_peers(link, width)
+        border, y = min(self.wire(link))
         has_fork = self.leads and link.source == self.raft.id
-        room = self.widths.network - (5 if has_fork else 3)
-        left = x + 2 + (room - width) // 2
-        return [Area(left, y, left + width - 1, y)] if width <= room else []
+        corner = self.member.left - (FORK_DISTANCE if has_fork else TURN_DISTANCE)
+        left = border + 2  # the cell after the border may have the arrowhead
+        room = corner - left
+        if width > room:
+            return []
+        return [Area.of_line(left + (room - width) // 2, y, width)]
+
+    def _between_peers(self, link: Link, width: int) -> list[Area]:
+        """That wire is vertical, so the name is to its left, but never across the opposite one."""
+        (x, top), (_, bottom) = sorted(self.wire(link))
+        first = self.frames[self.leader].middle + 1 if self.is_way_back(link) else 0
+        has_room = bottom - top > 1 and x - width >= first
+        return [Area.of_line(x - width, top + 1, width)] if has_room else []
+
+
+def _on_horizontal_wire(start: int, end: int, y: int, width: int) -> Area:
+    """The middle of the cells between the first border and the arrowhead."""
+    first, last = (start + 1, end - 2) if start < end else (end + 2, start - 1)
+    room = last - first + 1
+    width = min(width, room)
+    return Area.of_line(first + (room - width) // 2, y, width)

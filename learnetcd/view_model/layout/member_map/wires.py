@@ -6,13 +6,18 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from learnetcd.view_model.layout.member_map.formats import format_for
-from learnetcd.view_model.model.board import Board, BoardArrow, Tile
+from learnetcd.view_model.model.board import Board, BoardArrow
 
 QUEUE = "apply queue"
 """The ID of the row that is drawn on the wire from Raft to the store."""
 
 REQUESTS = ("forward", "ask")
 """With these steps, a follower turns to its leader."""
+
+FORK_DISTANCE = 4
+"""The wire to the followers forks this many columns to the left of the member."""
+TURN_DISTANCE = 2
+"""Any other wire to a peer turns here, so that it crosses no fork."""
 
 Point = tuple[int, int]
 
@@ -44,6 +49,11 @@ class Area(NamedTuple):
     right: int
     bottom: int
 
+    @classmethod
+    def of_line(cls, left: int, y: int, width: int) -> Area:
+        """So many cells of one line."""
+        return cls(left, y, left + width - 1, y)
+
     @property
     def middle(self) -> int:
         """Its middle column."""
@@ -71,11 +81,6 @@ class Area(NamedTuple):
         return shares_column and self.top <= other.bottom and other.top <= self.bottom
 
 
-def verb_of(tile: Tile) -> str:
-    """A tile's ID is its row and its verb. Its text may be something else, such as a lost entry."""
-    return tile.id.removeprefix(f"{tile.row} ")
-
-
 class Wiring:
     """Which row has which frame, and which arrow takes which wire."""
 
@@ -93,7 +98,7 @@ class Wiring:
         # The leader is level with Raft, so that a follower's three wires to it are straight.
         self.peers = sorted(peers, key=lambda row: (row.id != self.leader, row.member))
         self.peer_ids = [row.id for row in self.peers]
-        self.verbs = {tile.id: verb_of(tile) for tile in board.tiles}
+        self.verbs = {tile.id: tile.verb for tile in board.tiles}
         self._place_frames(columns)
         self.has_lanes = len(self.frames[self.raft.id].lines) >= 3
         """Whether each direction has a wire of its own between Raft and a peer."""
@@ -205,7 +210,7 @@ class Wiring:
         if link.target == self.leader:
             is_above = link.is_request or not (is_sent or is_lower)
             shift = -1 if is_above else 1
-        x = self.member.left - (2 if shift else 4)
+        x = self.member.left - (TURN_DISTANCE if shift else FORK_DISTANCE)
         y, peer_y = raft.lane(shift), peer.lane(shift)
         bends = [(x, y), (x, peer_y)] if y != peer_y else []
         corners = [(raft.left, y), *bends, (peer.right, peer_y)]

@@ -22,6 +22,7 @@ from learnetcd.view_model.model.board import (
     BoardRow,
     Holding,
     Item,
+    StepVerb,
     Text,
     Tone,
 )
@@ -39,8 +40,14 @@ DATABASE = ("real etcd 3 also saves its store in a database file", "etcd 3 also 
 NO_BREAK = "\N{NO-BREAK SPACE}"
 REPLAY = "replay"
 
-MESSAGES = {"append": "entry", "forward": "write", "fsync": "ack ✓", "commit": "commit"}
-MESSAGES |= {"ask": "ask", "confirm": "yes"}
+MESSAGES: dict[StepVerb | None, str] = {
+    "append": "entry",
+    "forward": "write",
+    "fsync": "ack ✓",
+    "commit": "commit",
+    "ask": "ask",
+    "confirm": "yes",
+}
 """What a step sends to another member. An ack that is still in flight is a tile."""
 
 ROADS = {
@@ -137,7 +144,7 @@ class Typesetter:
         elif request:
             forms = (f"the numbered steps are those of {request}", f"steps of {request}")
             self._put_longest("", forms, x, member.bottom, end)
-        elif board.tiles and board.tiles[-1].id == f"{places.store.id} apply":
+        elif board.tiles and board.tiles[-1].verb == "apply":
             self._put_longest("", DATABASE, x, member.bottom, member.right)
 
     def _followed_request(self) -> str:
@@ -150,7 +157,7 @@ class Typesetter:
         """Name what has last traveled on each wire between two members."""
         places = self._places
         for link, arrow in places.arrows.items():
-            text = arrow.label or MESSAGES.get(places.verbs.get(arrow.source, ""), "")
+            text = arrow.label or MESSAGES.get(places.verbs.get(arrow.source), "")
             is_latest = places.has_lanes or arrow is self._last_arrow_between(link)
             if text and places.is_network(link) and is_latest:
                 for area in places.beside_peer(link, len(text)):
@@ -341,7 +348,7 @@ class Typesetter:
     def _put(self, owner: str, font: Font, text: Text, x: int, y: int, end: int) -> None:
         fitted = fit_label(text.text, end - x, self._labels)
         width = width_in_cells(fitted)
-        if fitted and self._places.is_free(Area(x, y, x + width - 1, y)):
+        if fitted and self._places.is_free(Area.of_line(x, y, width)):
             self.words.append(Word(owner, font, x, y, width, fitted, text.tone))
 
     def _put_longest(self, owner: str, forms: Sequence[str], x: int, y: int, end: int) -> None:

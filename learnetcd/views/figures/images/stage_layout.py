@@ -196,72 +196,114 @@ class _Panel(NamedTuple):
     row_height: float
 
 
+class _Contents(NamedTuple):
+    """What a series of frames needs room for."""
+
+    ids: list[int]
+    log_length: int
+    entry_width: int
+    """Of the longest entry, in cells."""
+    meter_count: int
+    has_client: bool
+    has_stores: bool
+    has_notes: bool
+
+
 def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     """Return a layout that suits all the frames. Below `MIN_WIDE_WIDTH` it is narrow."""
-    members = [member for frame in frames for member in frame.members]
-    ids = sorted({member.id for member in members})
-    texts = [tile.text for member in members for tile in member.log]
-    length = max(frame.last_index for frame in frames)
-    has_stores = length > 0 and any(frame.stores for frame in frames)
-    is_narrow = width < MIN_WIDE_WIDTH
-    if is_narrow:
-        radius = 36 if len(ids) <= 3 else 25
-        cluster, panel = _narrow_areas(width, len(ids), frames)
-    else:
-        radius = 44 if len(ids) <= 5 else 36
-        cluster, panel = _wide_areas(width, len(ids), _panel_share(width, len(ids), length, texts))
-    positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
-    if any(frame.client for frame in frames):
-        positions[CLIENT] = _client_position(cluster, list(positions.values()))
-    if has_stores and is_narrow:
-        has_stores = _leaves_room_for_stores(length, texts)
-    elif has_stores:  # the image grows, so that the logs lose nothing
-        width += STORE_WIDTH
-        panel = panel._replace(width=panel.width + STORE_WIDTH)
-    first_log = _first_log(panel, STORE_WIDTH if has_stores else 0) if length else None
-    meters = _meters_area(panel, len(ids) if length else 0, is_narrow=is_narrow)
-    height = panel.bottom
-    if not is_narrow and any(member.notes for member in members):
-        height += NOTES_MARGIN
+    contents = _measure(frames)
     labels = {label for frame in frames for label in frame.labels}
-    return RingLayout(
-        width, height, radius, positions, first_log, meters, labels, cluster, has_stores
+    if width < MIN_WIDE_WIDTH:
+        return _narrow_layout(contents, width, labels)
+    return _wide_layout(contents, width, labels)
+
+
+def _measure(frames: Sequence[Frame]) -> _Contents:
+    members = [member for frame in frames for member in frame.members]
+    widths = [width_in_cells(tile.text) for member in members for tile in member.log]
+    log_length = max(frame.last_index for frame in frames)
+    return _Contents(
+        ids=sorted({member.id for member in members}),
+        log_length=log_length,
+        entry_width=max(widths, default=0),
+        meter_count=max(len(frame.meters) for frame in frames),
+        has_client=any(frame.client for frame in frames),
+        has_stores=log_length > 0 and any(frame.stores for frame in frames),
+        has_notes=any(member.notes for member in members),
     )
 
 
-def _panel_share(width: float, member_count: int, length: int, texts: Sequence[str]) -> float:
+def _narrow_layout(contents: _Contents, width: float, labels: Collection[str]) -> RingLayout:
+    """The image cannot grow, so it has stores only beside short logs of short entries."""
+    radius = 36 if len(contents.ids) <= 3 else 25
+    cluster, panel = _narrow_areas(width, contents)
+    has_room = contents.log_length <= SHORT_LOG and contents.entry_width <= len("no-op")
+    has_stores = contents.has_stores and has_room
+    return RingLayout(
+        width=width,
+        height=panel.bottom,
+        radius=radius,
+        positions=_positions(contents, cluster, radius),
+        first_log=_first_log(panel, contents, has_stores=has_stores),
+        meters=_meters_area(panel, contents, top_without_logs=panel.top),
+        labels=labels,
+        cluster=cluster,
+        has_stores=has_stores,
+    )
+
+
+def _wide_layout(contents: _Contents, width: float, labels: Collection[str]) -> RingLayout:
+    """The image grows for stores and notes, so that the ring and the logs lose nothing."""
+    radius = 44 if len(contents.ids) <= 5 else 36
+    cluster, panel = _wide_areas(width, len(contents.ids), _panel_share(width, contents))
+    store_width = STORE_WIDTH if contents.has_stores else 0
+    panel = panel._replace(width=panel.width + store_width)
+    notes_height = NOTES_MARGIN if contents.has_notes else 0
+    return RingLayout(
+        width=width + store_width,
+        height=panel.bottom + notes_height,
+        radius=radius,
+        positions=_positions(contents, cluster, radius),
+        first_log=_first_log(panel, contents, has_stores=contents.has_stores),
+        meters=_meters_area(panel, contents, top_without_logs=0),
+        labels=labels,
+        cluster=cluster,
+        has_stores=contents.has_stores,
+    )
+
+
+def _positions(contents: _Contents, cluster: PixelBox, radius: float) -> dict[int, PixelBox]:
+    members = ring(len(contents.ids), cluster, radius)
+    positions = dict(zip(contents.ids, members, strict=True))
+    if contents.has_client:
+        positions[CLIENT] = _client_position(cluster, members)
+    return positions
+
+
+def _panel_share(width: float, contents: _Contents) -> float:
     """How much of a wide image the logs get."""
-    has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)
-    share = 0.43 if has_long_entries else 0.4
-    if length > LONG_LOG and member_count <= 3:
+    share = 0.43 if contents.entry_width > LONG_ENTRY_CELLS else 0.4
+    if contents.log_length > LONG_LOG and len(contents.ids) <= 3:
         return max(share, 1 - MIN_CLUSTER_WIDTH / width)
     return share
 
 
-def _leaves_room_for_stores(length: int, texts: Sequence[str]) -> bool:
-    """A narrow image cannot grow, so it has stores only beside short logs of short entries."""
-    return length <= SHORT_LOG and all(width_in_cells(text) <= len("no-op") for text in texts)
-
-
-def _meters_area(panel: _Panel, log_count: int, *, is_narrow: bool) -> PixelBox:
+def _meters_area(panel: _Panel, contents: _Contents, *, top_without_logs: float) -> PixelBox:
     """The part of the panel below the logs."""
-    top = panel.top if is_narrow else 0
-    if log_count:
-        top = panel.top + INDEX_HEIGHT + panel.row_height * log_count
+    top = top_without_logs
+    if contents.log_length:
+        top = panel.top + INDEX_HEIGHT + panel.row_height * len(contents.ids)
     middle = panel.left + panel.width / 2
     return PixelBox(middle, (top + panel.bottom) / 2, panel.width, panel.bottom - top)
 
 
-def _narrow_areas(
-    width: float, member_count: int, frames: Sequence[Frame]
-) -> tuple[PixelBox, _Panel]:
+def _narrow_areas(width: float, contents: _Contents) -> tuple[PixelBox, _Panel]:
     """Return the area of the cluster, and the panel below it."""
     cluster = PixelBox(width / 2, NARROW_CLUSTER_HEIGHT / 2, width, NARROW_CLUSTER_HEIGHT)
     row_height = 28.0
     top = cluster.height + 4
-    has_logs = any(frame.last_index for frame in frames)
-    logs_height = row_height * member_count + INDEX_HEIGHT if has_logs else 0
-    meter_count = min(MAX_NARROW_METERS, max(1, *(len(frame.meters) for frame in frames)))
+    logs_height = row_height * len(contents.ids) + INDEX_HEIGHT if contents.log_length else 0
+    meter_count = min(MAX_NARROW_METERS, max(1, contents.meter_count))
     bottom = top + logs_height + METER_HEIGHT + METER_PITCH * (meter_count - 1)
     return cluster, _Panel(left=6, top=top, width=width - 12, bottom=bottom, row_height=row_height)
 
@@ -277,8 +319,12 @@ def _wide_areas(width: float, member_count: int, panel_share: float) -> tuple[Pi
     return cluster, panel
 
 
-def _first_log(panel: _Panel, reserved: float) -> PixelBox:
-    room = panel.width - NAME_WIDTH - reserved
+def _first_log(panel: _Panel, contents: _Contents, *, has_stores: bool) -> PixelBox | None:
+    if not contents.log_length:
+        return None
+    room = panel.width - NAME_WIDTH
+    if has_stores:
+        room -= STORE_WIDTH
     x = panel.left + NAME_WIDTH + room / 2
     y = panel.top + INDEX_HEIGHT + panel.row_height / 2
     return PixelBox(x, y, room, panel.row_height)

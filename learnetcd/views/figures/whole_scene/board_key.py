@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
-from learnetcd.stepping.stage.pictures.request.path import ACK
 from learnetcd.view_model.inside import RAFT, stage_id
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.board import (
@@ -58,7 +57,7 @@ def board_glosses(board: Board) -> Iterator[Gloss]:
 def board_key(board: Board) -> Key:
     """The symbols on a board."""
     yield from _colors(board)
-    if any(tile.style == "dashed" and tile.id != stage_id(tile.row, ACK) for tile in board.tiles):
+    if any(tile.style == "dashed" and tile.verb != "ack" for tile in board.tiles):
         yield "no longer stored", rectangle(SAMPLE, WHITE, DIM, stroke_dasharray="2 1.5")
     yield from _cursors_and_dots(board)
     yield from _rings(board)

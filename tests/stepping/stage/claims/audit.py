@@ -10,7 +10,7 @@ import re
 from collections import Counter
 
 from learnetcd.stepping.session.explain.subjects import Subject
-from learnetcd.stepping.stage.pictures.memory.board import DiskDrawing
+from learnetcd.stepping.stage.pictures.memory.drawing import DiskDrawing
 from learnetcd.view_model.model.sentence import Sentence
 from tests.stepping.stage.claims.advice import can_follow
 from tests.stepping.stage.claims.frames import check_animations, merged_beats

@@ -107,9 +107,8 @@ def _draw_divider(
     if divider.id and divider.id == emphasis.selected:
         grid.put(2, 0, f"▸{divider.text}◂", "focus", target)
     else:
-        change, _, _ = divider.text.partition(" (")  # a remark in parentheses stays quiet
-        grid.put(2, 0, f" {divider.text} ", "past", target)
-        grid.put(2, 0, f" {change} ", text_style, target)
+        grid.put(2, 0, f" {divider.text} ", "past", target)  # its remark stays quiet
+        grid.put(2, 0, f" {divider.change} ", text_style, target)
 
 
 def _room_for(note: Note, row: DiagramRow, lanes: Lanes) -> range:

@@ -11,10 +11,18 @@ from learnetcd.stepping.stage.pictures.inside.holdings import saved_state
 from learnetcd.stepping.stage.pictures.memory import recovery
 from learnetcd.stepping.stage.pictures.request.path import RequestPath
 from learnetcd.view_model.inside import RAFT, SNAPSHOT, STORE, WAL, describe_state, stage_id
-from learnetcd.view_model.model.board import BoardArrow, BoardRow, Holding, Text, Tile, Tone
+from learnetcd.view_model.model.board import (
+    BoardArrow,
+    BoardRow,
+    Holding,
+    StepVerb,
+    Text,
+    Tile,
+    Tone,
+)
 
 LEADER = "leader"
-STEPS = {
+STEPS: dict[str, tuple[str, str, StepVerb]] = {
     "start": ("", STORE, "start"),
     "load": (SNAPSHOT, STORE, "load"),
     "read": (WAL, RAFT, "read"),
@@ -58,7 +66,7 @@ def recovery_route(path: RequestPath) -> tuple[list[Tile | BoardArrow], tuple[st
         id_ = stage_id(row, verb)
         number = sum(isinstance(part, Tile) for part in parts.values())
         tone: Tone = "good" if verb in ("commit", "apply") else "active"
-        parts.setdefault(id_, Tile(id_, row, number, number, verb, tone, "filled"))
+        parts.setdefault(id_, Tile(id_, row, number, number, verb, tone, "filled", verb=verb))
         if source == LEADER:
             leader = path.world.member(path.id).raft.leader
             source = member_name(leader) if leader == path.leader else ""

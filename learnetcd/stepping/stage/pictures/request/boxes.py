@@ -6,7 +6,6 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from learnetcd.stepping.stage.pictures.inside.holdings import NOT_SYNCED
-from learnetcd.stepping.stage.pictures.request.path import ACK
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.view_model.facts.boards import build_board
 from learnetcd.view_model.focus.boards import with_context
@@ -35,7 +34,7 @@ def with_lit_box(beat: Beat, boxes: Sequence[TracedStage], data: str, *, is_cut:
 def _lit_tiles(board: Board, box: TracedStage) -> list[str]:
     """The box, and then what it has sent."""
     row = next((tile.row for tile in board.tiles if tile.id == box.tile), "")
-    sent = {"respond": RESULT, "fsync": stage_id(row, ACK)}.get(box.name)
+    sent = {"respond": RESULT, "fsync": stage_id(row, "ack")}.get(box.name)
     return [box.tile, *(tile.id for tile in board.tiles if tile.id == sent)]
 
 
@@ -137,7 +136,7 @@ def _before_fsync(wal: BoardRow) -> BoardRow:
 
 
 def _acks_of(board: Board, tiles: Collection[str]) -> set[str]:
-    return {stage_id(tile.row, ACK) for tile in board.tiles if tile.id in tiles}
+    return {stage_id(tile.row, "ack") for tile in board.tiles if tile.id in tiles}
 
 
 def _before_request(board: Board) -> Board:

@@ -31,11 +31,14 @@ from learnetcd.stepping.stage.frames.wal import RECENT_RECORDS
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.reasons import Reason, disks
 from learnetcd.view_model.inside import MAX_PEERS, RAFT, stage_id
-from learnetcd.view_model.model.board import Board, BoardArrow, Text, Tile, TileStyle, Tone
-
-ACK = "ack"
-"""The text of an acknowledgment that is on its way to the leader."""
-
+from learnetcd.view_model.model.board import (
+    BoardArrow,
+    StepVerb,
+    Text,
+    Tile,
+    TileStyle,
+    Tone,
+)
 
 MISSING, WRITTEN, SYNCED, COMMITTED, APPLIED = range(5)
 """How far an entry has come on one member."""
@@ -125,7 +128,7 @@ class RequestPath:
     def then(
         self,
         row: str,
-        verb: str,
+        verb: StepVerb,
         *,
         after: Sequence[str] | None = None,
         is_done: bool = True,
@@ -137,17 +140,17 @@ class RequestPath:
         style: TileStyle = "filled" if is_done else "outline"
         column = self._column(verb)
         text = f"{verb} (term {term})" if term else verb
-        tile = Tile(stage_id(row, verb), row, column, column, text, tone, style)
+        tile = Tile(stage_id(row, verb), row, column, column, text, tone, style, verb=verb)
         sources = (self.head,) if after is None else tuple(after)
         return self.with_stage(PathStage(tile, sources, is_branch))
 
-    def _column(self, verb: str) -> int:
+    def _column(self, verb: StepVerb) -> int:
         """The column of a new box. Boxes that happen in parallel share one."""
-        tiles = [tile for tile in self.tiles if tile.id != stage_id(tile.row, ACK)]
+        tiles = [tile for tile in self.tiles if tile.verb != "ack"]
         if not tiles:
             return 0
         last = tiles[-1]
-        is_parallel = verb in ("fsync", "confirm") and last.id == stage_id(last.row, verb)
+        is_parallel = verb in ("fsync", "confirm") and last.verb == verb
         return last.first if is_parallel or verb == "save" else last.first + 1
 
     def sending(self, member: int) -> RequestPath:
@@ -211,11 +214,6 @@ def leads_in_term(world: World, member: int, term: int) -> bool:
     """Whether a member is the leader, and in this term."""
     is_leader = world_queries.role_name(world, member) == "leader"
     return is_leader and world.member(member).raft.term == term
-
-
-def has_stage(board: Board, row: str, verb: str) -> bool:
-    """Whether the request on a board has reached a stage."""
-    return any(tile.id == stage_id(row, verb) for tile in board.tiles)
 
 
 def is_stale_read(world: World, record: ClientRecord) -> bool:

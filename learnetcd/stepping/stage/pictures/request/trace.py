@@ -39,7 +39,6 @@ from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import entry_tile_text
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.request.path import (
-    ACK,
     APPLIED,
     COMMITTED,
     MISSING,
@@ -195,7 +194,7 @@ def _respond(path: RequestPath, record: ClientRecord, row: str) -> RequestPath:
     path = path.then(HTTP, "respond")
     tone: Tone = "bad" if is_stale_read(path.world, record) else response.tone
     column = path.tiles[-1].first
-    result = Tile(RESULT, row, column, column, response.text, tone, "outline")
+    result = Tile(RESULT, row, column, column, response.text, tone, verb="result")
     return path.with_stage(PathStage(result, (path.head,)))
 
 
@@ -290,7 +289,9 @@ def _replicate(path: RequestPath, entry: Entry) -> RequestPath:
         path = path.then(row, "fsync", is_done=state >= SYNCED, is_branch=True)
         if member in acknowledging:
             column = path.tiles[-1].first + 1
-            ack = Tile(stage_id(row, ACK), row, column, column, ACK, "active", "dashed")
+            ack = Tile(
+                stage_id(row, "ack"), row, column, column, "ack", "active", "dashed", verb="ack"
+            )
             path = path.with_stage(PathStage(ack, is_branch=True))
     return path
 
