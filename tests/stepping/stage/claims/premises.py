@@ -160,7 +160,7 @@ def has_not_committed(now, leader, term):
     return raft and raft.term == term != raft.log.term_at(raft.log.commit_index)
 
 
-@premise("reset the election timers? of <members>")
+@premise(r"reset the\selection timers? of <members>")
 def have_election_timers(now, members):
     return all(now.raft(one) and now.raft(one).configuration.is_voter(one) for one in members)
 
@@ -369,7 +369,7 @@ def follows_split_vote(now):
 
 
 @premise("<member> is a learner")
-@premise("<member> restarts as a learner")
+@premise(r"<member> restarts as a\slearner")
 def is_learner(now, member):
     return any(member in raft.configuration.learners for raft in now.rafts())
 

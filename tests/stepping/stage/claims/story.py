@@ -41,7 +41,7 @@ def check_story(beat, witness, expect):
         doers = {event.member.name for event in events if event.name in names}
         for members in re.findall(rf"(?:^|\. |so ){MEMBERS} {words}", beat.caption):
             expect("true of each", set(re.findall(r"S\d", members)) <= doers, beat.caption)
-    for members in re.findall(rf"its log and sends \w+ to {MEMBERS}", beat.caption):
+    for members in re.findall(rf"its log\sand sends \w+ to {MEMBERS}", beat.caption):
         receivers = {event.receiver.name for event in named(events, "MessageSent")}
         expect("true of each", set(re.findall(r"S\d", members)) <= receivers, beat.caption)
     for member in re.findall(r"(S\d) restarts .* (?:replays|applies) ", beat.caption):
