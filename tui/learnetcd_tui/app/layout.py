@@ -25,7 +25,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from textual.widget import Widget
 
 from learnetcd.view_model.layout.member_map.formats import heights_for
-from learnetcd_tui.painters.gauges import MIN_DIAGRAM_WIDTH, rows_for_panels
+from learnetcd_tui.painters.panel_layout import MIN_DIAGRAM_WIDTH, rows_for_panels
 from learnetcd_tui.painters.picture import brief_height, shows_rows_above_why
 from learnetcd_tui.painters.state import StageState
 from learnetcd_tui.terminal import FULL_HEIGHT

@@ -16,7 +16,7 @@ import pytest
 
 import learnetcd
 import learnetcd_tui
-from learnetcd.stepping.stage.model.sentence import Actor
+from learnetcd.view_model.model.sentence import Actor
 
 AUDIT = [path for path in Path(__file__).parent.glob("*.py") if not path.name.startswith("test_")]
 FOLDERS = ("stepping", "view_model", "etcd/tracing")
