@@ -10,9 +10,11 @@ from typing import Any
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.labels.fitting import forms_by_label
 from learnetcd.view_model.layout.member_map.plan import IMAGES, plan_image
-from learnetcd.view_model.model.beat import Beat, Client, Frame, Member
+from learnetcd.view_model.model.beat import Beat
 from learnetcd.view_model.model.board import Board
+from learnetcd.view_model.model.frame import Client, Frame
 from learnetcd.view_model.model.log_grid import LogGrid
+from learnetcd.view_model.model.member import Member
 from learnetcd.view_model.model.sentence import Sentence
 from learnetcd.view_model.model.stores import StoreRow, Stores
 

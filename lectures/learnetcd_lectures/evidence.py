@@ -20,7 +20,7 @@ from learnetcd.stepping.stage.captions.written import has_phrase, names_topic
 from learnetcd.view_model.focus.key_messages import arrivals, with_labeled_subjects
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model import Beat, Frame, map_frames
-from learnetcd.view_model.model.beat import Link, Message
+from learnetcd.view_model.model.frame import Link, Message
 from learnetcd.view_model.model.message_labels import Gist
 from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.view_model.model.sentence import Sentence

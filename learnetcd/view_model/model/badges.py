@@ -18,7 +18,9 @@ from typing import TYPE_CHECKING, Literal
 from learnetcd.view_model.labels import Label, abbreviation, join_labels
 
 if TYPE_CHECKING:
-    from learnetcd.view_model.model.beat import Frame, Member, Message, Meter
+    from learnetcd.view_model.model.frame import Frame, Message
+    from learnetcd.view_model.model.member import Member
+    from learnetcd.view_model.model.meter import Meter
 
 SHORT_METER_SLOTS = 3
 REPLIES = {"votes": "ballot", "commit": "ack"}

@@ -1,5 +1,5 @@
 """Divides a run into beats, and puts the frames, the caption and the animation of each together.
 
-Modules, in reading order: `outline`, `background`, `passage`, `building`, `observations`, `hops`,
-`waypoints`, `code`, `kept_caption`, `titles`, `attached`.
+Modules, in reading order: `parts`, `outline`, `background`, `passage`, `building`, `observations`,
+`hops`, `waypoints`, `code`, `kept_caption`, `titles`, `attached`.
 """

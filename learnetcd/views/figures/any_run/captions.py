@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator import decisions, load, world_queries
 from learnetcd.stepping.simulator.world import World
-from learnetcd.stepping.stage.assembly.outline import Passage
+from learnetcd.stepping.stage.assembly.passage import Passage
 from learnetcd.stepping.stage.captions import BeatText
 from learnetcd.stepping.stage.captions.requests import describe_request
 from learnetcd.stepping.stage.frames.clients import client_from_record, is_drawn

@@ -18,7 +18,8 @@ from learnetcd.stepping.simulator import decisions, load
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import running_members
 from learnetcd.stepping.stage.assembly.building import build_still_beat
-from learnetcd.stepping.stage.assembly.outline import Outline, Passage
+from learnetcd.stepping.stage.assembly.outline import Outline
+from learnetcd.stepping.stage.assembly.passage import Passage
 from learnetcd.stepping.stage.captions import opening_text
 from learnetcd.stepping.stage.frames import annotate_client, client_from_record, frame_from_world
 from learnetcd.stepping.stage.frames.marks import without_rule_marks
