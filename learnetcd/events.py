@@ -13,14 +13,15 @@ from dataclasses import dataclass, field, fields
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 from learnetcd.errors import unknown_name_error
-from learnetcd.etcd.tracing import TraceEvent
-from learnetcd.stepping.cluster.arguments import no_attribute_error
 from learnetcd.stepping.cluster.entry import Entry
-from learnetcd.stepping.cluster.member import Member
-from learnetcd.stepping.cluster.message import Kind, Message
-from learnetcd.stepping.cluster.request import Request, Status
-from learnetcd.stepping.simulator.sentences import event_sentence
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.util.text import printable
+
+if TYPE_CHECKING:
+    from learnetcd.etcd.tracing import TraceEvent
+    from learnetcd.stepping.cluster.member import Member
+    from learnetcd.stepping.cluster.message import Kind, Message
+    from learnetcd.stepping.cluster.request import Request, Status
 
 __all__ = [
     "AppendRejected",
@@ -99,6 +100,9 @@ class Event:
         """A description for people, whose wording may change between releases."""
         if isinstance(self._origin, Origin):
             return printable(self._origin.template.format(**self._values()))
+        # lazy: the tiny edition's events need none of the simulator
+        from learnetcd.stepping.simulator.sentences import event_sentence
+
         return event_sentence(self._origin, self.member._id)
 
     @property
@@ -135,6 +139,8 @@ class Event:
 
 def _plain(value: object) -> object:
     """Convert a field's value to strings, numbers and lists."""
+    from learnetcd.stepping.cluster.request import Request  # lazy, like `event_sentence`
+
     match value:
         case Entry():
             return value.command

@@ -9,6 +9,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from functools import cache
+from importlib.util import find_spec
 from itertools import pairwise
 from pathlib import Path
 from typing import NamedTuple
@@ -152,6 +153,19 @@ OWNERS = {
     "ipywidgets": {"views.widgets", "lessons"},
 }
 """Libraries that only some packages may import."""
+
+PAINTERS = (
+    "learnetcd_tui.painters",
+    "learnetcd_tui.canvas",
+    "learnetcd_tui.theme",
+    "learnetcd.views.figures.canvas.geometry",
+    "learnetcd.views.figures.images",
+    "learnetcd.views.figures.sequence",
+    "learnetcd.views.figures.svg",
+)
+"""They only lay out what they get. So they import nothing of ours but each other, and `SHARED`."""
+
+SHARED = ("learnetcd.view_model", "learnetcd.util", "learnetcd.errors")
 
 IMPORTERS = ("import_module", "import_at_startup", "__import__")
 
@@ -313,6 +327,23 @@ def stage_order_violations(root: Path) -> list[str]:
     return wrong
 
 
+def is_within(name: str, packages: tuple[str, ...]) -> bool:
+    return any(f"{name}.".startswith(f"{package}.") for package in packages)
+
+
+def imports_past_the_view_model(root: Path) -> list[str]:
+    """Imports by which the view model or a painter could reach an engine."""
+    wrong = []
+    for found in imports(root):
+        importer = found.path.removeprefix("tui/").removesuffix(".py").replace("/", ".")
+        allowed = SHARED + PAINTERS if is_within(importer, PAINTERS) else SHARED
+        is_bound = is_within(importer, (*PAINTERS, "learnetcd.view_model"))
+        is_ours = package_of_import(found.imported) is not None
+        if is_bound and is_ours and not is_within(found.imported, allowed):
+            wrong.append(str(found))
+    return wrong
+
+
 def impure_imports(root: Path) -> list[str]:
     """Pure packages that reach for a clock, for chance, a file or a socket."""
     return [
@@ -385,6 +416,11 @@ def test_every_package_is_in_the_layer_diagram():
 
 def test_no_import_violates_the_layers():
     assert layer_violations(ROOT) == []
+
+
+def test_the_view_model_and_the_painters_import_no_engine():
+    assert all(map(find_spec, PAINTERS))
+    assert imports_past_the_view_model(ROOT) == []
 
 
 def test_each_part_of_the_stage_imports_only_earlier_ones():
@@ -542,6 +578,22 @@ def test_an_import_of_a_later_part_of_the_stage_is_detected(tmp_path: Path, name
     statement = f"from learnetcd.stepping.stage import {name}"
     write(tmp_path, "learnetcd/stepping/stage/frames/members.py", statement)
     assert len(stage_order_violations(tmp_path)) == count
+
+
+@pytest.mark.parametrize(
+    ("path", "module", "count"),
+    [
+        ("learnetcd/view_model/model/beat.py", "learnetcd.util.text", 0),
+        ("learnetcd/view_model/model/beat.py", "learnetcd.etcd.duration", 1),
+        ("learnetcd/view_model/model/beat.py", "learnetcd.views.figures.svg", 1),
+        ("tui/learnetcd_tui/painters/logs.py", "learnetcd.view_model.model", 0),
+        ("tui/learnetcd_tui/painters/logs.py", "learnetcd.stepping.stage", 1),
+        ("learnetcd/views/figures/images/film.py", "learnetcd.tiny.raft", 1),
+    ],
+)
+def test_an_import_past_the_view_model_is_detected(tmp_path, path, module, count):
+    write(tmp_path, path, f"import {module}")
+    assert len(imports_past_the_view_model(tmp_path)) == count
 
 
 def test_an_exemption_is_for_one_module_and_one_library(tmp_path: Path):

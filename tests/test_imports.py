@@ -1,8 +1,10 @@
 """Imports are most of a command's startup time, so a command loads only what it needs."""
 
+import os
 import subprocess
 import sys
 
+from tests.support.paths import ROOT
 from tests.support.waiting import TIMEOUT_S
 
 
@@ -24,7 +26,21 @@ def test_a_member_starts_without_its_optional_parts():
 
 
 def test_the_tui_starts_without_the_server_the_exports_or_the_prompt():
-    assert not modules_loaded_by("learnetcd_tui.main, learnetcd_tui.app") & {
+    assert not modules_loaded_by("learnetcd_tui.main, learnetcd_tui.app.application") & {
         *("learnetcd.views.figures.exports", "learnetcd.stepping.prompt", "learnetcd.student_code"),
         *("learnetcd.etcd.server", "learnetcd_lessons", "trio"),
     }
+
+
+def test_the_tiny_edition_plays_its_tour_without_the_full_one(tmp_path):
+    finished = subprocess.run(
+        [sys.executable, "-m", "tests.tui.tiny_alone"],
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=TIMEOUT_S,
+        cwd=ROOT,
+        env=os.environ | {"XDG_STATE_HOME": str(tmp_path), "HOME": str(tmp_path)},
+    )
+    assert finished.returncode == 0, finished.stderr
+    assert int(finished.stdout) < 60_000

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from contextvars import ContextVar
 from random import Random, SystemRandom
 
-seeded_random: ContextVar[Random | None] = ContextVar("seeded_random", default=None)
-"""Set by `Cluster.run_program`."""
+from learnetcd.util.seeded_random import seeded_random
 
 
 def is_simulated() -> bool:

@@ -2,5 +2,6 @@
 
 Modules, in reading order: `compiled`, `cuts`, `debuggers`, `extras`, `fast_dataclass`,
 `garbage_collection`, `graphemes`, `input_limits`, `platforms`, `progress`, `resource_limits`,
-`search`, `source_lookup`, `text`, `trace_function`, `transcript_format`, `versions`, `yaml_files`.
+`search`, `seeded_random`, `source_lookup`, `text`, `trace_function`, `transcript_format`,
+`versions`, `yaml_files`.
 """

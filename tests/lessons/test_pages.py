@@ -13,7 +13,7 @@ from learnetcd_lessons.grading.answer_sheet import shuffled_options
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.pages import guide
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.canvas import code_lines
 from learnetcd_tui.guide import Guide, GuidePage
 from learnetcd_tui.lesson_page import build_parser, to_markdown

@@ -17,7 +17,7 @@ from learnetcd_lessons.search.synonyms import SYNONYMS
 from learnetcd_lessons.search.words import query_words, stems
 from learnetcd_lessons.terminal import menu
 from learnetcd_lessons.terminal.sections import OTHER_SCENE, open_section
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.lessons.search_queries import (
     LOG_LINES,
     OTHERS,

@@ -11,7 +11,7 @@ from animation import AnimationFrame, animate
 from learnetcd.stepping.session.real.kubernetes import KubernetesSession
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.real_kubernetes.programs import Kubectl
 from tests.stepping.session.live import WALL_MS
 from tests.support.paths import ROOT

@@ -8,10 +8,10 @@ import trio
 
 from learnetcd.client import Client, KeyExistsError
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
-from learnetcd.client.simulation import seeded_random
 from learnetcd.client.watch import POLL_TIMEOUT_S
 from learnetcd.recipes import coordinate, discovery, election, lock, queue
 from learnetcd.recipes.presence import Presence
+from learnetcd.util.seeded_random import seeded_random
 from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 RECIPES = {

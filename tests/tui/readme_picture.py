@@ -14,7 +14,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.app.run_application import RunApplication
 from tests.stepping.tiny_cluster.copies import act, play_until
 from tests.support.paths import ROOT

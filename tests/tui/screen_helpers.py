@@ -6,7 +6,7 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.support.stored import assert_stored
 
 SNAPSHOTS = Path(__file__).parent / "snapshots"

@@ -15,7 +15,7 @@ from learnetcd.view_model.target import Target
 from learnetcd.views.controller.acts import file_export
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.lists import LISTS
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.canvas import tabular
 from learnetcd_tui.narrate import narrate
 from learnetcd_tui.screencast import MAX_STEPS, SIZE, record_screencast

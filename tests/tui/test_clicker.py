@@ -2,7 +2,7 @@
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.tui.terminal_user import screen_after
 
 

@@ -8,7 +8,7 @@ from learnetcd.stepping.session.demonstrations import plan_snapshot_transfer
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.pages import Subject, catalog
+from learnetcd.views.pages.editions import page_of_beat
 from learnetcd.views.pages.page import Code
 from learnetcd_tui.tabs.layout import lay_out
 
@@ -83,7 +83,7 @@ def test_every_screen_of_a_story_explains_its_caption():
     stage = Stage(Session(new_cluster()))
     unseen = set(EXPLANATIONS)
     for view in story(stage):
-        page = catalog.build("code", Subject(stage, view))
+        page = page_of_beat(stage, view.beat)
         caption = view.beat.caption
         if view.beat.kind in ("start", "crash", "heal", "lost"):
             assert not page.heading, caption
@@ -103,6 +103,6 @@ def test_a_read_at_the_leader_opens_above_its_conditions():
     while stage.next().beat.kind != "heartbeat":
         pass
     stage.session.get(2, "x", "linearizable")
-    rows = marked_rows_in_sight(catalog.build("code", Subject(stage, stage.view())))
+    rows = marked_rows_in_sight(page_of_beat(stage, stage.view().beat))
     assert "leadership_confirmed" in rows
     assert "broadcast_heartbeat(" in rows

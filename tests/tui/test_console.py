@@ -5,7 +5,7 @@ from textual import events
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.console.console import SCROLLBACK_LINES
 from tests.tui.terminal_user import key_events, screen_after, use
 

@@ -17,8 +17,9 @@ from learnetcd.views.controller.menu.item import MenuItem
 from learnetcd.views.pages.catalog import SECTIONS
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import AMBIGUOUS_NAMES, PICTURES, view_places
-from learnetcd_tui.dialogs import Dialogs, ListDialog, show_help
-from learnetcd_tui.dialogs.help import ESSENTIAL_KEYS
+from learnetcd_tui.dialogs.dialogs import Dialogs
+from learnetcd_tui.dialogs.help import ESSENTIAL_KEYS, show_help
+from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.guide import Lesson, SearchResult
 from learnetcd_tui.options import resolve_source
 from learnetcd_tui.terminal_app import TerminalApp

@@ -7,7 +7,7 @@ from test_narrate import narration_output
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 
 SMALL = (80, 24)
 

@@ -4,7 +4,7 @@ from terminal_user import screen_after, use
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.guide import Guide, GuidePage
 
 SMALL = (80, 24)

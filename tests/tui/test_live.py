@@ -19,7 +19,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.decisions import MeasureDatabase
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.pages.menu import Menu
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.players.session_player import SessionPlayer
 from tests.stepping.session.live import Curl, choose_ports, ready_session, step_until
 from tests.stepping.stage.beat_lookup import latest_beat

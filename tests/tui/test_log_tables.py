@@ -5,7 +5,7 @@ from terminal_user import screen_after, use
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.stepping.stage.pictures.test_log_picture import FIGURE_7
 
 

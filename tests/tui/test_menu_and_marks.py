@@ -10,7 +10,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.pages.places import PICTURES
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.tui.screen_helpers import new_app
 
 SMALL = (80, 24)

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.tui.screen_helpers import new_app
 from tests.tui.terminal_user import use
 

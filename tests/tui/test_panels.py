@@ -9,7 +9,8 @@ from learnetcd.stepping.session.opening import default_setup, new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.view_model.facts.quorum import slots_of, standing_meters
-from learnetcd.views.pages import Subject, catalog, editions
+from learnetcd.views.pages.code import fold, unabridged
+from learnetcd.views.pages.editions import page_of_beat
 from learnetcd.views.pages.page import Code
 from learnetcd_tui.drawing import to_text
 from learnetcd_tui.guide import Guide, GuidePage
@@ -98,8 +99,8 @@ def test_a_lesson_gets_no_count_that_its_caption_is_not_about():
 @pytest.mark.plain(reason="compiled code cannot be traced")
 def test_a_folded_method_stays_folded_where_there_is_room_for_all_of_it():
     stage = stage_right_after("time out S1")
-    page = catalog.build("code", Subject(stage, stage.next()))
-    whole = editions.unabridged(editions.fold(page, "Write it first."))
+    page = page_of_beat(stage, stage.next().beat)
+    whole = unabridged(fold(page, "Write it first."))
     assert [len(block.code.lines) for block in whole.blocks if isinstance(block, Code)] == [1]
 
 

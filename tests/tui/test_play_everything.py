@@ -10,7 +10,7 @@ from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.terminal import pages
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.painters.timing import duration_s
 from tests.lectures.helpers import lecture_app, start_presentation
 from tests.samples.shipped import drawn_runs

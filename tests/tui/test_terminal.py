@@ -354,7 +354,7 @@ def test_recovery_falls_back_to_the_temporary_folder(
 def test_an_internal_error_saves_the_run_and_exits_with_70(tmp_path: Path):
     script = (
         "from learnetcd.stepping.session.session import Session\n"
-        "from learnetcd_tui.app import Application\n"
+        "from learnetcd_tui.app.application import Application\n"
         "from learnetcd_tui.main import run_on_screen\n"
         "Application.toggle_theme = lambda self: 1 / 0\n"
         "raise SystemExit(run_on_screen(Session.open(), light=False))\n"

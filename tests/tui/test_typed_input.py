@@ -11,8 +11,8 @@ from learnetcd.stepping.simulator.language.scene_index import TERMS
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import ALIASES, GLOSSARY, SEE_ALSO
 from learnetcd.views.controller.lists import LISTS
-from learnetcd_tui.app import Application
-from learnetcd_tui.dialogs import ListDialog
+from learnetcd_tui.app.application import Application
+from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.narrate import narrate
 from tests.tui.terminal_user import use
 

@@ -13,6 +13,6 @@ pictures), `tabs` (the pane), `dialogs` and `console` (the etcdctl prompt).
 Modules, in reading order: `canvas`, `theme`, `drawing` (styled lines); `terminal_app`,
 `type_ahead`, `key_events`, `long_work`, `tolerant_driver`, `composed_text`, `terminal`,
 `shell_input` (Textual and the terminal); `guide`, `lesson_page` (lessons); `main`, `options`,
-`attach_options`, `recovery`, `saved_state`, `narrate` (startup, shutdown and the text-only mode);
-`export`, `screencast`, `measure`, `tiny`, `data_files_app`.
+`option_names`, `attach_options`, `recovery`, `saved_state`, `narrate` (startup, shutdown and the
+text-only mode); `export`, `screencast`, `measure`, `tiny`, `data_files_app`.
 """

@@ -21,9 +21,10 @@ from learnetcd.views.data_files.redaction import Redaction
 from learnetcd_tui.app.layout import Parts
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.canvas import preformatted
-from learnetcd_tui.dialogs import show_help
+from learnetcd_tui.dialogs.help import show_help
 from learnetcd_tui.drawing import TextView
-from learnetcd_tui.options import flag_for_attribute, reject_conflicting_options
+from learnetcd_tui.option_names import flag_for_attribute
+from learnetcd_tui.options import reject_conflicting_options
 from learnetcd_tui.painters.keys import CLOSE, QUIT
 from learnetcd_tui.painters.state import KeyHint, StageState
 from learnetcd_tui.players.data_files import DataFilesPlayer

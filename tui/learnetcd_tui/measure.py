@@ -36,7 +36,7 @@ from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator.timeline import FRAME_INTERVAL
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.keys import key_of_label
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.long_work import LongWork
 
 SIZE = (120, 40)

@@ -22,11 +22,12 @@ from typing import TYPE_CHECKING
 
 from platformdirs import user_state_path
 
-from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.util.platforms import IS_WINDOWS, STOP_SIGNALS
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer
+
+    from learnetcd.stepping.session.real.read_only import ReadableSession
 
 EXIT_CODES = {int(number): 128 + number for number in STOP_SIGNALS}
 """The exit code for each signal, following the shell convention."""

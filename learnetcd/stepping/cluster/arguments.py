@@ -6,19 +6,12 @@ from collections.abc import Sequence
 from numbers import Real
 from typing import SupportsIndex, TypeAlias
 
-from learnetcd.errors import UserError, did_you_mean
+from learnetcd.errors import UserError
 from learnetcd.etcd.member.request import require_valid_text
 from learnetcd.stepping.simulator.language import limits
 
 Duration: TypeAlias = int | tuple[int, int]
 """Milliseconds, or an inclusive range of them."""
-
-ELSEWHERE = {
-    "mod_revision": "put() returns it. For all fields, use cluster.act('etcdctl get x -w fields').",
-    "drop": "Use cluster.messages[0].drop(), or cluster.act('lose next 1 append S1>S2').",
-    "time_to_live": "Use cluster.etcdctl(f'lease timetolive {lease:x}').",
-}
-"""Hints for attributes that users expect, and that no similar name would lead them to."""
 
 
 def whole_number(name: str, value: object, low: int = 0, high: int = limits.NUMBER.high) -> int:
@@ -64,11 +57,3 @@ def text(name: str, value: object) -> str:
         raise UserError(f"{name} must be a string, not {value!r}.")
     require_valid_text(value)
     return value
-
-
-def no_attribute_error(owner: object, name: str) -> AttributeError:
-    """Build the error for a wrong attribute. Notebooks do not show Python's own suggestion."""
-    known = [attribute for attribute in dir(type(owner)) if not attribute.startswith("_")]
-    hint = ELSEWHERE.get(name) or did_you_mean(name, known) or f"It has: {', '.join(known)}."
-    # An empty `name` keeps Python from adding a second suggestion to the traceback.
-    return AttributeError(f"{type(owner).__name__} has no attribute {name!r}. {hint}", name="")

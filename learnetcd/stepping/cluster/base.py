@@ -32,6 +32,7 @@ from learnetcd.stepping.cluster.programs.links import NamedClient, client_name
 from learnetcd.stepping.cluster.request import LIMIT_MS, Request
 from learnetcd.stepping.cluster.results import WhyResult
 from learnetcd.stepping.cluster.runner import Runner
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.language import limits
 from learnetcd.stepping.simulator.language.scene_header import PICTURES
@@ -539,7 +540,7 @@ class BaseCluster(ClientMethods):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise with_advice(arguments.no_attribute_error(self, name), self, name)
+            raise with_advice(no_attribute_error(self, name), self, name)
 
 
 def shorten_notebook_errors() -> None:

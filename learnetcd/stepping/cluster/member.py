@@ -14,8 +14,10 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.cluster import arguments
 from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.client import ClientMethods
-from learnetcd.stepping.cluster.entry import Entry, decode_entry
+from learnetcd.stepping.cluster.decoding import decode_entry
+from learnetcd.stepping.cluster.entry import Entry
 from learnetcd.stepping.cluster.guesses.errors import corrects_guesses, with_advice
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.util.text import bytes_to_text
 
@@ -308,4 +310,4 @@ class Member(ClientMethods):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise with_advice(arguments.no_attribute_error(self, name), self, name)
+            raise with_advice(no_attribute_error(self, name), self, name)

@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING, Literal, TypeAlias, cast
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft import messages
-from learnetcd.stepping.cluster.arguments import no_attribute_error
-from learnetcd.stepping.cluster.entry import Entry, decode_entry
+from learnetcd.stepping.cluster.decoding import decode_entry
+from learnetcd.stepping.cluster.entry import Entry
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stepping.simulator.network import Packet
 

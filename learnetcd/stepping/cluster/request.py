@@ -17,8 +17,9 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.errors import NO_SPACE
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
-from learnetcd.stepping.cluster.arguments import no_attribute_error
-from learnetcd.stepping.cluster.entry import Change, decode_change
+from learnetcd.stepping.cluster.decoding import decode_change
+from learnetcd.stepping.cluster.entry import Change
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Cancel
 from learnetcd.stepping.simulator.formatting import request_text

@@ -24,9 +24,14 @@ from learnetcd.etcd.tracing import TraceEvent, member_name
 from learnetcd.stepping.code_view.conditions import RuleCheck, find_check
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.util import compiled
-from learnetcd.util.source_lookup import source_of
 from learnetcd.view_model.code.tracer import Call, Selection, call_of, record
-from learnetcd.view_model.code.view import CodeLine, CodeView, TracedStep, view_of, view_of_work
+from learnetcd.view_model.code.view import (
+    CodeView,
+    TracedStep,
+    listing,
+    view_of,
+    view_of_work,
+)
 
 COMPILED = "The compiled core cannot be traced. To see which lines ran, set LEARNETCD_COMPILED=0."
 
@@ -163,11 +168,3 @@ def names_called_or_set(node: ast.AST) -> Iterator[str]:
     for child in ast.iter_child_nodes(node):
         if not isinstance(child, ast.stmt):
             yield from names_called_or_set(child)
-
-
-def listing(member: str, symbol: str, reason: str) -> CodeView:
-    """A symbol's lines, with the reason why none of them is marked."""
-    path, first, texts = source_of(symbol)
-    lines = tuple(CodeLine(number, text) for number, text in enumerate(texts, first))
-    _, _, function = symbol.partition(":")
-    return CodeView(member, path, callers=(), function=function, lines=lines, summary=reason)

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from learnetcd.util.source_lookup import source_of
 from learnetcd.view_model.code.abridging import FOLDED, abridge, omitted_statements
 from learnetcd.view_model.code.tracer import Call, Check, own_lines
 from learnetcd.view_model.code.values import ValueNote
@@ -334,3 +335,11 @@ def _names(node: ast.AST) -> set[str]:
     parts = [part for part in ast.walk(node) if isinstance(part, ast.Name | ast.Attribute)]
     # Nearly every statement mentions one of these three, so they connect nothing.
     return {ast.unparse(part) for part in parts} - {"self", "raft", "member"}
+
+
+def listing(member: str, symbol: str, reason: str) -> CodeView:
+    """A symbol's lines, with the reason why none of them is marked."""
+    path, first, texts = source_of(symbol)
+    lines = tuple(CodeLine(number, text) for number, text in enumerate(texts, first))
+    _, _, function = symbol.partition(":")
+    return CodeView(member, path, callers=(), function=function, lines=lines, summary=reason)

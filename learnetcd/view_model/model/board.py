@@ -12,7 +12,7 @@ or Kubernetes, and chooses all sizes. Every part has an ID that is unique on its
 same from beat to beat, so that a renderer can animate the difference between two boards.
 
 The renderers are `views/widgets/player/board.js`, `views/figures/images/board_sprites.py` and the
-TUI's `stage/board.py`. Inside's board is not drawn as rows, but as `member_map` places it.
+TUI's `painters/board.py`. Inside's board is not drawn as rows, but as `member_map` places it.
 
 All text may come from a user, so renderers must escape it, and fit it with `fit_label`.
 """

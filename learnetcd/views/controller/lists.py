@@ -22,7 +22,7 @@ from learnetcd.views.controller.acts import file_export
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.differences import DIFFERENCES
 from learnetcd.views.controller.glossary import ENTRIES
-from learnetcd.views.controller.menu import FILTERS, menu_items
+from learnetcd.views.controller.menu.session_items import FILTERS, menu_items
 from learnetcd.views.controller.start_here import START_HERE
 
 NO_STATUS = ""

@@ -9,7 +9,8 @@ from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantResponse
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons import restarts
-from learnetcd.view_model.model import Beat, Member, StageView
+from learnetcd.view_model.facts.restarts import restarted_member
+from learnetcd.view_model.model import Beat, StageView
 
 ATTACH_KEY = "A lease deletes its keys when it expires. To give it one, type /attach."
 
@@ -20,27 +21,16 @@ ATTACH_WITHIN_MS = 100
 def remark_on(beat: Beat, world: World) -> str:
     """One line about a beat that has ended in this world, or ""."""
     if beat.kind == "restart":
-        member = _restarted_member(beat)
+        member = restarted_member(beat)
         return restarts.describe_differences(world, member.id) if member else ""
     if any(_has_new_lease(record, world) for record in world.clients.latest(1)):
         return ATTACH_KEY
     return ""
 
 
-def tiny_remark_on(beat: Beat) -> str:
-    """The same in the tiny edition, which has neither a database nor leases."""
-    member = _restarted_member(beat) if beat.kind == "restart" else None
-    return restarts.SAVED_COMMIT if member and member.last_index > member.commit_index else ""
-
-
 def with_remark(view: StageView, remark: str) -> StageView:
     """Put a remark on the line below the caption."""
     return replace(view, beat=replace(view.beat, aside=remark)) if remark else view
-
-
-def _restarted_member(beat: Beat) -> Member | None:
-    down = {member.id for member in beat.before.members if not member.up}
-    return next((one for one in beat.after.members if one.up and one.id in down), None)
 
 
 def _has_new_lease(record: ClientRecord, world: World) -> bool:

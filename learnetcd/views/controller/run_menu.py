@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from learnetcd.view_model.run import Action
 from learnetcd.views.controller.glossary import QUESTION, Entry, entries_of
 from learnetcd.views.controller.keys import key_of_label
-from learnetcd.views.controller.menu import shortcuts
 from learnetcd.views.controller.menu.common import ALL, LIST_ALL, common_items
 from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.menu.key_groups import KEYWORDS, LABELS
 from learnetcd.views.controller.menu.search import NO_MATCH, find_items
 from learnetcd.views.controller.run_controller import VERB_KEYS, RunController
 
@@ -83,12 +83,12 @@ class RunMenu:
         group, keywords = KINDS.get(action.verb, (Group.MEMBER, ""))
         label = VERB_KEYS[action.verb].label if action.verb in VERB_KEYS else action.verb
         roles = [one.role for one in self._controller.frame.members if one.id == action.member]
-        keywords = " ".join([keywords, shortcuts.KEYWORDS.get(label, ""), *roles])
+        keywords = " ".join([keywords, KEYWORDS.get(label, ""), *roles])
         text = action.text[0].lower() + action.text[1:]
         return MenuItem(group, label, text, keywords, member=action.member)
 
     def _key_items(self) -> Iterator[MenuItem]:
-        for group, labels in shortcuts.LABELS.items():
+        for group, labels in LABELS.items():
             for key in filter(None, map(key_of_label, labels.split())):
                 is_action = key in VERB_KEYS.values() and key.action != "step"
                 if is_action or self._controller.obstacle(key):
@@ -96,5 +96,5 @@ class RunMenu:
                 if key.action == "effect":
                     yield MenuItem(group, key.label, NEXT_CALL, NEXT_CALL_KEYWORDS, key=key)
                 else:
-                    keywords = shortcuts.KEYWORDS.get(key.label, "")
+                    keywords = KEYWORDS.get(key.label, "")
                     yield MenuItem(group, key.label, key.help, keywords, key=key)

@@ -7,18 +7,18 @@ from __future__ import annotations
 
 from textwrap import shorten
 
-from learnetcd.stepping.session.explain.subjects import Explanation
-from learnetcd.stepping.stage.reasons import NO_REASON
 from learnetcd.stepping.tiny_frames.drawing import NOUNS
 from learnetcd.view_model.facts.message_rules import RULES
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop
 from learnetcd.view_model.model import Frame, Message
+from learnetcd.view_model.model.reason import NO_REASON
+from learnetcd.views.pages.page import Answer
 
 MAX_FIELDS_LENGTH = 90
 
 
-def describe_message(message: Message, frame: Frame) -> Explanation:
+def describe_message(message: Message, frame: Frame) -> Answer:
     """Say what a message is, which rule applies to it, and what its fields are."""
     sender = frame.name(message.sender)
     receiver = frame.name(message.receiver)
@@ -34,4 +34,4 @@ def describe_message(message: Message, frame: Frame) -> Explanation:
     outlook = (" ", f"Once it arrives, Code shows what {receiver} does with it.", "")
     if not Backdrop.of(frame).can_deliver(message.sender, message.receiver):
         outlook = ("-", f"it cannot reach {receiver} at present", "")
-    return Explanation(title, ((" ", reason.rule, reason.citation), outlook, (" ", fields, "")))
+    return Answer(title, ((" ", reason.rule, reason.citation), outlook, (" ", fields, "")))

@@ -10,7 +10,7 @@ each block names its class in `kind`. Any text may be the user's, so views must 
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.target import Target
@@ -192,3 +192,10 @@ class Page:
         """Keep the row that was just added in sight, with those before it."""
         if self.blocks and isinstance(table := self.blocks[-1], Table):
             table.rows[-1] = replace(table.rows[-1], anchor="bottom")
+
+
+class Answer(NamedTuple):
+    """What Why says: a sentence, and lines that each have a sign, a text and a citation."""
+
+    title: str
+    lines: tuple[tuple[str, str, str], ...]

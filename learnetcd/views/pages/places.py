@@ -2,33 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import Literal
-
 from learnetcd.stepping.session.session import Session
 from learnetcd.view_model.pictures import TITLES
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import entries_of
 from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows, scene_rows
-from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.menu.item import Group, Kind, Place
 from learnetcd.views.pages.attached import is_offered
 from learnetcd.views.pages.catalog import SECTIONS
-
-Kind = Literal["tab", "picture", "scene", "export", "profile", "glossary", "edition"]
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Place(MenuItem):
-    """An item that the application opens by name. Its `command` is only a key's label, if any."""
-
-    kind: Kind
-    name: str
-
-    @property
-    def identifier(self) -> str:
-        """Its kind and its name."""
-        return f"{self.kind} {self.name}"
-
 
 TAB_KEYWORDS = {
     "why": "reason",

@@ -22,10 +22,10 @@ from learnetcd.views.figures.canvas.symbols import no_keys_text
 from learnetcd.views.pages.attached import store_limits
 from learnetcd.views.pages.page import Clause, Heading, Page, Style, TableRow
 from learnetcd.views.pages.subject import Subject
+from learnetcd.views.pages.why import SUMMARY_KEYS
 
 MAX_KEYS = 200
 MAX_EVENTS = 10
-SUMMARY_KEYS = 3
 SUMMARY_VALUE_WIDTH = 24
 MAX_VALUE_LINES = 3
 """A longer value is cut off, unless it is selected."""

@@ -22,7 +22,7 @@ from learnetcd_lectures.lecturer.presenter import VOTING_NOTICE, Presenter
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
 from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.terminal.view import LectureView
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.app.commands import TABS
 from learnetcd_tui.app.layout import Parts
 from learnetcd_tui.painters.state import StageState
@@ -228,7 +228,7 @@ class LectureApp(Application):
         self.close_console()
 
     def _show_help(self) -> None:
-        from learnetcd_tui.dialogs import show_help  # lazy: the first frame has no dialog
+        from learnetcd_tui.dialogs.help import show_help  # lazy: the first frame has no dialog
 
         if self.view.shows_notes:
             show_help(self, keys=keys.NOTES_HELP, extra=keys.HELP)

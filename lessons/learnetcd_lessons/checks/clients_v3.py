@@ -27,7 +27,7 @@ from learnetcd.etcd.wire.rpcpb.kv import (
 )
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
-from learnetcd.stepping.cluster.arguments import no_attribute_error
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.formatting import request_text
 from learnetcd.stepping.simulator.language import v3_commands

@@ -22,6 +22,7 @@ from learnetcd.etcd.member.api_v3.v3_request import LoggedRequest, UnloggedReque
 from learnetcd.stepping.cluster import arguments
 from learnetcd.stepping.cluster.client import ClientMethods
 from learnetcd.stepping.cluster.request import Request
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
 
 EARLIER_CLIENT = "belongs to the earlier client."
@@ -76,7 +77,7 @@ class Etcd(ClientMethods):
         def __getattr__(self, name: str) -> object:
             if name.startswith("v3_"):
                 raise AttributeError(f"{name} {EARLIER_CLIENT}")
-            raise arguments.no_attribute_error(self, name)
+            raise no_attribute_error(self, name)
 
 
 def _is_duration(seconds: object) -> bool:

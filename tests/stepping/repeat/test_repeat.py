@@ -14,7 +14,8 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
 from learnetcd.tiny import raft, store
-from learnetcd.views.pages.editions import add_code, fold, page_of_beat
+from learnetcd.views.pages.code import fold
+from learnetcd.views.pages.editions import add_code, page_of_beat
 from learnetcd.views.pages.page import Clause, Code, Page
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played

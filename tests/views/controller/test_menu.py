@@ -8,11 +8,11 @@ from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.simulator.world_queries import value_at
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.lists import message_loss_rows
-from learnetcd.views.controller.menu import menu_items
 from learnetcd.views.controller.menu.cluster import NO_MAJORITY_ITEM, QUOTA_ITEM, TWO_CHANGES_ITEM
 from learnetcd.views.controller.menu.common import ALL
 from learnetcd.views.controller.menu.item import MenuItem
 from learnetcd.views.controller.menu.search import find_items
+from learnetcd.views.controller.menu.session_items import menu_items
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION
 

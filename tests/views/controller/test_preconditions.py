@@ -19,7 +19,7 @@ from learnetcd.views.controller.menu.obstacles import action_of, key_obstacle
 from learnetcd.views.controller.preconditions import PRECONDITIONS
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.stepping.session.real.test_observed_cluster import etcd_after_failover
 from tests.views.controller.test_menu import PROFILES, offered, run, with_leader
 

@@ -5,9 +5,3 @@ A dialog only returns what the user chose. `Dialogs` opens it, and then tells th
 Modules, in reading order: `dialog`, `picker`, `list_dialog`, `text_dialog`, `dialogs`; then
 one for each subject: `menu`, `course`, `glossary`, `comparison`, `table`, `help`.
 """
-
-from learnetcd_tui.dialogs.dialogs import Dialogs
-from learnetcd_tui.dialogs.help import show_help
-from learnetcd_tui.dialogs.list_dialog import ListDialog
-
-__all__ = ["Dialogs", "ListDialog", "show_help"]

@@ -18,11 +18,11 @@ from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd.views.controller.lists import LISTS, ListRow
 from learnetcd.views.controller.menu.cluster import QUOTA_ITEM
-from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.menu.item import MenuItem, Place
 from learnetcd.views.controller.view_state import ViewState
 from learnetcd.views.pages.branches import compare_branches
 from learnetcd.views.pages.menu import Menu
-from learnetcd.views.pages.places import TINY_EDITION, Place
+from learnetcd.views.pages.places import TINY_EDITION
 from learnetcd_tui.canvas import tabular
 from learnetcd_tui.dialogs import course
 from learnetcd_tui.dialogs.comparison import comparison_text

@@ -11,6 +11,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
 from textual.binding import Binding
 from textual.content import Content
@@ -18,12 +19,13 @@ from textual.widgets import OptionList, Static
 
 from learnetcd.util.text import printable
 from learnetcd.views.controller.menu.common import LIST_ALL
-from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.menu.item import MenuItem, Place
 from learnetcd.views.controller.run_menu import Definition, RunMenu
-from learnetcd.views.pages.menu import Menu
-from learnetcd.views.pages.places import Place
 from learnetcd_tui.canvas import fit, width_of
 from learnetcd_tui.dialogs.picker import DialogChoice, PickerDialog
+
+if TYPE_CHECKING:
+    from learnetcd.views.pages.menu import Menu
 
 PLACEHOLDER = "type what you want: kill the leader, snapshot, WAL, trio code"
 
@@ -42,7 +44,7 @@ class MenuDialog(PickerDialog[MenuItem]):
 
     def __init__(self, title: str, menu: Menu | RunMenu) -> None:
         placeholder = "type to search" if menu.filter_name else PLACEHOLDER
-        if isinstance(menu, Menu) and menu.controller.session.view().is_part:
+        if not isinstance(menu, RunMenu) and menu.controller.session.view().is_part:
             placeholder = "type to search"  # the examples need a whole cluster to act on
         hints = "↑↓ move   Enter do it"
         if isinstance(menu, RunMenu):  # it takes no commands

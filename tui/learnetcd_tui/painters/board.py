@@ -7,7 +7,7 @@
 │ stale        │──── put web=a,c ──╯
 ╰──────────────╯
 
-`stage.model.board` defines the parts, such as tiles (`[ a ]`) and cards (Bob's box).
+`view_model.model.board` defines the parts, such as tiles (`[ a ]`) and cards (Bob's box).
 """
 
 from __future__ import annotations

@@ -29,12 +29,13 @@ from learnetcd.view_model.target import Target
 from learnetcd.views.controller import key_defaults, play
 from learnetcd.views.controller.acts import prediction
 from learnetcd.views.controller.controller import CLUSTER_ACTIONS, Controller
+from learnetcd.views.controller.default_members import default_member
 from learnetcd.views.controller.keys import Key
 from learnetcd_tui.painters.state import StageState
 from learnetcd_tui.painters.timing import duration_s
 from learnetcd_tui.players import hints
 from learnetcd_tui.players.player import Player
-from learnetcd_tui.players.race import SessionRace
+from learnetcd_tui.players.session_race import SessionRace
 
 HURRIED_S = 0.2
 """The whole length of a beat while a real client waits. etcdctl gives up after 5 s."""
@@ -170,7 +171,7 @@ class SessionPlayer(Player):
         if self.selected != controller.selected and not is_same_message:
             self.selected = None
         if controller.follows_leader and not self.is_guided:
-            controller.member = key_defaults.default_member(self._members())
+            controller.member = default_member(self._members())
 
     # --- timing ---------------------------------------------------------------------------------
 

@@ -11,8 +11,8 @@ from rich.text import Text
 from textual.geometry import clamp
 
 from learnetcd.util.text import printable
-from learnetcd.views.pages import editions
 from learnetcd.views.pages.catalog import SECTIONS
+from learnetcd.views.pages.code import TINY
 from learnetcd.views.pages.page import Page
 from learnetcd_tui.canvas import Line, prose
 from learnetcd_tui.drawing import Drawing
@@ -52,7 +52,7 @@ class Companion(Drawing):
             self._is_prepared = True
             self.set_timer(IDLE_S, _import_for_repeats)
         self.set_class(name == "why", "-why")
-        heading = printable(page.heading).removesuffix(f", {editions.TINY}")
+        heading = printable(page.heading).removesuffix(f", {TINY}")
         title = " · ".join(filter(None, (SECTIONS[name].title, heading)))
         if title != self._title:  # a new title repaints every row
             self._title = title

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import assert_never
 
 from learnetcd.view_model.target import Target
-from learnetcd.views.pages import editions
+from learnetcd.views.pages.code import unabridged, without_comments
 from learnetcd.views.pages.page import (
     Block,
     Bytes,
@@ -86,8 +86,8 @@ def lay_out(page: Page, width: int) -> PageLayout:
 def lay_out_most(page: Page, width: int, rows: int) -> PageLayout:
     """Show a whole function if it fits, if need be without its comments, and else its excerpt."""
     if rows >= MIN_WHOLE_ROWS and any(isinstance(block, Code) for block in page.blocks):
-        whole = editions.unabridged(page)
-        for form in (whole, editions.without_comments(whole)):
+        whole = unabridged(page)
+        for form in (whole, without_comments(whole)):
             if len((layout := lay_out(form, width)).lines) <= rows:
                 return layout
     return lay_out(page, width)

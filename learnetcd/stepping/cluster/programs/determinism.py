@@ -11,7 +11,7 @@ from typing import Any
 
 from trio._core import _run as scheduler
 
-from learnetcd.client.simulation import seeded_random
+from learnetcd.util.seeded_random import seeded_random
 
 _lock = RLock()
 """The settings below belong to the whole process, so threads take turns to run their programs."""

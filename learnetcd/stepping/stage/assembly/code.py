@@ -26,7 +26,7 @@ from learnetcd.etcd.tracing import (
     v3,
 )
 from learnetcd.etcd.wire.rpcpb.errors import NOT_FOR_LEARNERS, RpcError
-from learnetcd.stepping.code_view.replay import code_of_call, code_of_event, listing
+from learnetcd.stepping.code_view.replay import code_of_call, code_of_event
 from learnetcd.stepping.session.explain.causes import HOUSEKEEPING
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.session import Session
@@ -39,7 +39,7 @@ from learnetcd.stepping.stage.captions.written import names_topic
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.steps.step import KINDS, RANKS, Step
 from learnetcd.view_model.code import CodeView
-from learnetcd.view_model.code.view import NO_CODE
+from learnetcd.view_model.code.view import NO_CODE, listing
 from learnetcd.view_model.model import Beat
 
 LOST = replace(NO_CODE, summary="No member runs any code for a message that does not arrive.")

@@ -22,8 +22,6 @@ from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, m
 from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stepping.stage.reasons import (
-    NO_REASON,
-    Reason,
     disks,
     elections,
     faults,
@@ -36,6 +34,7 @@ from learnetcd.stepping.stage.steps.spans import Span, lost_indexes
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import describe_entries
 from learnetcd.view_model.facts.network import connected_components
+from learnetcd.view_model.model.reason import NO_REASON, Reason
 from learnetcd.view_model.model.sentence import Actor, compose
 
 

@@ -13,9 +13,10 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.details import EFFECTS, event_caption
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, messages_noun
 from learnetcd.stepping.stage.captions.subject import CaptionSubject
-from learnetcd.stepping.stage.reasons import Reason, routine
+from learnetcd.stepping.stage.reasons import routine
 from learnetcd.stepping.stage.reasons.elections import HEARTBEAT
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import Noun, Sentence, compose
 
 

@@ -15,11 +15,12 @@ from learnetcd.stepping.stage.captions.fsyncs import saved_in_log
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
 from learnetcd.stepping.stage.captions.replication import sync_caption
 from learnetcd.stepping.stage.captions.subject import CaptionSubject
-from learnetcd.stepping.stage.reasons import Reason, disks, leases, replication, requests, routine
+from learnetcd.stepping.stage.reasons import disks, leases, replication, requests, routine
 from learnetcd.stepping.stage.reasons.elections import HEARTBEAT, TRANSFER
 from learnetcd.stepping.stage.reasons.membership import CHANGE
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model.model.reason import Reason
 
 EFFECTS: dict[type[TraceEvent], Reason] = {
     log.EntryCommitted: routine.UNDER_LOAD,

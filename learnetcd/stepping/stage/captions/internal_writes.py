@@ -7,7 +7,7 @@ from learnetcd.etcd.member.request import ClusterRequest
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.captions.subject import CaptionSubject
-from learnetcd.stepping.stage.reasons import Reason
+from learnetcd.view_model.model.reason import Reason
 
 PUBLISH = Reason(
     "request",

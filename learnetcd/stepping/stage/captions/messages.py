@@ -19,9 +19,10 @@ from learnetcd.stepping.stage.captions.details import detail_caption
 from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, messages_noun, say
 from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
-from learnetcd.stepping.stage.reasons import Reason, elections, faults, leases
+from learnetcd.stepping.stage.reasons import elections, faults, leases
 from learnetcd.stepping.stage.steps.spans import Span, awaits_expiry
 from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import Noun
 
 LONG_COUNTDOWN_MS = 5_000

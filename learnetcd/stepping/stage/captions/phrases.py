@@ -15,9 +15,9 @@ from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.evidence import entry_ids
 from learnetcd.stepping.stage.frames.meters import voters_in
-from learnetcd.stepping.stage.reasons import Reason
 from learnetcd.view_model.labels import Label, width_in_cells
 from learnetcd.view_model.model.ids import message_id
+from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import Actor, Noun, Sentence, compose
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."

@@ -5,7 +5,3 @@ The code that writes a caption also chooses its reason, so the two are about the
 Modules, in reading order: `reason`, `safety`, `elections`, `replication`, `faults`, `disks`,
 `restarts`, `snapshots`, `membership`, `leases`, `store`, `requests`, `routine`, `needs`.
 """
-
-from learnetcd.view_model.model.reason import NO_REASON, Reason
-
-__all__ = ["NO_REASON", "Reason"]

@@ -11,11 +11,11 @@ from __future__ import annotations
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.stepping.simulator.world import World
+from learnetcd.view_model.facts.restarts import SAVED_COMMIT
 from learnetcd.view_model.model.reason import Reason, join_sentences
 
 RECENT_REQUESTS = 50
 
-SAVED_COMMIT = "This run follows the Raft paper. etcd saves a recent commit index in its WAL."
 SAVED_KEYS = "Unlike here, etcd loads its keys from a database."
 SAVED_BOTH = "Unlike here, etcd loads its keys and a recent commit index from disk."
 BACKEND_COMMITS = (

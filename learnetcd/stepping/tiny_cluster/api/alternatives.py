@@ -5,9 +5,9 @@ from functools import wraps
 from inspect import signature
 from typing import ParamSpec, TypeVar
 
-from learnetcd.stepping.cluster.arguments import no_attribute_error
 from learnetcd.stepping.cluster.cluster import Cluster
 from learnetcd.stepping.cluster.guesses.errors import WrongArgumentsError
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.util.text import join_with_and
 
 Arguments = ParamSpec("Arguments")

@@ -14,7 +14,8 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.setup import V3
 from learnetcd.stepping.simulator.world import World
 from learnetcd.views.controller.acts.membership import TWO_AT_ONCE
-from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
+from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.menu.members import member_phrase
 
 MEMBER_IDS = range(1, 8)
 SMALL_QUOTA_BYTES = 100_000

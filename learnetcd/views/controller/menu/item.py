@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import KW_ONLY, dataclass
 from enum import Enum
+from typing import Literal
 
-from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.simulator import world_queries
-from learnetcd.stepping.simulator.world import World
 from learnetcd.views.controller.keys import Key
+
+Kind = Literal["tab", "picture", "scene", "export", "profile", "glossary", "edition"]
 
 
 class Group(Enum):
@@ -64,11 +64,14 @@ class MenuItem:
         return self.member in (0, member)
 
 
-def member_phrase(world: World, member: int) -> str:
-    """Name a running member with its role, so that a search finds both: `the leader S2`."""
-    name = member_name(member)
-    if not world.alive(member):
-        return name
-    if member not in world_queries.current_members(world):
-        return name
-    return f"the {world_queries.displayed_role(world, member)} {name}"
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Place(MenuItem):
+    """An item that the application opens by name. Its `command` is only a key's label, if any."""
+
+    kind: Kind
+    name: str
+
+    @property
+    def identifier(self) -> str:
+        """Its kind and its name."""
+        return f"{self.kind} {self.name}"

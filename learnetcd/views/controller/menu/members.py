@@ -12,7 +12,7 @@ from learnetcd.stepping.simulator.machine import GATES, NORMAL_RATE
 from learnetcd.stepping.simulator.setup import FILES
 from learnetcd.stepping.simulator.world import World
 from learnetcd.views.controller.acts.power import restartable_ids
-from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
+from learnetcd.views.controller.menu.item import Group, MenuItem
 
 DISK_ACTIONS = {
     disk_faults.SOUND: ("repair the disk of {who}", "fix heal free space"),
@@ -154,3 +154,13 @@ def gate_items(member: int, held: Collection[str], name: str = "") -> Iterator[M
             yield item(
                 f"open {gate} {name}", f"stop holding up {name}'s '{gate}' inputs", "release"
             )
+
+
+def member_phrase(world: World, member: int) -> str:
+    """Name a running member with its role, so that a search finds both: `the leader S2`."""
+    name = member_name(member)
+    if not world.alive(member):
+        return name
+    if member not in world_queries.current_members(world):
+        return name
+    return f"the {world_queries.displayed_role(world, member)} {name}"

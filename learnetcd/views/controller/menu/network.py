@@ -16,7 +16,8 @@ from learnetcd.stepping.simulator.formatting import (
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.marks import slow_links
-from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
+from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.menu.members import member_phrase
 
 PLAIN_KINDS = ("vote request", "vote", "pre-vote request", "pre-vote", "append reply", "snapshot")
 """A command names these messages by their kind, and any other by its type."""

@@ -8,51 +8,13 @@ from typing import TYPE_CHECKING
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.keys import KEYS_BY_NAME, key_of_label
-from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
+from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.menu.key_groups import KEYWORDS, LABELS
+from learnetcd.views.controller.menu.members import member_phrase
 
 if TYPE_CHECKING:
     from learnetcd.views.controller.controller import Controller
 
-LABELS = {
-    Group.MESSAGES: ". l",
-    Group.REQUESTS: "$ R",
-    Group.NETWORK: "H C",
-    Group.STEPPING: "space , z y n N e m u + - r home end [ ]",
-    Group.TIMING: "V W",
-    Group.SETTINGS: "O F",
-    Group.QUESTIONS: "? Q Y A E p g !",
-    Group.VIEWS: "s S J 0 B w x o v d b h k i * j t F1 q",
-}
-
-KEYWORDS = {
-    ".": "deliver single next",
-    "e": "crash before fsync unsynced",
-    "l": "lose vote heartbeat AppendEntries ack",
-    "$": "prompt shell terminal endpoint status alarm auth backup",
-    "H": "reconnect rejoin repair fix restore network",
-    "C": "partition network split brain minority majority lose quorum",
-    "space": "play continue",
-    ",": "rewind go back previous",
-    "u": "breakpoint wait event",
-    "+": "speed up",
-    "home": "rewind beginning",
-    "V": "split vote tie",
-    "O": "rule break turn off",
-    "F": "CheckQuorum check quorum version settings rules real behavior",
-    "?": "why reason code source",
-    "A": "quiz",
-    "!": "safety violation check",
-    "s": "lesson tour tutorial course incident",
-    "J": "paste figure",
-    "0": "reset over size five seven 3 5",
-    "w": "run file",
-    "o": "load file",
-    "k": "store list value revision",
-    "*": "full edition",
-    "t": "theme mode",
-    "F1": "help shortcut legend",
-    "q": "exit",
-}
 
 MESSAGE_ACTIONS = {"enter": "deliver", "X": "drop", "L": "delay", "D": "duplicate"}
 

@@ -1,4 +1,4 @@
-"""Draws a board (`stage.model.board`) as separate SVG shapes, for stills and for animations.
+"""Draws a board (`model.board`) as separate SVG shapes, for stills and for animations.
 
 Each shape is a `Sprite` under the ID of its part, so that an animation can compare two boards.
 """

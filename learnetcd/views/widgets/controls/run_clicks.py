@@ -1,4 +1,4 @@
-"""The commands of `player/menus.js` and `player/what_if.js`, as actions of a `stage.run.Run`."""
+"""The commands of `player/menus.js` and `player/what_if.js`, as actions of a `Run`."""
 
 from __future__ import annotations
 

@@ -9,7 +9,7 @@ import { fitLines, widthOf } from "./typesetting.js";
 const CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z";
 /** The widths at which the client's text may wrap. */
 const CLIENT_ROOMS = [118, 102, 90, 78];
-/** A frame has at most this many requests, as in `learnetcd/stepping/stage/frames/clients.py`. */
+/** A frame has at most this many requests, as in `learnetcd/view_model/facts/messages.py`. */
 const MAX_CLIENTS = 20;
 /** An error gets more lines than a value, because its end often has the cause. */
 const ERROR_LINES = 6;

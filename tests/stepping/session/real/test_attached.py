@@ -23,7 +23,7 @@ from learnetcd.stepping.session.views import Mark
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import ACTIONS, Controller
 from learnetcd.views.pages.catalog import SECTIONS
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.etcd.etcdctl.running import run
 from tests.etcd.server.monitored import samples_of
 from tests.support.certificates import pki

@@ -12,7 +12,7 @@ from learnetcd.stepping.session.real.cluster_check import SETTLE_MS
 from learnetcd.stepping.session.real.observed_cluster import ObservedCluster
 from learnetcd.stepping.session.real.read_only import status_line
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.stepping.session.real.test_observed_cluster import URLS, hint_of, screen_of, sentences_in
 from tests.tui.terminal_user import screen_after
 

@@ -26,7 +26,7 @@ from learnetcd.views.controller.acts.file_export import render_export
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.pages.catalog import SECTIONS
 from learnetcd.views.pages.menu import Menu
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.application import Application
 from tests.tui.tabs_host import page_text, subject_of
 from tests.tui.terminal_user import screen_after
 

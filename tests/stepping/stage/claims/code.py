@@ -10,6 +10,7 @@ import re
 
 from learnetcd.views.pages import code
 from learnetcd.views.pages.page import Code, Page
+from learnetcd.views.pages.session_code import code_of
 from tests.stepping.stage.claims.moment import moment_at
 from tests.support.paths import ROOT
 
@@ -37,7 +38,7 @@ def code_page(subject):
 
 
 def check_code(subject, page, expect):
-    traced = code.code_of(subject).traced_step
+    traced = code_of(subject).traced_step
     views = [block.code for block in page.blocks if isinstance(block, Code)]
     if traced is None or not views:
         return

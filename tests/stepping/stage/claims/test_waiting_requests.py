@@ -10,8 +10,8 @@ from learnetcd.stepping.simulator.formatting import payload_text
 from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd.view_model.layout.member_map.plan import plan_map
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.controller.menu import menu_items
 from learnetcd.views.controller.menu.search import find_items
+from learnetcd.views.controller.menu.session_items import menu_items
 from learnetcd_lessons.terminal.pages import played
 from tests.samples.board_checks import defects
 from tests.suite.tiers import IS_LONG

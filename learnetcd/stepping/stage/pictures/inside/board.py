@@ -31,11 +31,12 @@ from learnetcd.stepping.stage.pictures.request.path import (
     is_stale_read,
 )
 from learnetcd.stepping.stage.pictures.request.trace import current_request, trace
-from learnetcd.stepping.stage.reasons import NO_REASON, replication
+from learnetcd.stepping.stage.reasons import replication
 from learnetcd.util.text import describe_entries
 from learnetcd.view_model.facts.boards import build_board
 from learnetcd.view_model.inside import COLUMNS, RAFT, WAL, stage_id
 from learnetcd.view_model.model.board import Board, BoardRow, Card, FaultText, Text
+from learnetcd.view_model.model.reason import NO_REASON
 from learnetcd.view_model.pictures import INSIDE
 
 SLOW_DISK_MS = 50

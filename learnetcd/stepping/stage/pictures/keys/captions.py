@@ -31,11 +31,12 @@ from learnetcd.stepping.stage.pictures.keys.clients import UNNAMED, StoreClient,
 from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stepping.stage.pictures.keys.surprises import unacknowledged_writes
 from learnetcd.stepping.stage.pictures.keys.versions import Version, key_text
-from learnetcd.stepping.stage.reasons import NO_REASON, leases, requests
+from learnetcd.stepping.stage.reasons import leases, requests
 from learnetcd.stepping.stage.reasons.replication import APPLY
 from learnetcd.stepping.stage.reasons.store import LOST_UPDATE, UNCHANGED
 from learnetcd.util.text import count
 from learnetcd.view_model.labels import Label, join_labels, lease_label
+from learnetcd.view_model.model.reason import NO_REASON
 from learnetcd.view_model.model.sentence import Actor, Noun, compose
 
 FAULTS_AND_ELECTIONS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})

@@ -35,7 +35,6 @@ from learnetcd.stepping.stage.pictures.kubernetes.objects import (
 )
 from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stepping.stage.pictures.store import STORE
-from learnetcd.stepping.stage.reasons import Reason
 from learnetcd.view_model.facts.boards import build_board
 from learnetcd.view_model.labels import fit_label
 from learnetcd.view_model.model.board import (
@@ -46,6 +45,7 @@ from learnetcd.view_model.model.board import (
     Line,
     Part,
 )
+from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import Actor, Noun, compose
 from learnetcd.view_model.pictures import OBJECTS
 

@@ -18,10 +18,12 @@ from learnetcd.stepping.stage.pictures.memory.recovery import latest_recovery
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.pictures.request.story import Story
-from learnetcd.stepping.stage.reasons import Reason, disks, restarts
+from learnetcd.stepping.stage.reasons import disks, restarts
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.util.text import describe_entries
 from learnetcd.view_model.facts.boards import format_contents
+from learnetcd.view_model.facts.restarts import SAVED_COMMIT
+from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import compose
 
 KEYS_LENGTH = 20
@@ -135,7 +137,7 @@ def _read(
     else:
         aside = "It can apply nothing yet, because its WAL marks none of that as committed."
     if restarts.forgets_commit_index(context.world, member.id):
-        aside += f"\n{restarts.SAVED_COMMIT}"
+        aside += f"\n{SAVED_COMMIT}"
     return Story(caption, disks.RECOVERY, "read the WAL", aside)
 
 

@@ -29,7 +29,7 @@ from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import RECENT_RECORDS
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.reasons import Reason, disks
+from learnetcd.stepping.stage.reasons import disks
 from learnetcd.view_model.inside import MAX_PEERS, RAFT, stage_id
 from learnetcd.view_model.model.board import (
     BoardArrow,
@@ -39,6 +39,7 @@ from learnetcd.view_model.model.board import (
     TileStyle,
     Tone,
 )
+from learnetcd.view_model.model.reason import Reason
 
 MISSING, WRITTEN, SYNCED, COMMITTED, APPLIED = range(5)
 """How far an entry has come on one member."""

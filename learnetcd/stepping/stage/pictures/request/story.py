@@ -38,10 +38,11 @@ from learnetcd.stepping.stage.pictures.request.path import (
     leads_in_term,
 )
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
-from learnetcd.stepping.stage.reasons import Reason, disks, faults, requests, routine, snapshots
+from learnetcd.stepping.stage.reasons import disks, faults, requests, routine, snapshots
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.util.text import count
 from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import compose
 
 

@@ -1,0 +1,52 @@
+"""A program that plays `learnetcd tui --tiny` while the full edition cannot be imported.
+
+It prints how many of our lines it has loaded. `tests/test_imports.py` runs it.
+"""
+
+import sys
+from pathlib import Path
+
+FULL_EDITION = ("etcd", "stepping.simulator", "stepping.session", "stepping.stage")
+
+
+def play_tour(app):
+    from learnetcd.views.figures.images.stage_still import WIDE, draw_beat
+    from learnetcd_tui.players import tiny_tour
+    from tests.tui.terminal_user import use
+
+    async def scenario(user):
+        for hint, keys in [
+            (tiny_tour.START, ["N"]),
+            (tiny_tour.ELECT, ["NNN"]),
+            (tiny_tour.WRITE, ["P", "enter"]),
+            (tiny_tour.FOLLOW, ["N", "eeeeeee"]),
+            (tiny_tour.FINISHED, ["?"]),
+            ("Inside S", ["k", "d", "i", "tab", "tab", "K", "right", "U", "/"]),
+            ("Actions", ["escape"]),
+        ]:
+            assert hint in user.screen, user.screen
+            await user.type(*keys)
+        assert "<text" in draw_beat(user.app.state.view.beat, WIDE)[0]
+
+    use(app, scenario)
+
+
+def main():
+    for name in FULL_EDITION:
+        sys.modules[f"learnetcd.{name}"] = None  # importing it now raises an error
+
+    from textual.app import App
+
+    from learnetcd import cli
+    from learnetcd_tui import main as tui
+
+    tui.has_screen = lambda: True
+    App.run = play_tour
+    code = cli.main(["tui", "--tiny", "--no-animation"])
+    ours = [module for name, module in sys.modules.items() if name.startswith("learnetcd")]
+    print(sum(Path(module.__file__).read_bytes().count(b"\n") for module in ours if module))
+    return code
+
+
+if __name__ == "__main__":
+    sys.exit(main())

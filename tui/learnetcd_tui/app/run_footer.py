@@ -1,0 +1,51 @@
+"""Which keys the footer offers for a film or the tiny edition."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.view_model.pictures import TITLES
+from learnetcd.views.controller.keys import KEYS_BY_NAME
+from learnetcd_tui.painters import keys
+from learnetcd_tui.painters.state import KeyHint, StageState
+
+if TYPE_CHECKING:
+    from learnetcd_tui.app.run_application import RunApplication
+
+END = KeyHint("end", "End", "the end")
+NEXT_CALL = KeyHint("e", "e", "next call")
+
+
+def run_footer_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
+    """The keys that would not be refused. The pane is usually open."""
+    hints = _run_keys(app, state)
+    return tuple(hint for hint in hints if not app.controller.obstacle(KEYS_BY_NAME[hint.name]))
+
+
+def _run_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
+    controller = app.controller
+    moves = [keys.NEXT, keys.BACK]
+    pane = keys.pane_keys(app.tab, app.next_explanation, has_focus=app.has_pane_focus)
+    if controller.is_film:
+        return *moves, *pane, END, keys.PAUSE if state.is_playing else keys.PLAY, keys.QUIT
+    if state.selected:
+        return selection_footer(state, keys.move_keys(state, *moves), pane)
+    moves = keys.move_keys(state, *moves, NEXT_CALL)
+    if state.pictures and state.is_away:
+        following = state.pictures.neighbor(state.view.picture, +1)
+        moves.append(KeyHint("tab", "tab", TITLES[following]))
+    cluster = keys.cluster_keys(state, controller.target_of, has_prompt=False)
+    if app.has_pane_focus:
+        return *moves, *pane, *cluster, keys.MENU, keys.QUIT
+    if state.selected_member:
+        pane = [keys.DESELECT]
+    return *moves, *cluster[:2], *pane[:2], *cluster[2:], *pane[2:], keys.MENU, keys.QUIT
+
+
+def selection_footer(
+    state: StageState, moves: list[KeyHint], pane: list[KeyHint]
+) -> tuple[KeyHint, ...]:
+    """The keys while a row or a message is selected."""
+    pane = [key for key in pane if key != keys.CLOSE]
+    actions = keys.selection_keys(state)
+    return *actions[:3], *pane[:1], keys.DESELECT, *moves, *actions[3:], keys.MENU
