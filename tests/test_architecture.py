@@ -158,6 +158,7 @@ PAINTERS = (
     "learnetcd_tui.painters",
     "learnetcd_tui.canvas",
     "learnetcd_tui.theme",
+    "learnetcd.views.figures.canvas.figure",
     "learnetcd.views.figures.canvas.geometry",
     "learnetcd.views.figures.images",
     "learnetcd.views.figures.sequence",
