@@ -11,8 +11,8 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.view_model.focus.nouns import names_in_frame, names_on_board
 from learnetcd.view_model.model import Beat, Frame
 from learnetcd.views.figures.exports import ExportRequest, export
-from learnetcd.views.figures.images.stage_animation import MAX_BEATS, animate_beats
-from learnetcd.views.figures.previews import film_strip, thumbnail
+from learnetcd.views.figures.images.stage_animation import animate_beats
+from learnetcd.views.figures.previews import MAX_BEATS, film_strip, thumbnail
 from learnetcd.views.figures.whole_scene.scene import is_about_messages, whole_scene
 from learnetcd.views.widgets.stage_page import render_beats_page
 from learnetcd_tui.painters.board import draw_board

@@ -16,7 +16,7 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
-from learnetcd_tui import app
+from learnetcd_tui.app.application import Application
 from learnetcd_tui.recovery import save_recovery_file
 from tests.suite import cpu_time
 from tests.support.waiting import TIMEOUT_S, eventually, wait_until
@@ -392,7 +392,7 @@ def test_a_blocked_terminal_does_not_block_the_tui(monkeypatch: pytest.MonkeyPat
         await eventually(lambda: "candidate" in user.screen)
 
     try:
-        use(app.Application(Controller(Session.open())), scenario)
+        use(Application(Controller(Session.open())), scenario)
     finally:
         os.close(master_fd)
         os.close(slave_fd)

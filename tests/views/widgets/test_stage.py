@@ -13,8 +13,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.figures.images import stage_animation
-from learnetcd.views.figures.previews import animation, film_strip, select_key_beats
+from learnetcd.views.figures.previews import MAX_BEATS, animation, film_strip, select_key_beats
 from learnetcd.views.widgets import scripts
 from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd.views.widgets.stage_bridge import PRELOADED_BEATS
@@ -121,7 +120,7 @@ def test_an_animation_is_one_image_with_every_caption_and_no_markup_of_the_user(
 
 def test_a_run_that_is_too_long_for_an_animation_is_not_cut_short_silently():
     session = Session.open(members=1)
-    for _ in range(stage_animation.MAX_BEATS):
+    for _ in range(MAX_BEATS):
         session.crash(1)
         session.restart(1)
     with pytest.raises(UserError, match="--from"):
