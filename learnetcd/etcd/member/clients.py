@@ -287,8 +287,11 @@ def serve_linearizable_reads(member: Member, effects: list[Effect]) -> None:
     applied_index = member.applied_index
     for request_id, read_index in list(member.fresh_reads.items()):
         if read_index <= applied_index:
-            request = member.waiting[request_id].request
+            pending = member.waiting[request_id]
+            request = pending.request
             if member.v3.is_locked and v3_reads.is_range_or_txn(request):
+                continue
+            if leases.must_await_entry(member, pending):
                 continue
             del member.fresh_reads[request_id]
             if isinstance(request, V3Request):

@@ -20,6 +20,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from learnetcd.etcd.raft import transfer
+
 if TYPE_CHECKING:
     from learnetcd.etcd.member.member import Member
 
@@ -46,4 +48,5 @@ def resume_ticks(member: Member) -> None:
     if missed > 0:
         # Ticks are counted from `started_at`, so moving it forward drops them.
         member.started_at += (missed - 1) * tick_ms
+        transfer.count_dropped_ticks(member.raft, missed - 1)
         member.raft.tick()

@@ -36,11 +36,11 @@ if TYPE_CHECKING:
     from learnetcd.etcd.member.member import Member
 
 
-def set_timer(member: Member) -> None:
+def set_timer(member: Member, effects: list[Effect]) -> None:
     """Keep the timer running while this member is the leader and a key or lease can expire."""
     if not isinstance(member.raft.role, Leader):
         member.expiry_at = None
-        leases.drop_clock(member)
+        leases.drop_clock(member, effects)
     elif not (member.store.deadlines or member.v3.lease_clock):
         member.expiry_at = None
     elif member.expiry_at is None:

@@ -13,6 +13,10 @@ their remaining time.
 The leader checks for expired leases every 500 ms, on the same timer as v2 key expiry. If a proposed
 revocation has not been applied after 7 s, it proposes it again.
 
+A renewal is judged by when it arrives. One that is in time extends the lease at once, and the lease
+is not revoked while the response waits for a quorum. One that is late gets no response until the
+revocation has been applied: before that, a crash or a new leader can bring the lease back.
+
 A renewal does not wait until earlier entries have been applied, because one large entry can take
 longer than a TTL. It waits only if one of those entries may grant or revoke its own lease.
 
@@ -22,17 +26,20 @@ Differs: on a real server, the leader confirms its leadership with a round of he
 renews a lease. In etcd 3.4, a deposed leader can still renew leases without its successor's
 knowledge.
 
-Left out: creating checkpoints, which record a lease's remaining time. etcd creates them only if
-configured to. Checkpoints from other leaders are applied.
+Differs: the server makes no lease checkpoints, which record a lease's remaining time, so every new
+leader restarts each TTL. etcd makes them with `--experimental-enable-lease-checkpoint`. Those of an
+etcd leader are applied.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from learnetcd.etcd.member import clients
 from learnetcd.etcd.member.api_v3 import v3_clients
 from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.etcd.member.command import decode_command
+from learnetcd.etcd.member.effects import Effect
 from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.store_v3.lease_clock import LeaseClock
@@ -40,6 +47,7 @@ from learnetcd.etcd.tracing.v3 import LeaseClockStarted, LeaseTimeUp
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import NOT_LEADER, RpcError
 from learnetcd.etcd.wire.rpcpb.lease import (
+    Lease,
     LeaseCheckpoint,
     LeaseCheckpointRequest,
     LeaseGrantResponse,
@@ -57,6 +65,7 @@ from learnetcd.etcd.wire.rpcpb.values import ResponseHeader
 if TYPE_CHECKING:
     from learnetcd.etcd.member.member import Member
 
+MS_NS = 1_000_000
 REVOKE_RETRY_MS = 7_000
 MAX_REVOCATION_BYTES = 1024
 """A longer entry is not decoded to see whether it revokes a lease."""
@@ -72,21 +81,27 @@ def start_clock_if_leader(member: Member, applied: Entry) -> None:
     if v3.lease_clock is None and applied.term == raft.term and isinstance(raft.role, Leader):
         election_ms = member.config.election_ticks * member.config.tick_ms
         leases = v3.store.leases.all()
-        v3.lease_clock = LeaseClock(leases, now_ns(member), election_ms * 1_000_000)
+        v3.lease_clock = LeaseClock(leases, now_ns(member), election_ms * MS_NS)
         if leases:
             member.trace(LeaseClockStarted(tuple(lease.ID for lease in leases), election_ms))
 
 
-def drop_clock(member: Member) -> None:
+def drop_clock(member: Member, effects: list[Effect]) -> None:
     """Discard the lease clock, because this member is no longer the leader."""
-    if member.v3.lease_clock is not None:
-        member.v3.lease_clock = None
-        member.v3.revoking = {}
+    if member.v3.lease_clock is None:
+        return
+    member.v3.lease_clock = None
+    member.v3.revoking = {}
+    for pending in list(member.waiting.values()):
+        if lease_to_renew(member, pending.request) is not None:  # its driver asks the next leader
+            member.asked_reads.pop(pending.request_id, None)
+            member.fresh_reads.pop(pending.request_id, None)
+            clients.respond_if_waiting(member, pending.request_id, RpcError(NOT_LEADER), effects)
 
 
 def now_ns(member: Member) -> int:
     """The current time for the lease clock, taken from the member's monotonic clock."""
-    return member.now_ms * 1_000_000
+    return member.now_ms * MS_NS
 
 
 def update_clock(member: Member, request: object, response: object) -> None:
@@ -109,14 +124,28 @@ def revoke_expired(member: Member) -> None:
     now_ms = member.now_ms
     if clock is None:
         return
+    expired = clock.expired(now_ns(member))
+    renewing = renewing_in_time(member, clock) if expired else set()
     due = []
-    for lease_id in clock.expired(now_ns(member)):
+    for lease_id in expired:
+        if lease_id in renewing:
+            continue
         if lease_id not in revoking or now_ms >= revoking[lease_id] + REVOKE_RETRY_MS:
             revoking[lease_id] = now_ms
             due.append(LeaseRevokeRequest(lease_id))
             member.trace(LeaseTimeUp(lease_id, len(member.v3.store.leases.keys_of(lease_id))))
     if due:
         v3_clients.propose_internal(member, *due)
+
+
+def renewing_in_time(member: Member, clock: LeaseClock) -> set[int]:
+    """The leases with a renewal that arrived before their deadline, and is still waiting."""
+    lease_ids = set()
+    for pending in member.waiting.values():
+        lease_id = lease_to_renew(member, pending.request)
+        if lease_id is not None and not clock.has_expired(lease_id, pending.since_ms * MS_NS):
+            lease_ids.add(lease_id)
+    return lease_ids
 
 
 # -- clients ----------------------------------------------------------------------------------
@@ -127,6 +156,43 @@ def require_clock(member: Member) -> LeaseClock:
     if member.v3.lease_clock is None:
         raise RpcError(NOT_LEADER)
     return member.v3.lease_clock
+
+
+def lease_to_renew(member: Member, request: object) -> int | None:
+    """The lease ID of a renewal that is judged by its arrival; None for any other request."""
+    if member.config.correction_level < 1 or not isinstance(request, V3Request):
+        return None
+    message = request.message
+    return message.ID if isinstance(message, LeaseKeepAliveRequest) else None
+
+
+def begin_renewal(member: Member, clock: LeaseClock, request: V3Request) -> None:
+    """Extend a lease as its renewal arrives, in case the client does not wait for the response.
+
+    This needs no quorum, because it promises nothing: a lease may always expire late.
+    """
+    lease_id = lease_to_renew(member, request)
+    if lease_id is None or lease_id not in member.v3.store.leases:
+        return
+    lease = member.v3.store.leases.find(lease_id)
+    if clock.renew(lease, now_ns(member)):
+        clear_checkpoint(member, lease)
+
+
+def must_await_entry(member: Member, pending: clients.PendingRequest) -> bool:
+    """Whether this is a renewal whose response a new leader could still contradict.
+
+    A late one waits for the revocation, and any other until the lease's checkpoint is cleared.
+    """
+    # etcd 3.5 lease/lessor.go, Renew.
+    clock = member.v3.lease_clock
+    lease_id = lease_to_renew(member, pending.request)
+    if clock is None or lease_id is None:
+        return False
+    lease = member.v3.store.leases.by_id.get(lease_id)
+    if lease is None:
+        return False
+    return lease.RemainingTTL > 0 or clock.has_expired(lease_id, pending.since_ms * MS_NS)
 
 
 def can_renew_before_apply(member: Member, request: object, read_index: int) -> bool:
@@ -179,12 +245,21 @@ def keep_alive(member: Member, clock: LeaseClock, lease_id: int) -> LeaseKeepAli
     lease = member.v3.store.leases.by_id.get(lease_id)
     if lease is None:
         return LeaseKeepAliveResponse(header, lease_id)
+    if member.config.correction_level >= 1:
+        # It arrived in time, or it would still wait. Clients count the TTL from the response.
+        clock.restart(lease, now_ns(member))
+        return LeaseKeepAliveResponse(header, lease_id, lease.TTL)
     ttl = clock.renew(lease, now_ns(member))
-    if ttl and lease.RemainingTTL:
-        # Clear the checkpoint, or the next leader would use its shorter remaining TTL.
-        cleared = LeaseCheckpoint(lease_id, remaining_TTL=0)
-        v3_clients.propose_internal(member, LeaseCheckpointRequest((cleared,)))
+    if ttl:
+        clear_checkpoint(member, lease)
     return LeaseKeepAliveResponse(header, lease_id, ttl)
+
+
+def clear_checkpoint(member: Member, lease: Lease) -> None:
+    """Clear a renewed lease's checkpoint, or the next leader would use its shorter TTL."""
+    if lease.RemainingTTL:
+        cleared = LeaseCheckpoint(lease.ID, remaining_TTL=0)
+        v3_clients.propose_internal(member, LeaseCheckpointRequest((cleared,)))
 
 
 def list_leases(member: Member) -> LeaseLeasesResponse:

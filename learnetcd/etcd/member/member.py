@@ -247,7 +247,7 @@ class Member:
         # After an election or an fsync, held requests can be proposed.
         proposals.refresh_leader(self)
         self._process_ready(effects)
-        expiry.set_timer(self)
+        expiry.set_timer(self, effects)
         return effects
 
     def start(self) -> list[Effect]:

@@ -39,7 +39,7 @@ from typing import TYPE_CHECKING
 
 from learnetcd.etcd.member import clients, namespace, watches
 from learnetcd.etcd.member.api_v3 import v3_watches
-from learnetcd.etcd.member.effects import Effect, SaveSnapshot
+from learnetcd.etcd.member.effects import Effect, ForgetTokens, SaveSnapshot
 from learnetcd.etcd.member.v3 import v3_store_from_snapshot
 from learnetcd.etcd.raft.chunks import Chunks
 from learnetcd.etcd.raft.compaction import max_compactable_index
@@ -145,7 +145,10 @@ def restore(member: Member, snapshot: Snapshot, effects: list[Effect]) -> None:
     )
     etcd_index = member.store.etcd_index
     member.store = store_from_snapshot(snapshot, member.config)
+    auth_revision = member.v3.store.accounts.revision
     member.v3.store = v3_store_from_snapshot(snapshot, member.config)
+    if member.config.correction_level >= 1 and member.v3.store.accounts.revision != auth_revision:
+        effects.append(ForgetTokens(None))  # any of the skipped entries may have revoked some
     member.applied_index = snapshot.index
     member.snapshot_index = snapshot.index
     member.trace(StoreRestored(snapshot.index, member.store.etcd_index))

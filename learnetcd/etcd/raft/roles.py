@@ -37,10 +37,12 @@ class Follower:
     """The leader of the current term, if known."""
     must_take_over: bool = False
     """Whether it has received TimeoutNow, but has yet to apply a membership change."""
+    timeout_now_at: int = 0
+    """The tick at which that TimeoutNow arrived."""
 
     def fork(self) -> Follower:
         """Return an independent copy."""
-        return Follower(self.leader, self.must_take_over)
+        return Follower(self.leader, self.must_take_over, self.timeout_now_at)
 
 
 @fast_dataclass(slots=True)

@@ -89,14 +89,27 @@ def handle_timeout_now(raft: Raft) -> None:
         # the message were dropped for that, a transfer right after a removal would always fail.
         must_wait = raft.config.durable_changes and membership.has_unapplied_change(raft)
         raft.role.must_take_over = must_wait
+        raft.role.timeout_now_at = raft.now
         if not must_wait:
             election.start_election(raft, "it received TimeoutNow", transfer=True)
 
 
 def resume_takeover(raft: Raft) -> None:
     """Handle a postponed TimeoutNow. That is safe, because the network could have delayed it."""
-    if isinstance(raft.role, Follower) and raft.role.must_take_over:
+    follower = raft.role
+    if not isinstance(follower, Follower) or not follower.must_take_over:
+        return
+    is_abandoned = raft.now - follower.timeout_now_at >= raft.config.election_ticks
+    if is_abandoned and raft.config.correction_level >= 1:
+        follower.must_take_over = False  # the leader has resumed, and must not be deposed now
+    elif not membership.has_unapplied_change(raft):
         handle_timeout_now(raft)
+
+
+def count_dropped_ticks(raft: Raft, ticks: int) -> None:
+    """Age a postponed TimeoutNow by ticks that the member's own clock has skipped."""
+    if isinstance(raft.role, Follower):
+        raft.role.timeout_now_at -= ticks
 
 
 def forget_leader(raft: Raft) -> None:

@@ -75,13 +75,23 @@ class LeaseClock:
     def renew(self, lease: Lease, now_ns: int) -> int:
         """Give a new or renewed lease its full TTL, and return that TTL in seconds.
 
-        Return 0 if the lease has already expired, since its revocation can no longer be stopped.
+        Return 0 if the lease has already expired, since its revocation may have been proposed.
         """
-        deadline = self._deadlines.get(lease.ID)
-        if deadline is not None and deadline <= now_ns:
+        if self.has_expired(lease.ID, now_ns):
             return 0
-        self._set(lease, now_ns + lease.TTL * SECOND_NS)
+        self.restart(lease, now_ns)
         return lease.TTL
+
+    def restart(self, lease: Lease, now_ns: int) -> None:
+        """Give a lease its full TTL, even if it has expired."""
+        deadline = now_ns + lease.TTL * SECOND_NS
+        if deadline != self._deadlines.get(lease.ID):
+            self._set(lease, deadline)
+
+    def has_expired(self, lease_id: int, now_ns: int) -> bool:
+        """Whether a lease's deadline is at or before this time."""
+        deadline = self._deadlines.get(lease_id)
+        return deadline is not None and deadline <= now_ns
 
     def remaining_seconds(self, lease_id: int, now_ns: int) -> int:
         """How many whole seconds a lease has left; -1 if there is no such lease."""

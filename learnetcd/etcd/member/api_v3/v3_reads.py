@@ -66,7 +66,8 @@ def read_lease_clock(
     member: Member, request_id: int, request: V3Request, effects: list[Effect]
 ) -> None:
     """Renew a lease or report its TTL, which only the leader can do."""
-    leases.require_clock(member)  # raises "not leader" on any other member
+    clock = leases.require_clock(member)  # raises "not leader" on any other member
+    leases.begin_renewal(member, clock, request)
     clients.register_pending(member, request_id, request)
     if member.config.confirm_renewals and isinstance(request.message, LeaseKeepAliveRequest):
         # A read index proves that this member still leads, and so may extend the lease.
