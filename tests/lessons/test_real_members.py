@@ -1,5 +1,10 @@
 """A notebook's terminal cells run on real members, in any order, and leave nothing behind."""
 
+import os
+import select
+import signal
+import sys
+
 import pytest
 
 from learnetcd.errors import UserError
@@ -10,6 +15,7 @@ from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.content.transcripts import terminal_blocks
 from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.jupyter.cells import Lesson
+from learnetcd_lessons.jupyter.real_members.bash import Bash
 from learnetcd_lessons.jupyter.real_members.members import Members
 from learnetcd_lessons.jupyter.real_members.shell import Shell
 from tests.suite.tiers import IS_LONG
@@ -112,9 +118,86 @@ def test_even_a_frozen_member_ends_with_a_kernel_that_cannot_clean_up(shell):
 
 
 def test_the_shell_keeps_its_variables_and_directory_and_takes_input(shell):
-    list(shell.run("name='a b'\nmkdir inner\ncd inner\nsay() { echo \"$@\"; }; exit"))
+    list(shell.run("name='a b'\nmkdir inner\ncd inner\nsay() { echo \"$@\"; }"))
     *_, output = shell.run('$ say "$name" ${PWD##*/} $(cat)\n> typed')
     assert output == "a b inner typed"
+
+
+@pytest.mark.parametrize(
+    ("cell", "expected"),
+    [
+        ("ls no/such/folder\necho $(($? > 0))", "1"),
+        ("false | true\necho ${PIPESTATUS[@]}", "1 0"),
+        ("keys=(a b)\nalias say=echo\nsay ${keys[1]}", "b"),
+        ("pushd /\npopd\nls -d .bin", ".bin"),
+        ("set -u\necho $nonesuch\necho 'next!' $?", "next! 1"),
+        ("set -e\nfalse && true\necho next", "next"),
+        ("cat; read line\necho next > /dev/stderr", "next"),
+        ("PS1=prompt\n$ # a comment\necho next", "next"),
+        ("etcdctl() { echo mine; }\netcdctl", "mine"),
+        ("mkfifo pipe\ncat pipe > seen &\necho a > pipe\nwait\ncat seen", "a"),
+        ("sleep 999 &\nkill $!\nwait $! 2> /dev/null\necho $?", "143"),
+        ("key=a\nwhile echo b; do sleep 999; done\n^C\necho $key $?", "a 130"),
+        ("sleep 999 &\necho a; sleep 999\n^C\nkill -0 $! && echo alive", "alive"),
+    ],
+)
+def test_a_command_sees_what_earlier_ones_did_to_the_shell(shell, cell, expected):
+    *_, output = shell.run(cell)
+    assert output == expected
+
+
+def test_a_background_job_is_the_program_itself(shell, print_last):
+    cell = (
+        "printf '#!/bin/sh\\necho $$ > pid' > .bin/client\nclient &\nwait\necho $(($! - $(< pid)))"
+    )
+    assert print_last(cell) == "0"
+
+
+@pytest.mark.parametrize("ending", ["exit 3", "set -e\nfalse", "exec true", "kill -KILL $$"])
+def test_the_end_of_the_shell_ends_the_cell_but_not_the_session(shell, ending):
+    *_, note = shell.run(f"touch before\n{ending}\ntouch after")
+    assert "has exited" in note
+    assert [*shell.run("ls before after 2> /dev/null")][-1] == "before"
+
+
+def test_a_command_that_takes_too_long_is_interrupted(shell, monkeypatch):
+    list(shell.run("key=a"))
+    with monkeypatch.context() as patch:
+        patch.setattr(f"{Shell.__module__}.TIMEOUT_S", 0.5)
+        *_, output = shell.run("yes")
+    assert "(Stopped after" in output
+    assert [*shell.run("echo $key")][-1] == "a"
+
+
+def test_a_command_that_ignores_ctrl_c_ends_with_its_shell(shell, monkeypatch):
+    monkeypatch.setattr(f"{Bash.__module__}.INTERRUPTS", 1)
+    *_, note = shell.run("sh -c 'trap \"\" INT; echo a; sleep 999'\n^C")
+    assert "has exited" in note
+    assert [*shell.run("echo next")][-1] == "next"
+
+
+def test_interrupting_the_kernel_ends_only_the_command(shell):
+    handler = signal.signal(signal.SIGUSR1, signal.default_int_handler)
+    try:
+        with pytest.raises(KeyboardInterrupt):
+            list(shell.run('key=a\nsh -c "kill -USR1 $PPID; exec sleep 999"; key=b'))
+    finally:
+        signal.signal(signal.SIGUSR1, handler)
+    assert [*shell.run("echo $key")][-1] == "a"
+
+
+@pytest.mark.parametrize("ending", ["exit", "close", "the kernel's death"])
+def test_a_background_job_ends_with_the_shell(shell, ending):
+    os.mkfifo(pipe := shell.members.folder / "pipe")
+    list(shell.run("sleep 999 > pipe &"))
+    with pipe.open() as job_output:
+        if ending == "exit":
+            list(shell.run("exit"))
+        elif ending == "close":
+            shell.members.close()
+        else:
+            shell.members._watchdog.stdin.close()
+        assert select.select([job_output], [], [], TIMEOUT_S)[0]
 
 
 @pytest.mark.parametrize(
@@ -127,7 +210,7 @@ def test_the_shell_keeps_its_variables_and_directory_and_takes_input(shell):
         ("$ echo a \\\n> file; cat file", "a"),
         ("    echo a |\n    tr a b", "b"),
         ("echo 10.0.0.1:2379 | tr : ' '", "10.0.0.1 2379"),
-        ("nonesuch", "bash: line 1: nonesuch: command not found"),
+        ("nonesuch", "bash: nonesuch: command not found"),
     ],
 )
 def test_bash_gets_a_whole_command_unchanged(shell, cell, expected):
@@ -190,6 +273,13 @@ def print_last(shell):
         "client ADDRESS",
         "timeout 60 client ADDRESS",
         "sh -c 'client ADDRESS'",
+        "sh -c 'wget ADDRESS; true || etcdctl get x'",
+        "python3 -I -c 'print(\"ADDRESS\")'",
+        "python3 -c 'import os; os.system(\"wget ADDRESS\")'",
+        "env PATH=/nowhere ./client curl ADDRESS",
+        "PATH=/nowhere:$PWD/.bin; wget ADDRESS",
+        "echo ADDRESS > file\nwget $(cat file)",
+        "touch ADDRESS\nwget ADDRESS",
         "HERE=$PWD\n$HERE/client ADDRESS",
         "HOST=localhost PORT=2379\nwget $HOST:$PORT",
         "URL=ADDRESS\nclient",
@@ -208,12 +298,39 @@ def test_a_client_without_a_launcher_gets_the_spare_port(shell, print_last, cell
         "echo x | sed s/x/ADDRESS/",
         "client etcdctl put db ADDRESS",
         "./script ADDRESS",
+        "sh -c 'wget ADDRESS > /dev/null; echo ADDRESS || etcdctl'",
+        "timeout 60 python3 -c 'print(\"ADDRESS\")'",
+        "mkdir ADDRESS\nls -d ADDRESS",
         "URL=ADDRESS; client > /dev/null\necho $URL",
         "mine() { echo $1; }\nmine ADDRESS",
     ],
 )
 def test_an_address_that_is_data_keeps_its_port(print_last, cell):
     assert print_last(cell) == "localhost:2379"
+
+
+@pytest.mark.parametrize(
+    ("cell", "name"),
+    [
+        ("client backup-ADDRESS.db", "backup-localhost:2379.db"),
+        ("touch backup-ADDRESS\nclient backup-*", "backup-localhost:2379"),
+        ("mkdir ADDRESS; touch ADDRESS/db\nclient ADDRESS/db", "localhost:2379/db"),
+    ],
+)
+def test_the_name_of_a_file_keeps_its_port(print_last, cell, name):
+    assert print_last(cell) == name
+
+
+def test_pythons_grpc_reaches_the_member_and_stores_an_address_as_typed(shell):
+    program = """
+import grpc
+channel = grpc.insecure_channel("127.0.0.1:2379")
+assert channel._channel.target().decode().endswith(":SPARE")  # before anything is sent
+channel.unary_unary("/etcdserverpb.KV/Put")(b"\\x0a\\x01x\\x12\\x0e127.0.0.1:2379")
+""".replace("SPARE", str(shell.members.spare_ports[2379]))
+    shell.members.start_all()
+    *_, output = shell.run(f"{sys.executable} -c '{program}' && etcdctl get x")
+    assert output == "x\n127.0.0.1:2379"
 
 
 def test_only_whole_ports_are_replaced(shell, print_last):

@@ -1,5 +1,5 @@
 """Run a chapter's terminal sessions from notebook cells, on real processes. This needs Unix.
 
-Modules, in reading order: `spare_ports`, `launchers`, `members`, `cell_commands`,
-`other_programs`, `shell`, `sessions`.
+Modules, in reading order: `spare_ports`, `launchers`, `other_programs`, `bash`, `members`,
+`cell_commands`, `shell`, `sessions`.
 """

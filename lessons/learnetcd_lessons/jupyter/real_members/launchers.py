@@ -3,7 +3,7 @@
 Each is a small script that starts the real program on spare ports. Ours get them from
 `spare_ports`, as does any other Python program, and curl gets them from its option `--connect-to`.
 
-In a member's terminal, `etcd` only records how it was called. The member must outlive that line's
+In a member's terminal, `etcd` only records how it was called. The member must not block the
 shell, so `members` starts it afterwards, with the same flags and variables.
 
 For programs such as `wget`, see `other_programs`.
@@ -85,9 +85,14 @@ def write_launchers(directory: Path, ports: Mapping[int, int], preset: str) -> l
         redirects = " ".join(f"--connect-to :{port}::{spare}" for port, spare in ports.items())
         scripts["curl"] = CURL.format(redirects=redirects, curl=shlex.quote(curl))
     for name, script in scripts.items():
-        (directory / name).write_bytes(os.fsencode(f"#!{shutil.which('bash')}\n{script}"))
-        (directory / name).chmod(0o755)
+        write_script(directory / name, script)
     return [directory / name for name in scripts]
+
+
+def write_script(path: Path, script: str) -> None:
+    """Write an executable bash script."""
+    path.write_bytes(os.fsencode(f"#!{shutil.which('bash')}\n{script}"))
+    path.chmod(0o755)
 
 
 def take_start(start_file: Path) -> Start | None:

@@ -24,6 +24,7 @@ from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd_lessons.checks.server_requests import fetch, post_v3
 from learnetcd_lessons.checks.server_state import last_log_line
 from learnetcd_lessons.checks.servers import environment, stop_process
+from learnetcd_lessons.jupyter.real_members.bash import Bash
 from learnetcd_lessons.jupyter.real_members.launchers import Start, write_launchers
 
 PORTS = range(2379, 2397)
@@ -34,8 +35,12 @@ KEYS = ("^C", "^\\", "^Z", "fg")
 START_TIMEOUT_S = 120
 RECOVERY_TIMEOUT_S = 15
 IDLE_TIMEOUT_S = 900
-WATCHDOG = f"trap '' HUP; while read -t {IDLE_TIMEOUT_S}; do :; done; kill -KILL 0"
-"""Kills its process group when its input ends or falls silent, so that no member is left behind.
+WATCHDOG = f"""
+trap '' HUP
+while read -t {IDLE_TIMEOUT_S} line; do shell=$line; done
+kill -KILL -- $shell 0 2> /dev/null
+"""
+"""Kills the members' process group and the shell's when its input ends or falls silent.
 
 A kernel may be killed without warning, and it keeps running after its notebook is closed.
 """
@@ -51,6 +56,8 @@ class Members:
         """Reserve the folder and the ports. `close` kills the members, and removes the folder."""
         self.founders = [f"m{number}" for number in range(1, size + 1)]
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.shells: list[Bash] = []
+        """The session's shell, if it has one now."""
         self._frozen = set[str]()
         self._names: dict[str, str] = {}
         """The founders' names, by their hexadecimal IDs."""
@@ -66,7 +73,9 @@ class Members:
         self._watchdog = subprocess.Popen(
             ["bash", "-c", WATCHDOG], stdin=subprocess.PIPE, bufsize=0, process_group=0
         )
-        self.close = weakref.finalize(self, _clean_up, self._watchdog, self.processes, folder)
+        self.close = weakref.finalize(
+            self, _clean_up, self._watchdog, self.processes, self.shells, folder
+        )
 
     def start_all(self) -> None:
         """Start the founding members, and make m1 the leader, as the chapters assume."""
@@ -94,7 +103,8 @@ class Members:
         if self._watchdog.poll() is not None:
             return False
         assert self._watchdog.stdin is not None
-        self._watchdog.stdin.write(b"\n")
+        groups = " ".join(f"-{shell.process.pid}" for shell in self.shells)
+        self._watchdog.stdin.write(f"{groups}\n".encode())
         return True
 
     # -- what a reader does in a member's terminal ------------------------------------------------
@@ -257,8 +267,11 @@ def _wait_until(condition: Callable[[], bool], timeout_s: float) -> bool:
 def _clean_up(
     watchdog: subprocess.Popen[bytes],
     processes: dict[str, subprocess.Popen[bytes]],
+    shells: list[Bash],
     folder: TemporaryFolder,
 ) -> None:
+    for shell in shells:
+        shell.kill()
     for process in (*processes.values(), watchdog):
         process.kill()
         process.wait()

@@ -1,22 +1,18 @@
-"""Run a cell's commands in bash, each to its end, next to real members.
+"""Run a cell's commands in bash, next to real members.
 
-Each command gets a new bash, which loads the variables, functions and working directory that the
-last one saved. All terminals share those. A member itself always starts in the session's folder, so
-that it finds its data again after a `cd`.
-
-Left out: commands that keep running beside later ones. The simulated prompt has those.
+All cells and all prompts of a session share one bash, so `m1$` sees a variable that `$` has set.
+A member itself always starts in the session's folder, so that it finds its data again after a `cd`.
 """
 
 from __future__ import annotations
 
-import os
 import re
 import shlex
+import time
 from collections.abc import Iterator
 from dataclasses import replace
 
 from learnetcd.errors import UserError
-from learnetcd.student_code.subprocess_run import run_isolated
 from learnetcd.util.transcript_format import (
     INPUT,
     match_output,
@@ -24,41 +20,20 @@ from learnetcd.util.transcript_format import (
     with_real_ids,
 )
 from learnetcd_lessons.jupyter.real_members import other_programs
+from learnetcd_lessons.jupyter.real_members.bash import TIMEOUT_S, Bash
 from learnetcd_lessons.jupyter.real_members.cell_commands import Command, parse_cell
 from learnetcd_lessons.jupyter.real_members.launchers import START_FILE_VARIABLE, take_start
 from learnetcd_lessons.jupyter.real_members.members import KEYS, Members
 
-COMMAND_TIMEOUT_S = 30
-MAX_OUTPUT_CHARS = 20_000
+FIRST_OUTPUT_TIMEOUT_S = 20
+"""How long `^C` waits for its command to print something, however slow the machine is."""
 STARTS_MEMBER = re.compile(r"(etcd|learnetcd serve|learnetcd cluster)(\s|$)")
 ASKS_FOR_TEXT = re.compile(r"\s--?(h|help|version)\b")
-SETUP = """\
-_state={state}
-source "$_state/variables"
-# Even after a change to PATH, the launchers' names must not find the machine's own programs.
-[[ $PATH == {launchers}:* ]] || PATH={launchers}:$PATH
-{functions}
-{port_functions}
-source "$_state/programs"
-_save() {{
-    unset {start_file_variable}
-    unset -f -- "${{_wrapped[@]}}" _replace_ports _keeps_ports _with_spare_ports
-    {{ export -p; declare -f; printf 'cd %q' "$PWD"; }} > "$_state/variables"
-}}
-trap '_save 2> /dev/null' EXIT
-set -a
+VARIABLES = """
+export {start_file_variable}={start_file}
 # It has m1's spare port, because the printed one would lead other programs to the reader's etcd.
-ETCDCTL_ENDPOINTS=${{ETCDCTL_ENDPOINTS:-{preset}}}
+export ETCDCTL_ENDPOINTS=${{ETCDCTL_ENDPOINTS:-{preset}}}
 """
-"""Loads the terminals' state, and saves it when the shell exits."""
-UNTIL_INTERRUPTED = """\
-eval {command} > {file} 2>&1 &
-until [[ -s {file} || $SECONDS -ge 20 ]]; do sleep 0.2; done
-sleep 1
-cat {file}
-rm {file}
-"""
-"""Waits for a command's output, however slow the machine is. The command ends with the shell."""
 
 
 class Shell:
@@ -70,24 +45,15 @@ class Shell:
         """The real ID for each one in the chapter's text."""
         self._state = members.folder / ".shell"
         self._state.mkdir()
-        (self._state / "variables").touch()
-        setup = SETUP.format(
-            state=shlex.quote(str(self._state)),
-            launchers=shlex.quote(str(members.launcher_directory)),
-            functions="\n".join(
-                f'{path.name}() {{ {shlex.quote(str(path))} "$@"; }}' for path in members.launchers
-            ),
-            port_functions=other_programs.shell_functions(members.spare_ports),
-            start_file_variable=START_FILE_VARIABLE,
-            preset=shlex.quote(members.spare_url("m1")),
-        )
-        (self._state / "setup").write_bytes(os.fsencode(setup))
+        self._links = members.folder / ".programs"
+        other_programs.write_wrapper(self._links, members.launcher_directory, members.spare_ports)
 
     def run(self, text: str, transcript: str = "") -> Iterator[str]:
         """Yield each command, and then its output. The chapter's `transcript` has IDs to match."""
         commands = parse_cell(text)
         for command in commands:
             _check_terminal(command)
+        self._close_exited_bash()
         for command in commands:
             self.members.keep_alive()
             typed = with_real_ids(command.text, self.ids)
@@ -100,16 +66,15 @@ class Shell:
             yield from self.members.election_lines()
             if command.is_interrupted:
                 yield f"{command.prompt} ^C"
+            if self._close_exited_bash():
+                yield "(The shell has exited, which ends this cell. The next cell gets a new one.)"
+                return
 
     def _execute(self, command: Command, typed: str) -> str:
         if typed in KEYS:
             return self.members.press(command.terminal, typed)
-        variables = (self._state / "variables").read_text("utf-8", "replace")
-        wrappers = other_programs.wrap_programs(typed, variables, self.members.spare_ports)
-        (self._state / "programs").write_text(wrappers, "utf-8")
-        if command.is_interrupted:
-            file = shlex.quote(str(self._state / "printed"))
-            typed = UNTIL_INTERRUPTED.format(command=shlex.quote(typed), file=file)
+        if not typed.strip() or typed.lstrip().startswith("#"):
+            return ""
         output = self._run_in_bash(command, typed)
         if start := take_start(self._state / "start"):
             if STARTS_MEMBER.match(typed):
@@ -119,23 +84,48 @@ class Shell:
         return output
 
     def _run_in_bash(self, command: Command, typed: str) -> str:
-        environment = self.members.environment()
-        if command.is_for_member:
-            environment[START_FILE_VARIABLE] = str(self._state / "start")
-        # The command shares the first line, so that bash's errors have its own line numbers.
-        # It is passed in UTF-8 whatever the locale, which may lack some of its characters.
-        script = f"source {shlex.quote(str(self._state / 'setup'))}; "
-        script += os.fsdecode(typed.encode())
-        stdin = "".join(f"{line}\n" for line in command.inputs).encode()
-        result = run_isolated(
-            ["bash", "-c", script], COMMAND_TIMEOUT_S, self.members.folder, environment, stdin
+        if not self.members.shells:
+            environment = self.members.environment()
+            self.members.shells.append(Bash(self.members.folder, self._state, environment))
+            self.members.keep_alive()
+        (bash,) = self.members.shells
+        try:
+            bash.prepare(self._preparation(command, typed))
+            bash.type(typed, "".join(f"{line}\n" for line in command.inputs))
+            if command.is_interrupted:
+                bash.wait(FIRST_OUTPUT_TIMEOUT_S, until_output=True)
+            elif typed.rstrip().endswith("&"):
+                time.sleep(1)  # as a person would, so that a watch sees the next line's write
+            has_ended = bash.wait(1 if command.is_interrupted else TIMEOUT_S)
+        except BaseException:  # the reader has interrupted the kernel
+            bash.interrupt()
+            bash.take_output()
+            raise
+        if not has_ended:
+            bash.interrupt()
+        output = bash.take_output()
+        if has_ended or command.is_interrupted:
+            return output
+        note = f"(Stopped after {TIMEOUT_S} s. To keep a command running, end it with &.)"
+        return f"{output.rstrip()}\n{note}".lstrip("\n")
+
+    def _preparation(self, command: Command, typed: str) -> str:
+        start_file = str(self._state / "start") if command.is_for_member else ""
+        variables = VARIABLES.format(
+            start_file_variable=START_FILE_VARIABLE,
+            start_file=shlex.quote(start_file),
+            preset=shlex.quote(self.members.spare_url("m1")),
         )
-        output = result.printed
-        if len(output) > MAX_OUTPUT_CHARS:
-            output = f"{output[:MAX_OUTPUT_CHARS]}\n(The rest is not shown.)\n"
-        if result.code is None:
-            output += f"(Stopped after {COMMAND_TIMEOUT_S} s: a cell runs one command at a time.)"
-        return output
+        return variables + other_programs.wrap_programs(typed, self._links, self.members.launchers)
+
+    def _close_exited_bash(self) -> bool:
+        """If the shell has exited, kill the jobs that it has left, and return True."""
+        shells = self.members.shells
+        if not shells or not shells[0].has_exited:
+            return False
+        shells.pop().kill()
+        self.members.keep_alive()
+        return True
 
     def _learn_ids(self, command: Command, output: str, transcript: str) -> None:
         for documented in parse_steps(transcript):
