@@ -11,6 +11,9 @@ from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.state import Log, State
 from learnetcd.tiny.raft import Entry
 
+LOST_WRITE = "The committed write"
+"""How the worst kind of violation begins."""
+
 
 class Violation(NamedTuple):
     """The fields of `events.InvariantViolated`."""
@@ -166,7 +169,7 @@ class Safety:
 
     def _lose(self, entry: Entry, member: str, invariant: str, reason: str) -> None:
         if _is_write(entry):
-            text = f"The committed write {command_text(entry.command)} is lost: {reason}."
+            text = f"{LOST_WRITE} {command_text(entry.command)} is lost: {reason}."
             self._lost_write = self._lost_write or text
         else:
             text = f"Committed entry {entry.index} is lost: {reason}."

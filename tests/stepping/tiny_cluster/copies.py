@@ -17,6 +17,13 @@ def copy_with(parent: Path, file: str, change: str | dict[str, str]) -> Path:
     return folder
 
 
+def counted_ids(expression: str) -> dict[str, str]:
+    """The edit of member.py that makes a request's ID from `self.count`."""
+    count = 'self.count = getattr(self, "count", 0) + 1'
+    old = 'request_id = f"{self.random.getrandbits(64):016x}"'
+    return {old: f"{count}; request_id = {expression}"}
+
+
 def act(run: Run, text: str, answer: str = "") -> None:
     (action, *_) = [action for action in run.actions() if action.text == text]
     action.perform(answer or action.default)

@@ -17,7 +17,11 @@ from learnetcd.stepping.tiny_cluster.run import TinyRun
 Script = Iterator[Command]
 
 NEXT = Command("next")
+NO_LEADER = "no leader was elected"
 MAX_STEPS = 400
+MAX_FUTILE_STEPS = 30
+"""Steps in a row that change no member, such as a message and its rejection."""
+MAX_ELECTIONS = 6
 MAX_IDLE_STEPS = 4
 """Without a leader or a response, each idle step is longer than an election timeout."""
 SETTLING_MS = 2000
@@ -60,6 +64,8 @@ class Driver:
         """The senders and receivers whose messages stay in flight during `run`."""
         self.situation = ""
         """A sentence that would explain a stale read at this point."""
+        self.awaits_lost_write = False
+        """Whether the run goes on after a lesser violation, which then fails it at its end."""
         self.untested: list[str] = []
         """A sentence for each check that this run gave no opportunity for."""
 
@@ -78,6 +84,16 @@ class Driver:
         """The time on the cluster's clock."""
         return self.moment.beat.after.now_ms
 
+    @property
+    def highest_commit_index(self) -> int:
+        """The last entry that any member has committed, even if it has crashed since."""
+        moments = self._run.moments
+        return max(state.commit_index for moment in moments for state in moment.states.values())
+
+    @property
+    def _highest_term(self) -> int:
+        return max(state.term for state in self.moment.states.values())
+
     def voters(self) -> set[str]:
         """The members that have sent a vote in the leader's term."""
         term = self.moment.states[self.moment.leader].term
@@ -91,15 +107,19 @@ class Driver:
         self, condition: Callable[[], object], problem: str = "", move: Command = NEXT
     ) -> Script:
         """Run until a condition holds. If it never does, fail with the problem, if there is one."""
-        idle_steps = 0
+        idle_steps = futile_steps = 0
+        last_term = self._highest_term + MAX_ELECTIONS
         for _ in range(MAX_STEPS):
-            if condition() or idle_steps == MAX_IDLE_STEPS:
+            is_stuck = idle_steps == MAX_IDLE_STEPS or futile_steps == MAX_FUTILE_STEPS
+            if condition() or is_stuck or self._highest_term > last_term:
                 break
+            before = self.moment.states
             yield move
+            futile_steps = futile_steps + 1 if self.moment.states == before else 0
             if self.moment.beat.kind == "idle":
                 idle_steps += 1
         if problem and not condition():
-            raise ScenarioFailedError(f"Liveness: {problem}.")
+            raise ScenarioFailedError(f"The cluster is stuck: {problem}.")
 
     def run(
         self, ms: int, until: Callable[[], object] = lambda: False, *, drops_entries: bool = False
@@ -119,7 +139,7 @@ class Driver:
             if self.moment.beat.kind == "wait" and self.now_ms >= end_ms:
                 return
             steps = steps + 1 if self.now_ms == start_ms else 0
-            require(steps < MAX_STEPS, f"Liveness: the members took {steps} steps without a pause.")
+            require(steps < MAX_STEPS, f"The members took {steps} steps without a pause.")
 
     def keep_leader(self, ms: int, circumstances: str) -> Script:
         """Let time pass, during which the leader must not change."""
@@ -129,7 +149,7 @@ class Driver:
 
     def elect(self) -> Script:
         """Wait for a leader, and for the messages of its election."""
-        yield from self.wait(lambda: self.moment.lasting_leader, "no leader was elected")
+        yield from self.wait(lambda: self.moment.lasting_leader, NO_LEADER)
         yield from self.wait(lambda: self.moment.is_quiet)
         yield from self.wait(lambda: self.moment.lasting_leader, "no leader has lasted")
 
@@ -163,7 +183,7 @@ class Driver:
     ) -> Generator[Command, None, Request]:
         """Send a request to a member, or else to the leader, and return it without waiting."""
         if not at:
-            yield from self.wait(lambda: self.moment.leader, "no leader was elected")
+            yield from self.wait(lambda: self.moment.leader, NO_LEADER)
         command = Command(verb, at or self.moment.leader, key=key, value=value, options=options)
         yield command
         return command.as_request(len(self.moment.responses))
@@ -181,6 +201,15 @@ class Driver:
     def wait_for(self, request: Request) -> Script:
         """Run until a request has its response, or should long have had one."""
         yield from self.run(RESPONSE_MS, lambda: self.response(request).state != "waiting")
+
+    def serve(self, request: Request) -> Script:
+        """Wait for the response to a request that no fault disturbs. It must not time out."""
+        start_ms = self.now_ms
+        problem = f"`{request.label}` at {request.name} got no response"
+        yield from self.wait(lambda: self.response(request).state != "waiting", problem)
+        # A design without a leader may say so at once, with the same error.
+        has_timed_out = self.response(request) == TIMEOUT and self.now_ms > start_ms
+        require(not has_timed_out, f"`{request.label}` at {request.name} timed out, with no fault.")
 
     def expect(self, request: Request, status: HTTPStatus, fact: str) -> Script:
         """Wait for a response, which must have this status because of a fact."""
@@ -245,7 +274,7 @@ class Driver:
             if response.state == "ok":
                 return
         if response == TIMEOUT:
-            raise ScenarioFailedError(f"Liveness: {ATTEMPTS} requests in a row timed out.")
+            raise ScenarioFailedError(f"The cluster is stuck: {ATTEMPTS} requests timed out.")
         # A server with another API, or with passwords, may be correct.
         if response.error_code and response.status != HTTPStatus.UNAUTHORIZED:
             raise ScenarioFailedError(f"The leader rejected a valid request: {response.text}.")

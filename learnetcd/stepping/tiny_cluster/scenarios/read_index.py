@@ -125,4 +125,4 @@ def _replace_the_leader(driver: Driver) -> Script:
         if not is_replaced():
             yield from driver.time_out(name)
     yield from driver.run(4 * ELECTION_MS, is_replaced)
-    require(is_replaced(), "Liveness: no leader was elected.")
+    require(is_replaced(), "The cluster is stuck: no leader was elected.")

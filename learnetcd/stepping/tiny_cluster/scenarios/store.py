@@ -1,4 +1,4 @@
-"""The scenario `store`: what clients may expect of a cluster without faults."""
+"""The scenarios `store` and `forward`: what clients may expect of a healthy cluster."""
 
 from __future__ import annotations
 
@@ -37,6 +37,30 @@ def use_the_store(driver: Driver) -> Script:
         watch = yield from driver.send("watch", "x", waitIndex=str(since))
         yield from _expect_event(driver, watch, change)
         since = change.index + 1
+
+
+def forward(driver: Driver) -> Script:
+    """A follower serves writes, and each client gets the response to its own request."""
+    yield from driver.elect()
+    follower = driver.followers[0]
+    at_leader = yield from driver.send("put", "x", "1")
+    at_follower = yield from driver.send("put", "y", "2", at=follower)
+    for write in at_leader, at_follower:
+        yield from _expect_own_response(driver, write, "those of other members")
+    yield from driver.crash(follower)
+    yield from driver.restart(follower)  # it will apply both writes again
+    write = yield from driver.send("put", "z", "3", at=follower)
+    yield from _expect_own_response(driver, write, "those before a restart")
+
+
+def _expect_own_response(driver: Driver, write: Request, other_ids: str) -> Script:
+    yield from driver.serve(write)
+    response = driver.response(write)
+    require(
+        response.state != "ok" or response.value == write.value,
+        f"`{write.label}` at {write.name} got the response to another write, with the value "
+        f"{response.value}. A request's ID must differ from {other_ids}.",
+    )
 
 
 def _try_false_conditions(driver: Driver) -> Script:
