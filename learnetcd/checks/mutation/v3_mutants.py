@@ -58,9 +58,8 @@ V3_MUTANTS = (
         "ignores lease keep-alive requests",
         API_SEMANTICS,
         module="etcd.store_v3.lease_clock",
-        old="        self._set(lease, now_ns + lease.TTL * SECOND_NS)\n",
-        new="        if deadline is None:\n"
-        "            self._set(lease, now_ns + lease.TTL * SECOND_NS)\n",
+        old="        if deadline != self._deadlines.get(lease.ID):\n",
+        new="        if lease.ID not in self._deadlines:\n",
     ),
     v3_mutant(
         "V05",

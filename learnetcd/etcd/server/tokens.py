@@ -32,6 +32,8 @@ class Tokens:
         self._ttl_ms = 1000 * ttl_s
         self._tokens: dict[str, TokenInfo] = {}
         """Keyed by token, least recently used first."""
+        self._invalidations: dict[str | None, int] = {}
+        """How often `invalidate` has been called with each argument."""
 
     def add(self, token: str, user: str, now_ms: int) -> None:
         """Accept a token for a user, from now on."""
@@ -40,10 +42,15 @@ class Tokens:
 
     def invalidate(self, user: str | None) -> None:
         """Invalidate a user's tokens, or all tokens if `user` is None."""
+        self._invalidations[user] = self._invalidations.get(user, 0) + 1
         if user is None:
             self._tokens = {}
             return
         self._tokens = {token: info for token, info in self._tokens.items() if info.user != user}
+
+    def generation(self, user: str) -> int:
+        """A number that changes when a user's tokens are invalidated, but not when they expire."""
+        return self._invalidations.get(user, 0) + self._invalidations.get(None, 0)
 
     def use(self, token: str, now_ms: int) -> str | None:
         """Return a token's user and extend its lifetime, or return None if it is invalid."""

@@ -11,6 +11,7 @@ from learnetcd.etcd.wire.rpcpb import auth, errors, kv
 from learnetcd.etcd.wire.rpcpb.internal import InternalAuthenticateRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
+from tests.etcd.history.clusters import V3Cluster
 
 ALICE = Caller("alice", 1)
 """A name is all that a read needs: it is checked against the roles of the moment."""
@@ -123,3 +124,14 @@ def test_a_lease_expires_after_a_rejected_revoke(cluster, user):
         cluster.fire_timer(1)
         cluster.settle()
     assert not any(7 in member.v3.store.leases for member in cluster.members.values())
+
+
+@pytest.mark.parametrize("changes_accounts", [True, False])
+def test_a_snapshot_with_other_accounts_invalidates_all_tokens(changes_accounts):
+    cluster = V3Cluster(snapshot_entries=4, keep_entries=0, correction_level=1)
+    skipped = [auth.AuthRoleAddRequest("clerk")] if changes_accounts else []
+    cluster.isolate_until_snapshot(3, *skipped)
+    cluster.heartbeat(3)
+    assert cluster.members[3].applied_index == cluster.leader.applied_index
+    effects = [effect for _, step_effects in cluster.history[3] for effect in step_effects]
+    assert (ForgetTokens(None) in effects) == changes_accounts

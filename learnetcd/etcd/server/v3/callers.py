@@ -8,12 +8,25 @@
 A token may be issued by another member before its log entry has been applied here. Each token
 therefore includes the index of its entry, and this server waits for that index.
 
+Likewise, a member that lags may accept a token that has been revoked. That is caught later:
+
+    a write of keys                  its entry names the auth revision, which `access` checks
+    a linearizable read              `check_read`, once the member has caught up
+    any other write, a lease's keys  `catch_up`, before the token is looked up
+    a watch, a lock, an observer     `Client.caller`, as the call goes on
+
+The rest is judged by this member's own state, like a serializable read: keepalives, and the calls
+that must work without a quorum, such as Status and Snapshot.
+
 Source: etcd 3.4 auth/store.go (AuthInfoFromCtx, AuthInfoFromTLS); auth/simple_token.go.
 
 Differs: a client certificate also identifies the user of a JSON client. etcd's gateway does not
 pass it on.
 
 Differs: while authentication is disabled, a token is ignored. etcd 3.4 rejects the call.
+
+Differs: a member that lags rejects a revoked token also for a watch, and for requests that change
+users, leases or members. etcd does so only for reads and writes of keys.
 """
 
 from __future__ import annotations
@@ -22,15 +35,19 @@ import re
 
 import trio
 
+from learnetcd.etcd.member.api_v3 import v3_reads
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.server.member_driver import MemberDriver
 from learnetcd.etcd.server.v3.call import Call
 from learnetcd.etcd.server.v3.member_requests import execute
 from learnetcd.etcd.store_v3 import access, admission
-from learnetcd.etcd.store_v3.account_rules import ANONYMOUS, ROOT, Caller
+from learnetcd.etcd.store_v3.account_rules import ROOT, Caller
 from learnetcd.etcd.store_v3.accounts import FIRST_REVISION
+from learnetcd.etcd.store_v3.transaction import is_read_only
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import INVALID_TOKEN, RpcError
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 INDEX = re.compile(r"\.([0-9]{1,20})$", re.ASCII)
@@ -44,15 +61,41 @@ class Client:
     driver: MemberDriver
     user: str
     """The user name; "" if the client is unauthenticated."""
+    token_generation: int | None = None
+    """`Tokens.generation` when its token was accepted; None if it sent none."""
+
+    @property
+    def is_revoked(self) -> bool:
+        """Whether its token has been revoked since. A long call may outlast the token's TTL."""
+        if self.token_generation is None or not self.driver.member.v3.store.accounts.enabled:
+            return False
+        return self.driver.tokens.generation(self.user) != self.token_generation
 
     @property
     def caller(self) -> Caller:
-        """The client's identity at the current auth revision."""
+        """The client's identity at the current auth revision. Raises `RpcError` if it has none."""
+        if self.is_revoked:
+            raise RpcError(INVALID_TOKEN)
         return access.make_caller(self.driver.member.v3.store.accounts, self.user)
 
     async def execute(self, message: Message) -> Message:
         """Submit a request as this client, raising `RpcError` if it fails."""
-        return await execute(self.driver, message, await self.authorize(message))
+        response = await execute(self.driver, message, await self.authorize(message))
+        self.check_read(message)
+        return response
+
+    def check_read(self, message: Message) -> None:
+        """Withhold the result of a read if the token was revoked while the member caught up."""
+        if not self.is_revoked:
+            return
+        is_read_only_txn = isinstance(message, TxnRequest) and is_read_only(message)
+        if isinstance(message, RangeRequest) or is_read_only_txn:
+            raise RpcError(INVALID_TOKEN)
+
+    def check_watch(self, key: bytes, range_end: bytes) -> None:
+        """Raise `RpcError` if the client may no longer watch these keys."""
+        request = V3Request(WatchCreateRequest(key, range_end), self.caller)
+        v3_reads.check_access(self.driver.member.v3.store, request)
 
     async def authorize(self, message: Message) -> Caller:
         """Return the identity to submit a request with, raising `RpcError` if it is not allowed."""
@@ -76,6 +119,11 @@ class Client:
         return caller
 
 
+def has_accounts(driver: MemberDriver) -> bool:
+    """Whether authentication is enabled, or may have been by an entry that this member lacks."""
+    return not driver.member.v3.store.accounts.is_new
+
+
 async def catch_up(driver: MemberDriver) -> None:
     """Wait until this member's users and roles are up to date. Any linearizable read will do."""
     await execute(driver, RangeRequest(b"\0"), Caller(ROOT, FIRST_REVISION))
@@ -89,25 +137,30 @@ class Authenticator:
         self._driver = driver
         self._client_cert_auth = client_cert_auth
 
-    async def identify(self, call: Call) -> Caller:
-        """Identify the caller, raising `RpcError` if the token is invalid."""
+    async def client(self, call: Call) -> Client:
+        """Identify the client, raising `RpcError` if its token is invalid."""
+        driver = self._driver
         token = call.metadata.get("token") or call.metadata.get("authorization") or ""
         if token:
             await self._wait_for_token(token)
-        accounts = self._driver.member.v3.store.accounts
-        if not accounts.enabled:
-            return ANONYMOUS
-        user = call.certificate_name if self._client_cert_auth else ""
-        if token:
-            user = self._driver.tokens.use(token, self._driver.now_ms) or ""
-            if not user:
-                raise RpcError(INVALID_TOKEN)
-        return access.make_caller(accounts, user)
+        if not driver.member.v3.store.accounts.enabled:
+            return Client(driver, "")
+        if not token:
+            return Client(driver, call.certificate_name if self._client_cert_auth else "")
+        user = driver.tokens.use(token, driver.now_ms)
+        if not user:
+            raise RpcError(INVALID_TOKEN)
+        return Client(driver, user, driver.tokens.generation(user))
 
-    async def client(self, call: Call) -> Client:
-        """Like `identify`, for a call that submits several requests."""
-        caller = await self.identify(call)
-        return Client(self._driver, caller.name)
+    async def identify(self, call: Call) -> Caller:
+        """Like `client`, for a call that needs the identity only once."""
+        client = await self.client(call)
+        return client.caller
+
+    async def catch_up(self) -> None:
+        """Learn of every revocation so far, if authentication may be enabled."""
+        if has_accounts(self._driver):
+            await catch_up(self._driver)
 
     async def authorize(self, call: Call, request: Message) -> Caller:
         """Identify the caller, raising `RpcError` if it may not make this request."""

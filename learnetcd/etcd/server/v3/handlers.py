@@ -96,6 +96,19 @@ ROOT_METHODS = {
 AUTHENTICATED_METHODS = ("Cluster/MemberList", "Maintenance/Status")
 """Calls that any user may make, but no anonymous client. `admission` covers further ones."""
 
+CATCH_UP_METHODS = {
+    *PASS_THROUGH_METHODS,
+    "KV/Compact",
+    "Auth/UserAdd",
+    "Auth/UserChangePassword",
+    "Cluster/MemberAdd",
+    "Cluster/MemberRemove",
+    "Cluster/MemberUpdate",
+    "Cluster/MemberPromote",
+    "Maintenance/MoveLeader",
+} - {"KV/Put", "KV/DeleteRange", "Lease/LeaseLeases"}
+"""Calls that need a quorum, but whose entries are applied even if the token was revoked earlier."""
+
 
 class V3Api:
     """The calls of one member."""
@@ -166,13 +179,13 @@ class V3Api:
         """Run a call's handler, if this member may serve it."""
         member = self._driver.member
         state.check_learner(member, method.request)
-        if name in ROOT_METHODS:
-            await self._require_root(name, call)
-        elif name in AUTHENTICATED_METHODS:
-            await self._callers.require_user(call)
+        await self._check_caller(name, call)
         needs_leader = "hasleader" in call.metadata
         if needs_leader and member.raft.leader == NO_MEMBER:
             raise RpcError(NO_LEADER)
+        if name in CATCH_UP_METHODS:
+            await self._callers.catch_up()
+            await self._check_caller(name, call)
         if not (needs_leader and method.streaming):
             return await handler(call)
         self._streams_requiring_leader.add(call)
@@ -180,6 +193,12 @@ class V3Api:
             return await handler(call)
         finally:
             self._streams_requiring_leader.remove(call)
+
+    async def _check_caller(self, name: str, call: Call) -> None:
+        if name in ROOT_METHODS:
+            await self._require_root(name, call)
+        elif name in AUTHENTICATED_METHODS:
+            await self._callers.require_user(call)
 
     async def _require_root(self, name: str, call: Call) -> None:
         """Require the root role. etcd's Maintenance service has its own error format."""
@@ -216,8 +235,13 @@ class V3Api:
         request = await call.request()
         assert isinstance(request, RangeRequest | TxnRequest), f"unexpected request: {request}"
         state.check_learner(self._driver.member, request)
-        caller = await self._callers.authorize(call, request)
-        response = await self._large_reads.execute(request, caller)
+        client = await self._callers.client(call)
+        try:
+            response = await self._large_reads.execute(request, await client.authorize(request))
+        except RpcError:
+            client.check_read(request)  # "invalid auth token" makes a client log in again
+            raise
+        client.check_read(request)
         self._driver.meters.store.record_served(response)
         return response
 

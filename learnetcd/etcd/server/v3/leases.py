@@ -54,6 +54,8 @@ async def time_to_live(
 ) -> Message:
     """Report a lease's remaining TTL and, if requested and permitted, its keys."""
     request = await call.request_of(LeaseTimeToLiveRequest)
+    if request.keys:
+        await callers.catch_up()  # the leader may list keys from after a revocation
     caller = await callers.authorize(call, request)
     response = await execute_on_leader(driver, peers, request)
     store = driver.member.v3.store

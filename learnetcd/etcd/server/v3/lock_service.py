@@ -80,12 +80,13 @@ def mask_error_codes(
 
 @mask_error_codes
 async def lock(client: Client, call: Call) -> Message:
-    """Respond once the client holds the lock."""
+    """Respond once the client holds the lock, with a revision at which it did."""
     request = await call.request_of(LockRequest)
     waiter = await join(client, request.name, request.lease)
-    if not await wait_to_be_first(client, waiter):
+    held_at = await wait_to_be_first(client, waiter)
+    if held_at is None:
         raise RpcError(SESSION_EXPIRED)
-    return LockResponse(header(client.driver.member), waiter.kv.key)
+    return LockResponse(held_at, waiter.kv.key)
 
 
 @mask_error_codes
@@ -101,14 +102,14 @@ async def unlock(client: Client, call: Call) -> Message:
 
 @mask_error_codes
 async def campaign(client: Client, call: Call) -> Message:
-    """Respond once the client is the leader."""
+    """Respond once the client is the leader. As in etcd, the revision is that of its joining."""
     request = await call.request_of(CampaignRequest)
     waiter = await join(client, request.name, request.lease, request.value)
     kv = waiter.kv
     leader = LeaderKey(request.name, kv.key, kv.create_revision, waiter.lease)
     if kv.value != request.value:  # this lease was already a candidate, with another value
         await update_leader_key(client, leader, PutRequest(kv.key, request.value, waiter.lease))
-    if not await wait_to_be_first(client, waiter):
+    if await wait_to_be_first(client, waiter) is None:
         raise RpcError(NOT_LEADER)
     return CampaignResponse(waiter.header, leader)
 
@@ -186,6 +187,7 @@ async def observe(client: Client, call: Call) -> None:
         while events := await wait_for_events(
             driver, queue.key, queue.range_end, last_revision, client.caller
         ):
+            client.check_watch(queue.key, queue.range_end)
             for revision, leader in candidates.follow(events):
                 last_sent = leader
                 await call.send(LeaderResponse(header(driver.member, revision), leader))

@@ -25,6 +25,7 @@ import trio
 
 from learnetcd.etcd.api_v3 import lock_queue
 from learnetcd.etcd.api_v3.outcomes import unwrap_response
+from learnetcd.etcd.member.api_v3.v3_clients import header
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import MemberResponse, Outcome, V3MemberResponse
 from learnetcd.etcd.server.member_driver import MemberDriver
@@ -107,12 +108,15 @@ def can_remove_key(driver: MemberDriver, waiter: LockWaiter) -> bool:
         return True
 
 
-async def wait_to_be_first(client: Client, waiter: LockWaiter) -> bool:
-    """Wait until no other client is ahead; return whether the client's key still exists then."""
+async def wait_to_be_first(client: Client, waiter: LockWaiter) -> ResponseHeader | None:
+    """Wait until no other client is ahead. Return a header at whose revision the key was first.
+
+    Return None if the key is gone by then.
+    """
     driver = client.driver
     try:
         if predecessor(driver, waiter) is None:
-            return not is_deleted(driver, waiter.kv)
+            return None if is_deleted(driver, waiter.kv) else header(driver.member)
         while ahead := predecessor(driver, waiter):
             while not is_deleted(driver, ahead):
                 store = driver.member.v3.store
@@ -120,7 +124,7 @@ async def wait_to_be_first(client: Client, waiter: LockWaiter) -> bool:
                 await wait_for_events(
                     driver, ahead.key, range_end=b"", revision=store.revision, caller=root
                 )
-        return await still_exists(client, waiter)
+        return await confirm_key(client, waiter)
     except (trio.Cancelled, RpcError):
         leave_queue(driver, waiter)
         raise
@@ -138,12 +142,16 @@ def is_deleted(driver: MemberDriver, kv: KeyValue) -> bool:
     return current is None or current.create_revision != kv.create_revision
 
 
-async def still_exists(client: Client, waiter: LockWaiter) -> bool:
-    """Read the client's key linearizably: a lagging member may not know that its lease expired."""
+async def confirm_key(client: Client, waiter: LockWaiter) -> ResponseHeader | None:
+    """Read the client's key linearizably: a lagging member may not know that its lease expired.
+
+    Return the header of that read, because the key may be gone at any later revision.
+    """
     while True:
         try:
             response = await execute_typed(client, RangeRequest(waiter.kv.key), RangeResponse)
-            return any(kv.create_revision == waiter.kv.create_revision for kv in response.kvs)
+            exists = any(kv.create_revision == waiter.kv.create_revision for kv in response.kvs)
+            return response.header if exists else None
         except RpcError as error:
             if error.status.code is not Code.UNAVAILABLE:
                 raise

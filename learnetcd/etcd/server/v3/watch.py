@@ -16,6 +16,9 @@ compacted in the meantime.
 kube-apiserver serves consistent lists from its cache on the strength of that promise, so one is
 sent only while its watchers are caught up, and never for a revision before a watcher's start.
 
+**Access.** As in etcd, a watcher keeps its access until it ends. But a member that lags may grant
+access that was revoked earlier, so it checks again before each response, until it has caught up.
+
 Source: etcd 3.4.31 etcdserver/api/v3rpc/watch.go; mvcc/watchable_store.go (a slow watcher becomes a
 "victim", and then unsynced).
 """
@@ -42,9 +45,8 @@ from learnetcd.etcd.server.member_driver import MemberDriver
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.server.pacing import yield_if_slice_expired
 from learnetcd.etcd.server.v3.call import Call
-from learnetcd.etcd.server.v3.callers import Authenticator
+from learnetcd.etcd.server.v3.callers import Authenticator, Client, catch_up, has_accounts
 from learnetcd.etcd.server.v3.service import INTERNAL_ERROR
-from learnetcd.etcd.store_v3.account_rules import Caller
 from learnetcd.etcd.store_v3.errors import EMPTY_WATCH
 from learnetcd.etcd.wire.rpcpb.errors import COMPACTED, RpcError, Status
 from learnetcd.etcd.wire.rpcpb.watch import (
@@ -65,6 +67,7 @@ NO_WATCHER = -1
 DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream"
 RECHECK_S = 0.01
 """How often a stream that owes a progress response checks whether its watchers have caught up."""
+CATCH_UP_RETRY_S = 1
 
 
 async def watch(
@@ -110,13 +113,14 @@ class WatchStream:
         self._owes_progress = False
         """Whether a progress request is waiting for a watcher to catch up."""
         self._error: RpcError | None = None
+        self._nursery: trio.Nursery
 
     async def run(self) -> None:
         """Process requests and send responses, even after the client finishes sending."""
         try:
-            async with trio.open_nursery() as nursery:
-                nursery.start_soon(self._receive_requests, nursery.cancel_scope)
-                nursery.start_soon(self._keep_notifying_progress)
+            async with trio.open_nursery() as self._nursery:
+                self._nursery.start_soon(self._receive_requests, self._nursery.cancel_scope)
+                self._nursery.start_soon(self._keep_notifying_progress)
                 await self._keep_sending()
         finally:
             with trio.CancelScope(shield=True):
@@ -162,12 +166,25 @@ class WatchStream:
             self.reject(DUPLICATE_ID)
             return
         try:
-            caller = await self._callers.identify(self._call)
+            client = await self._callers.client(self._call)
         except RpcError as error:
             self.reject(cancel_reason(error.status))
             return
-        watcher = self._watchers[watch_id] = Watcher(self, watch_id, request, caller)
+        watcher = self._watchers[watch_id] = Watcher(self, watch_id, request, client)
         watcher.register()
+        if watcher.is_provisional:
+            self._nursery.start_soon(self._confirm_access, watcher)
+
+    async def _confirm_access(self, watcher: Watcher) -> None:
+        """Check a watcher's access for the last time, once this member has caught up."""
+        while watcher.is_provisional and self._watchers.get(watcher.id) is watcher:
+            try:
+                await catch_up(self.driver)
+            except RpcError:  # there is no quorum at present
+                await trio.sleep(CATCH_UP_RETRY_S)
+                continue
+            if self._watchers.get(watcher.id) is watcher and watcher.check_access():
+                watcher.is_provisional = False
 
     def _allocate_id(self) -> int:
         while self._next_id in self._watchers:
@@ -302,15 +319,18 @@ class Watcher:
     """One watcher of a stream."""
 
     def __init__(
-        self, stream: WatchStream, watch_id: int, request: WatchCreateRequest, caller: Caller
+        self, stream: WatchStream, watch_id: int, request: WatchCreateRequest, client: Client
     ) -> None:
         """Create the watcher. Call `register` to start it."""
         self.id = watch_id
         self.request = request
         self.is_busy = False
         """Whether it has had events since the last progress interval."""
+        self.is_provisional = has_accounts(stream.driver)
+        """Whether its access rests on users and roles that may have been out of date."""
         self._stream = stream
-        self._caller = caller
+        self._client = client
+        self._caller = client.caller
         self._request_id = 0
         self._is_confirmed = False
         """Whether the client knows that it was created."""
@@ -338,13 +358,24 @@ class Watcher:
         driver.meters.paused_watchers.discard(self._request_id)
         driver.cancel(self._request_id)
 
+    def check_access(self) -> bool:
+        """Whether its client may still watch these keys. If not, the watcher is cancelled."""
+        try:
+            self._client.check_watch(self.request.key, self.request.range_end)
+        except RpcError as error:
+            self.unregister()
+            self._reject(error.status)
+            return False
+        return True
+
+    def _reject(self, status: Status) -> None:
+        self._stream.remove_watcher(self.id)
+        self._stream.reject(cancel_reason(status), self.id if self._is_confirmed else NO_WATCHER)
+
     def on_reply(self, reply: MemberResponse) -> None:
         """Handle the member's reply, which either accepts or rejects the watch."""
         if reply.outcome is not Outcome.WAITING:
-            self._stream.remove_watcher(self.id)
-            reason = cancel_reason(failure_status(reply))
-            watch_id = self.id if self._is_confirmed else NO_WATCHER
-            self._stream.reject(reason, watch_id)
+            self._reject(failure_status(reply))
         elif not self._is_confirmed:
             self._is_confirmed = True
             created = unwrap_response(reply)
@@ -360,6 +391,8 @@ class Watcher:
 
     def on_watch_response(self, response: WatchResponse) -> None:
         """Forward events, and unregister from the member if the client is not keeping up."""
+        if self.is_provisional and not self.check_access():
+            return
         self.is_busy = True
         self._stream.put(replace(response, watch_id=self.id))
         if response.canceled:

@@ -14,9 +14,10 @@ from tests.support.waiting import TIMEOUT_S, wait_until
 class PendingCall:
     """A call that has been sent. Closing it abandons the call."""
 
-    def __init__(self, url, path, request):
+    def __init__(self, url, path, request, token=""):
+        headers = {"Authorization": token} if token else {}
         self._connection = HTTPConnection(urlsplit(url).netloc, timeout=TIMEOUT_S)
-        self._connection.request("POST", f"/v3/{path}", to_json(request))
+        self._connection.request("POST", f"/v3/{path}", to_json(request), headers)
         self._response = None
 
     def __enter__(self):
@@ -38,12 +39,15 @@ class PendingCall:
         return json.load(self._connection.getresponse()).get("error")
 
     def next(self, response):
+        return read_message(response, self.next_json()["result"], "result")
+
+    def next_json(self):
         self._response = self._response or self._connection.getresponse()
-        return read_message(response, json.loads(self._response.readline())["result"], "result")
+        return json.loads(self._response.readline())
 
 
-def call(url, path, request, response):
-    with PendingCall(url, path, request) as pending:
+def call(url, path, request, response, token=""):
+    with PendingCall(url, path, request, token) as pending:
         return pending.result(response)
 
 

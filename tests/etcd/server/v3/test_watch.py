@@ -1,6 +1,7 @@
 """A stream with watchers: their ids, and a client that takes less than it gets."""
 
 from collections.abc import Awaitable, Callable
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -12,8 +13,9 @@ from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import Outcome, V3MemberResponse
 from learnetcd.etcd.server.v3 import watch
 from learnetcd.etcd.server.v3.call import Call
-from learnetcd.etcd.store_v3.account_rules import ANONYMOUS, Caller
+from learnetcd.etcd.server.v3.callers import Client
 from learnetcd.etcd.store_v3.errors import EMPTY_WATCH
+from learnetcd.etcd.store_v3.mvcc import Mvcc
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import RpcError, Status
 from learnetcd.etcd.wire.rpcpb.values import Event, KeyValue, ResponseHeader
@@ -35,6 +37,7 @@ class FakeWatchDriver:
         self.watchers: dict[int, Any] = {}
         self.create_requests: list[WatchCreateRequest] = []
         self.meters = Meters()
+        self.member = SimpleNamespace(v3=SimpleNamespace(store=Mvcc()))
         self._ids = iter(range(1, 1000))
 
     def next_request_id(self) -> int:
@@ -75,8 +78,11 @@ class FakeWatchDriver:
 class AnonymousAuth:
     """Knows no users."""
 
-    async def identify(self, call: Call) -> Caller:
-        return ANONYMOUS
+    def __init__(self, driver: FakeWatchDriver) -> None:
+        self._driver = driver
+
+    async def client(self, call: Call) -> Client:
+        return Client(self._driver, "")
 
 
 class FakeWatchCall(Call):
@@ -122,7 +128,7 @@ def run_scenario(
 
     async def main() -> None:
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(watch.watch, driver, AnonymousAuth(), client)
+            nursery.start_soon(watch.watch, driver, AnonymousAuth(driver), client)
             await scenario(driver, client)
             nursery.cancel_scope.cancel()
 

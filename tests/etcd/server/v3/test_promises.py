@@ -1,0 +1,242 @@
+"""Real processes keep the promises of their responses despite pauses, crashes and slow disks."""
+
+import shutil
+import signal
+from contextlib import ExitStack, contextmanager
+
+import pytest
+
+from learnetcd.etcd.wire.rpcpb import auth, kv, lease
+from learnetcd.etcd.wire.rpcpb.cluster import MemberUpdateRequest
+from learnetcd.etcd.wire.rpcpb.election import (
+    CampaignRequest,
+    CampaignResponse,
+    LeaderKey,
+    LeaderRequest,
+    LeaderResponse,
+    ProclaimRequest,
+)
+from learnetcd.etcd.wire.rpcpb.errors import AUTH_OLD_REVISION, INVALID_TOKEN, USER_EMPTY
+from learnetcd.etcd.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequest, UnlockResponse
+from learnetcd.etcd.wire.rpcpb.maintenance import AlarmRequest
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.history.clusters import txn
+from tests.etcd.server.v3.json_calls import PendingCall, call, grant, wait_for_queue
+from tests.support.processes import OURS, Process
+from tests.support.waiting import elapsed, wait_until
+
+pytestmark = pytest.mark.outside
+
+
+@pytest.fixture
+def folder(tmp_path):
+    yield tmp_path
+    shutil.rmtree(tmp_path)
+
+
+@pytest.fixture
+def cluster(folder):
+    cluster = Cluster(folder, [OURS] * 3, STABLE_LEADER, "--pre-vote")
+    try:
+        cluster.wait_until_they_serve()
+        yield cluster
+    finally:
+        cluster.kill_all()
+
+
+def leader_and_follower(cluster):
+    leader = cluster.wait_for_leader()
+    return cluster.processes[leader], cluster.processes[leader % 3 + 1]
+
+
+@contextmanager
+def paused(server):
+    server.send_signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        server.send_signal(signal.SIGCONT)
+
+
+def read(url, key, revision=0):
+    return call(url, "kv/range", kv.RangeRequest(key, revision=revision), kv.RangeResponse).kvs
+
+
+def test_a_lease_that_was_reported_as_expired_stays_expired_after_a_crash(folder):
+    def ask(path, request, response):
+        return call(server.url, f"lease/{path}", request, response)
+
+    server = Process(OURS, folder / "data", "--slow-disk=500ms")
+    try:
+        server.wait_until_ready()
+        lease_id = ask("grant", lease.LeaseGrantRequest(2), lease.LeaseGrantResponse).ID
+        put = kv.PutRequest(b"k", lease=lease_id)
+        with PendingCall(server.url, "kv/put", put) as pending:
+            pending.error()  # after a stall, the lease has expired already
+        with paused(server):
+            wait_until(elapsed(2.1))
+            renewal = PendingCall(
+                server.url, "lease/keepalive", lease.LeaseKeepAliveRequest(lease_id)
+            )
+        with renewal:
+            assert renewal.next(lease.LeaseKeepAliveResponse).TTL == 0
+        assert not read(server.url, b"k")
+        server.kill()
+        server = Process(OURS, folder / "data").wait_until_ready()
+        request = lease.LeaseTimeToLiveRequest(lease_id)
+        assert ask("timetolive", request, lease.LeaseTimeToLiveResponse).TTL == -1
+    finally:
+        server.kill()
+
+
+def test_two_healthy_members_elect_a_leader_despite_an_eager_one_with_a_slow_disk(folder):
+    slow = (*OURS, "--slow-disk=3s", "--election-timeout=500")
+    cluster = Cluster(folder, [slow, OURS, OURS])
+    try:
+        assert cluster.put(2, "/x", "1")
+    finally:
+        cluster.kill_all()
+
+
+@pytest.mark.parametrize("is_lock", [True, False], ids=["lock", "campaign"])
+def test_a_winners_key_exists_at_the_revision_of_its_response(cluster, is_lock):
+    leader, follower = leader_and_follower(cluster)
+    path, kind = ("lock/lock", LockRequest) if is_lock else ("election/campaign", CampaignRequest)
+    wins = 0
+    for turn in range(1000):
+        name, lease_id = b"%d" % turn, grant(leader.url)
+        holder = call(leader.url, "lock/lock", LockRequest(name, grant(leader.url)), LockResponse)
+        with PendingCall(follower.url, path, kind(name, lease_id)) as waiting:
+            key = wait_for_queue(leader.url, name, 2)[1].key
+            call(leader.url, "lock/unlock", UnlockRequest(holder.key), UnlockResponse)
+            for _ in range(turn % 3):  # vary the delay
+                read(leader.url, key)
+            revocation = lease.LeaseRevokeRequest(lease_id)
+            call(leader.url, "lease/revoke", revocation, lease.LeaseRevokeResponse)
+            response = waiting.next_json()
+        if "error" not in response:
+            assert read(leader.url, key, int(response["header"]["revision"]))
+            wins += 1
+        if wins == 30:
+            return
+    pytest.fail(f"only {wins} calls won before their lease was revoked")
+
+
+# -- revoked tokens ---------------------------------------------------------------------------
+
+
+def log_in(url, name):
+    request = auth.AuthenticateRequest(name, "secret")
+    return call(url, "auth/authenticate", request, auth.AuthenticateResponse).token
+
+
+def administer(url, token, *calls):
+    for path, request in calls:
+        with PendingCall(url, path, request, token) as pending:
+            assert pending.error() is None
+
+
+def add_administrator(name):
+    return [
+        ("auth/user/add", auth.AuthUserAddRequest(name, "secret")),
+        ("auth/user/grant", auth.AuthUserGrantRoleRequest(name, "root")),
+    ]
+
+
+ENABLE = ("auth/enable", auth.AuthEnableRequest())
+DELETE_ANN = ("auth/user/delete", auth.AuthUserDeleteRequest("ann"))
+NEW_PASSWORD = ("auth/user/changepw", auth.AuthUserChangePasswordRequest("ann", "secret"))
+REVOCATIONS = {
+    "new password": [NEW_PASSWORD],
+    "deleted and added": [DELETE_ANN, *add_administrator("ann")],
+    "disabled and enabled": [("auth/disable", auth.AuthDisableRequest()), ENABLE],
+}
+REJECTIONS = (INVALID_TOKEN.message, AUTH_OLD_REVISION.message, USER_EMPTY.message)
+LEASE = 7
+REQUESTS = [
+    ("kv/range", kv.RangeRequest(b"k")),
+    ("kv/range", kv.RangeRequest(b"k", revision=10**6)),
+    ("kv/txn", txn(kv.RangeRequest(b"k"))),
+    ("kv/txn", txn(kv.PutRequest(b"k"))),
+    ("kv/put", kv.PutRequest(b"k")),
+    ("kv/deleterange", kv.DeleteRangeRequest(b"k")),
+    ("kv/compaction", kv.CompactionRequest(1)),
+    ("lease/grant", lease.LeaseGrantRequest(600)),
+    ("lease/revoke", lease.LeaseRevokeRequest(LEASE)),
+    ("lease/timetolive", lease.LeaseTimeToLiveRequest(LEASE, keys=True)),
+    ("auth/user/add", auth.AuthUserAddRequest("eve", "secret")),
+    ("auth/role/add", auth.AuthRoleAddRequest("r")),
+    ("auth/user/list", auth.AuthUserListRequest()),
+    ("maintenance/alarm", AlarmRequest()),
+    ("cluster/member/update", MemberUpdateRequest(1, ("http://127.0.0.1:1",))),
+    ("lock/lock", LockRequest(b"e", LEASE)),
+    ("lock/unlock", UnlockRequest(b"k")),
+    ("election/leader", LeaderRequest(b"e")),
+    ("election/proclaim", ProclaimRequest(LeaderKey(b"e", b"k", 1), b"v")),
+]
+
+
+def enable_authentication(url):
+    users = [*add_administrator("root"), *add_administrator("ann")]
+    administer(url, "", ("lease/grant", lease.LeaseGrantRequest(600, LEASE)), *users, ENABLE)
+
+
+def test_a_member_that_lags_rejects_a_revoked_token(cluster):
+    leader, follower = leader_and_follower(cluster)
+    enable_authentication(leader.url)
+    watch = WatchRequest(create_request=WatchCreateRequest(b"k"))
+    accepted = []
+    for name, revocation in REVOCATIONS.items():
+        token = log_in(follower.url, "ann")
+        with ExitStack() as stack:
+            with paused(follower):
+                # With a long backlog, it reads the requests before it applies the revocation.
+                filler = [("kv/put", kv.PutRequest(b"filler", b"x" * 500_000))] * 8
+                administer(leader.url, log_in(leader.url, "root"), *filler, *revocation)
+                put = ("kv/put", kv.PutRequest(b"k", b"new"))
+                administer(leader.url, log_in(leader.url, "root"), put)
+                *calls, watcher = [
+                    stack.enter_context(PendingCall(follower.url, path, request, token))
+                    for path, request in [*REQUESTS, ("watch", watch)]
+                ]
+            for (path, _), pending in zip(REQUESTS, calls, strict=True):
+                if (error := pending.error()) not in REJECTIONS:
+                    accepted.append((name, path, error))
+            while not (response := watcher.next(WatchResponse)).canceled and not response.events:
+                pass
+            if response.events:
+                accepted.append((name, "watch", None))
+    assert accepted == []
+
+
+def test_a_revocation_ends_waiting_calls_but_not_an_established_watch(folder):
+    server = Process(OURS, folder / "data")
+    try:
+        url = server.wait_until_ready().url
+        enable_authentication(url)
+        root, token = log_in(url, "root"), log_in(url, "ann")
+        campaign = CampaignRequest(b"e", 0, b"old")
+        leader = call(url, "election/campaign", campaign, CampaignResponse, root).leader
+        watch = WatchRequest(create_request=WatchCreateRequest(leader.key))
+        with (
+            PendingCall(url, "watch", watch, token) as watcher,
+            PendingCall(url, "election/observe", LeaderRequest(b"e"), token) as observer,
+            PendingCall(url, "lock/lock", LockRequest(b"e", LEASE), token) as waiter,
+        ):
+            assert watcher.next(WatchResponse).created
+            assert observer.next(LeaderResponse).kv.value == b"old"
+            key = kv.RangeRequest(b"e/%x" % LEASE)
+            wait_until(lambda: call(url, "kv/range", key, kv.RangeResponse, root).kvs)
+            administer(
+                url,
+                root,
+                NEW_PASSWORD,
+                ("election/proclaim", ProclaimRequest(leader, b"new")),
+                ("lock/unlock", UnlockRequest(leader.key)),
+            )
+            assert watcher.next(WatchResponse).events[0].kv.value == b"new"
+            assert observer.next_json()["error"]["message"] == INVALID_TOKEN.message
+            assert waiter.error() == INVALID_TOKEN.message
+    finally:
+        server.kill()
