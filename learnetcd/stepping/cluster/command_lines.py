@@ -6,7 +6,8 @@
     crash S3; put S1 x=1           refused, because the shell would write the key `S1`
 
 A scene command continues on the next line only inside a quote or a bracket, or if that line begins
-with `and`. The shell joins its own lines.
+with `and`. A line that is itself a command is never joined, except in a value that is quoted as a
+whole. The shell joins its own lines.
 """
 
 from __future__ import annotations
@@ -24,6 +25,10 @@ OPENING_QUOTE = re.compile(r"""(?<!\w)["']""")
 COMMENT = re.compile(r"\s#.*")
 COMMAND = re.compile(rf"(?:^|{SEPARATOR.pattern})((?:{QUOTED.pattern}|(?!{SEPARATOR.pattern}).)*)")
 REQUEST_AT_MEMBER = re.compile(r"(?:[\w -]+: )?(?:v[23] )?(?:put|post|get|delete|watch) +S\d ")
+KEY_LIKE_A_MEMBER = re.compile(r"put +S\d +[^=]*$|(?:get|watch) +S\d +(?:-|S\d)")
+"""These make more sense as etcdctl's: `put S1 up`, `get S1 --prefix`, or the range `get S1 S3`."""
+QUOTED_VALUE = re.compile(rf"""\s*{REQUEST_AT_MEMBER.pattern} *[^\s=]+=(?:"[^"]*|'[^']*)""")
+"""A request that ends inside a value which began with a quote."""
 
 
 def split_lines(text: str) -> list[str]:
@@ -69,7 +74,14 @@ def _length_of_command(lines: list[str]) -> int:
         is_continued = length < len(lines) and lines[length].split()[:1] == ["and"]
         if not is_continued and not _is_open(text):
             return length if length > 1 and is_scene_command(text) else 1
+        if length < len(lines) and _is_command(lines[length]) and not QUOTED_VALUE.fullmatch(text):
+            break
     return 1  # a quote or a bracket that is never closed is part of a value
+
+
+def _is_command(text: str) -> bool:
+    """Whether a text is a scene command, or one of the usual commands for the shell."""
+    return text.lstrip().startswith(("sleep ", "etcdctl ")) or is_scene_command(text)
 
 
 def _is_open(text: str) -> bool:
@@ -83,7 +95,7 @@ def _check_shell_line(line: str, earlier: list[str]) -> None:
     """In the shell, `put` is etcdctl's, which would take a member's name for the key."""
     for command in map(str.strip, COMMAND.findall(line)):
         is_request = REQUEST_AT_MEMBER.match(command) and is_scene_command(command)
-        if is_request and not _is_unfinished(earlier):
+        if is_request and not KEY_LIKE_A_MEMBER.match(command) and not _is_unfinished(earlier):
             raise UserError(
                 f"{command!r} is a scene command, but shares a line with other commands: "
                 f"{line.strip()!r}. Give it a line of its own."
@@ -96,7 +108,7 @@ def _warn_of_command_in_value(line: str) -> None:
         return
     _, *others = map(str.strip, COMMAND.findall(line.replace("\n", " ")))
     for other in others:
-        if other.startswith(("sleep ", "etcdctl ")) or is_scene_command(other):
+        if _is_command(other):
             note = f"{other!r} is part of the value. To run it, give it a line of its own."
             print(f"learnetcd: {note}", file=sys.stderr)
 

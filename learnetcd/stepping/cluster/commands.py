@@ -13,6 +13,8 @@ from textwrap import dedent
 from typing import Any
 
 from learnetcd.errors import RequestError, UserError
+from learnetcd.etcd.raft.roles import Leader
+from learnetcd.etcd.tracing import discard
 from learnetcd.stepping.cluster.command_lines import (
     SEPARATOR,
     check_lines,
@@ -24,9 +26,11 @@ from learnetcd.stepping.cluster.request import LIMIT_MS, Request
 from learnetcd.stepping.cluster.results import Output
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.simulator import load
-from learnetcd.stepping.simulator.decisions import Submit
+from learnetcd.stepping.simulator.decisions import Decision, FireTimer, Submit
 from learnetcd.stepping.simulator.language import conditions, limits, scene_commands
-from learnetcd.stepping.simulator.step_sizes import StepSize
+from learnetcd.stepping.simulator.language.scene_commands import SceneCommand
+from learnetcd.stepping.simulator.step_sizes import StepSize, before_slow_work
+from learnetcd.stepping.simulator.world import World
 
 NOT_UNDERSTOOD = re.compile(r"\S+: (command not found|There is no member|expected a member)|sh: ")
 """How the shell's errors about a line itself begin."""
@@ -95,6 +99,8 @@ def run_scene_command(runner: Runner, line: str) -> Request[Any] | None:
             step_size = StepSize.EFFECT
         request: Request[Any] | None = None
         plan = command.plan(runner.world, step_size)
+        if not command.advances_time:
+            plan = _without_long_wait(runner.world, command, plan)
         for decision in runner.stepper.assign_request_ids(plan):
             runner.stepper.execute(decision)
             # The writes of a background load are not this command's requests.
@@ -104,6 +110,28 @@ def run_scene_command(runner: Runner, line: str) -> Request[Any] | None:
                 finish_without_plan(runner, command.text)
                 break
         return request
+
+
+def _without_long_wait(world: World, command: SceneCommand, plan: list[Decision]) -> list[Decision]:
+    """Leave a slow fsync or apply pending, if an earlier step began it or it outlasts a timer.
+
+    A command completes its member's work while all other members stand still. After an fsync of
+    20 seconds, they would wake up without a heartbeat, and depose a healthy leader.
+    """
+    shortened = before_slow_work(world, plan, required=len(command.planner(world)))
+    if len(shortened) == len(plan):
+        return plan
+    was_under_way = any(due.decision == plan[len(shortened)] for due in world.choices())
+    ahead = world.fork(tracer=discard)
+    for decision in plan:
+        ahead.decide(decision)
+    outlasts_a_timer = any(
+        isinstance(due.decision, FireTimer)
+        and due.at <= ahead.now
+        and not isinstance(ahead.member(due.decision.member).raft.role, Leader)
+        for due in ahead.choices()
+    )
+    return shortened if was_under_way or outlasts_a_timer else plan
 
 
 def _run(runner: Runner, how_long: str) -> None:

@@ -211,6 +211,43 @@ def test_a_scene_command_continues_inside_a_bracket_or_with_and(written, value):
     assert (cluster["S1"].store, cluster["S3"].running) == ({"x": value}, False)
 
 
+@pytest.mark.parametrize(
+    ("text", "store"),
+    [
+        ("put S1 x=:(\nput S1 y=:)", {"x": ":(", "y": ":)"}),
+        ("put S1 x=[\n# a comment\n  Ann: put S1 y=]", {"x": "[", "y": "]"}),
+        ("put S1 x=a 'b\nput S1 y=c'", {"x": "a 'b", "y": "c'"}),
+        ("put S1 x=[\netcdctl put y ]", {"x": "[", "y": "]"}),
+        ("put S1 x='a\nput S1 y=b'", {"x": "'a put S1 y=b'"}),
+        ("put S1 up; sleep 1", {"S1": "up"}),
+        ("get S1 --prefix; get S1 S3; put x 1", {"x": "1"}),
+    ],
+)
+def test_act_reads_each_valid_command_as_it_was_written(text, store):
+    cluster = Cluster(3)
+    cluster.act(f"elect S1\n{text}\nsettle")
+    assert cluster["S1"].store == store
+
+
+@pytest.mark.parametrize("command", ["disk S2 slow 2", "applier S2 slow 2", "put S2 y=2"])
+@pytest.mark.parametrize("fsync_ms", [400, 20_000])
+def test_act_does_not_wait_for_an_fsync_that_is_under_way(command, fsync_ms):
+    cluster = Cluster(3)
+    cluster.act(f"elect S1\ndisk S2 slow {fsync_ms}\nput S1 x=1\nrun 100ms")
+    before_ms = cluster.now_ms
+    cluster.act(command)
+    assert cluster.now_ms == before_ms
+
+
+@pytest.mark.parametrize(("fsync_ms", "waited_ms"), [(400, 400), (20_000, 0)])
+def test_act_waits_for_its_own_fsync_unless_that_would_depose_the_leader(fsync_ms, waited_ms):
+    cluster = Cluster(3)
+    cluster.act(f"elect S1\nsettle\ndisk S1 slow {fsync_ms}")
+    before_ms = cluster.now_ms
+    cluster.act("put S1 x=1")
+    assert cluster.now_ms - before_ms == waited_ms
+
+
 def test_a_command_in_a_value_or_a_here_document_stays_text(capsys):
     cluster = Cluster(3)
     cluster.act("elect S1\nput S1 x=1; sleep 1").wait()
