@@ -42,10 +42,10 @@ from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange, 
 from learnetcd.etcd.raft.entry import HardState, Snapshot, StoredState
 from learnetcd.etcd.storage import v3_recovery
 from learnetcd.etcd.storage.backend import DatabaseCopy
-from learnetcd.etcd.storage.directory import Directory
+from learnetcd.etcd.storage.directory import Directory, segments
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.real_files import ReadOnlyFiles, RealFiles
-from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover
+from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover, require_finished
 from learnetcd.etcd.storage.storage import create
 from learnetcd.etcd.store_v2.store import Store
 from learnetcd.etcd.store_v2.tree import find
@@ -61,7 +61,7 @@ TOKEN = "etcd-cluster"
 def restore(call: Call) -> None:
     """Create one member's data directory from a backup, and print the command that starts it."""
     name = call.text("name") or NAME
-    source = call.text("backup-dir") or "."
+    source = Directory(call.text("backup-dir") or ".", call.text("backup-wal-dir"))
     target = call.text("data-dir") or f"{name}.etcd"
     token = call.text("initial-cluster-token") or TOKEN
     members = parse_initial_cluster(call.text("initial-cluster") or f"{name}={PEER_URL}", token)
@@ -69,7 +69,7 @@ def restore(call: Call) -> None:
     if local_member is None:
         raise UserError(f"--initial-cluster has no member {name!r}: choose another --name.")
     files = ReadOnlyFiles()
-    stored, database = read(files, Directory(source))
+    stored, database = read(files, source)
     if not is_new(files, Directory(target)):
         raise UserError(f"{target} already contains a member's data; choose another --data-dir.")
     with staged(Directory(target)) as draft:
@@ -93,6 +93,12 @@ def _print_start_command(
 
 def read(files: Files, source: Directory) -> tuple[StoredState, bytes]:
     """Read the log and the database of a backup, or of a member's own directory."""
+    if files.exists(source.snap) and not segments(files, source):
+        require_finished(files, source)
+        raise UserError(
+            f"{source.wal}: no WAL files found. If the WAL has a directory of its own, "
+            "name that with --backup-wal-dir."
+        )
     recovered = recover(files, source)
     return committed_state(recovered), v3_recovery.copy(files, source, recovered.v3)
 

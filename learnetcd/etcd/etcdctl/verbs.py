@@ -115,6 +115,7 @@ VERBS = (
         "restore:restore",
         (
             text("backup-dir", "Path to the backup dir"),
+            text("backup-wal-dir", "Path to the backup wal dir"),
             text("data-dir", "Path to the new etcd data dir (default: NAME.etcd)"),
             *NEW_CLUSTER,
         ),

@@ -374,6 +374,17 @@ def test_backup_supports_separate_wal_directories(data, folder):
     assert list(new_wal.glob("*.wal"))
     assert not (backup / "member" / "wal").exists()
 
+    restore = ("restore", f"--backup-dir={backup}", f"--data-dir={folder / 'new'}")
+    for mistake in ((), (f"--backup-wal-dir={folder}",)):
+        refused = run(*restore, *mistake)
+        assert refused.code != 0
+        assert "--backup-wal-dir" in refused.err
+    restored = run(*restore, f"--backup-wal-dir={new_wal}")
+    (backup / "member" / "wal").symlink_to(new_wal)
+    usual = run("restore", f"--backup-dir={backup}", f"--data-dir={folder / 'usual'}")
+    assert (restored.code, restored.err) == (0, "")
+    assert restored.out.splitlines()[0] == usual.out.splitlines()[0]
+
 
 def test_restore_keeps_committed_keys_with_new_members(data, folder):
     run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
