@@ -141,9 +141,18 @@ def test_an_update_keeps_the_old_notebook_and_brings_the_solutions(
 
 
 @pytest.mark.parametrize("has_checksum", [True, False])
-@pytest.mark.parametrize("note", ["", "My note"])
-def test_an_update_keeps_a_copy_only_of_an_edited_notebook(
-    note, has_checksum, current_folder: Path, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize(
+    ("change", "is_mentioned"),
+    [
+        ({}, False),
+        ({"execution_count": 1, "outputs": [{"output_type": "stream", "text": "mine"}]}, False),
+        ({"source": ["My note"]}, True),
+        ({"metadata": {"tags": ["ask"]}}, True),
+        ({"attachments": {"a.png": {"image/png": "AAAA"}}}, True),
+    ],
+)
+def test_an_update_keeps_whatever_the_learner_added_but_mentions_only_edits(
+    change, is_mentioned, has_checksum, current_folder: Path, monkeypatch: pytest.MonkeyPatch
 ):
     monkeypatch.setenv("JUPYTER_DATA_DIR", str(current_folder.parent / "jupyter"))
     file = NotebookFile(current_folder, RUN)
@@ -152,12 +161,13 @@ def test_an_update_keeps_a_copy_only_of_an_edited_notebook(
     if not has_checksum:  # as up to 0.15.0
         listed = current_folder / "checksums.txt"
         listed.write_text(contents["metadata"].pop(notebook_file.CELLS_KEY))
+        del contents["metadata"][notebook_file.CONTENTS_KEY]
         monkeypatch.setattr(notebook_file, "EARLIER_CHECKSUMS", listed)
-    contents["cells"][1]["execution_count"] = 1
-    contents["cells"].append(notebook.markdown_cell(note))
+    contents["cells"][1] |= change
     file.path.write_text(json.dumps(contents))
-    copy = file.update()
-    assert [*current_folder.glob("*/*.before*")] == ([copy] if note else [])
+    assert (file.update() is not None) == is_mentioned
+    copies = [json.loads(copy.read_text()) for copy in current_folder.glob("*/*.before*")]
+    assert copies == ([contents] if change or not has_checksum else [])
 
 
 @pytest.mark.parametrize("seed", range(8))

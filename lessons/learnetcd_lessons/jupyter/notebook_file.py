@@ -1,12 +1,13 @@
 """A notebook in the learner's folder: write it, and update it when the course has changed.
 
     03_leader_election.ipynb            the current text, with the solutions from the folder
-    03_leader_election.before.ipynb     the earlier notebook, if the learner had edited it
+    03_leader_election.before.ipynb     the earlier notebook, if the learner had saved it
 
 A notebook's metadata records its *edition*: learnetcd's version, and a checksum of the text from
 which it was made. A new edition makes it outdated, and so does a link that misses one of the
-course's notebooks. The learner's other edits do not. A second checksum, of the cells as they were
-written, shows whether there are any. `unedited_notebooks.txt` has those of earlier versions.
+course's notebooks. The learner's other edits do not. Two more checksums describe the file as it was
+written. That of its whole contents shows whether an update must keep a copy. That of its cells'
+text shows whether the copy has more than output; `unedited_notebooks.txt` lists earlier versions'.
 
 Left out: merging. Notes, and code that was never checked, remain in the earlier notebook.
 """
@@ -52,6 +53,7 @@ from learnetcd_lessons.jupyter.layout import (
 
 EDITION_KEY = "learnetcd_edition"
 CELLS_KEY = "learnetcd_cells"
+CONTENTS_KEY = "learnetcd_contents"
 EARLIER_CHECKSUMS = Path(__file__).with_name("unedited_notebooks.txt")
 FOLDER_GUIDE = """\
 **Finding your way.** The folder icon above the file list leads to all chapters, in reading order.
@@ -94,14 +96,19 @@ class NotebookFile:
         return edition != self._current_edition() or text != self._resolve_links(text)
 
     def update(self) -> Path | None:
-        """Write the current edition with the learner's solutions. Return a backup of any edits."""
+        """Write the current edition with the learner's solutions. Return a backup of any edits.
+
+        A notebook that has only new output is copied too, but that copy needs no mention.
+        """
         contents = self._generate()
         for chapter in self._owners():
             insert_solutions(contents["cells"], self.lessons_dir, chapter)
         text = serialize_and_sign(contents)
-        backup = folder.back_up(self.path, extension=".ipynb") if _is_edited(self.path) else None
+        backup = None
+        if not _is_as_written(self.path):
+            backup = folder.back_up(self.path, extension=".ipynb")
         folder.write(self.path, text)
-        return backup
+        return backup if backup and _is_edited(backup) else None
 
     def describe_moved_work(self, earlier: bytes) -> list[str]:
         """Say where each begun exercise is that the earlier notebook had, and this one lacks."""
@@ -139,6 +146,7 @@ class NotebookFile:
             for cell in contents["cells"]:
                 cell.get("outputs", []).clear()
         contents["metadata"][CELLS_KEY] = _cells_checksum(json.dumps(contents))
+        contents["metadata"][CONTENTS_KEY] = _contents_checksum(contents)
         return contents
 
     def _render(self) -> str:
@@ -176,11 +184,29 @@ def write_contents(lessons_dir: Path) -> None:
     folder.write(path, serialize_and_sign(contents))
 
 
+def _is_as_written(path: Path) -> bool:
+    """Whether a notebook is known to hold nothing of the learner's, not even output."""
+    try:
+        contents = json.loads(path.read_bytes())
+        recorded: object = contents["metadata"].pop(CONTENTS_KEY)
+    except (ValueError, LookupError, TypeError, AttributeError):  # it is corrupt, or has none
+        return False
+    return recorded == _contents_checksum(contents)
+
+
+def _contents_checksum(contents: dict[str, Any]) -> str:
+    return folder.checksum(json.dumps(contents, sort_keys=True))
+
+
 def _is_edited(path: Path) -> bool:
     """Whether a notebook's cells may hold the learner's work. Running them is not an edit."""
     text = path.read_bytes()
     try:
-        recorded = json.loads(text)["metadata"].get(CELLS_KEY)
+        contents = json.loads(text)
+        recorded = contents["metadata"].get(CELLS_KEY)
+        for cell in contents["cells"]:
+            if cell.get("attachments") or cell["metadata"].get("tags"):  # ours have neither
+                return True
     except (ValueError, LookupError, TypeError, AttributeError):  # it is corrupt
         return True
     unedited = [recorded] if recorded else EARLIER_CHECKSUMS.read_text("utf-8").split()
