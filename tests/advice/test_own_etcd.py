@@ -33,6 +33,17 @@ put document 1
 EOF
 PUT=http://$HOST:$PORT/v3/kv/put
 curl -q $PUT -d '{"key": "YQ=="}' --next $PUT -d '{"key": "Yg=="}'
+env PATH=/usr/bin:/bin curl $PUT -d '{"key": "ZA=="}'
+PATH=$(dirname "$PYTHON"):$PATH
+POST='import sys, urllib.request as r; r.urlopen(sys.argv[1], sys.argv[2].encode())'
+python3 -I -c "$POST" $PUT '{"key": "ZQ=="}'
+sh -c 'python3 -I -c "$POST" $PUT "$0"; etcdctl put nested localhost:2379' '{"key": "Zg=="}'
+python3 - <<EOF
+import grpc
+put = grpc.insecure_channel("$HOST:$PORT").unary_unary("/etcdserverpb.KV/Put")
+put(bytes([10, 1]) + b"g")
+EOF
+etcdctl put job 1 & wait
 learnetcd ctl --endpoints=http://$HOST:4001 set /old 1
 PATH=/usr/bin:/bin; etcdctl put path 1
 m1$ ^C
@@ -55,12 +66,14 @@ def test_no_command_reaches_it_and_no_value_changes(machine):
     (machine.folder / "cell").write_text(CELL, encoding="utf-8")
 
     ascii_locale = "LC_ALL=C PYTHONUTF8=0"
-    printed = reader.run(f"{ascii_locale} {shlex.join([sys.executable, '-c', RUN_CELL])}")
+    python = shlex.quote(sys.executable)
+    printed = reader.run(f"{ascii_locale} PYTHON={python} {python} -c {shlex.quote(RUN_CELL)}")
 
     pairs = json.loads(printed)["kvs"]
     assert {decode(pair["key"]): decode(pair.get("value", "")) for pair in pairs} == {
-        **dict.fromkeys(["default", "expanded", "document", "path"], "1"),
-        **dict.fromkeys("abc", ""),
+        **dict.fromkeys(["default", "expanded", "document", "path", "job"], "1"),
+        **dict.fromkeys("abcdefg", ""),
+        "nested": "localhost:2379",
         "note": "use --endpoints",
         "address": "10.0.0.1:2379",
         "键": "值",

@@ -134,6 +134,7 @@ def test_the_shell_keeps_its_variables_and_directory_and_takes_input(shell):
         ("set -e\nfalse && true\necho next", "next"),
         ("cat; read line\necho next > /dev/stderr", "next"),
         ("PS1=prompt\n$ # a comment\necho next", "next"),
+        ("key=a; rm -r .shell\necho $key", "a"),
         ("etcdctl() { echo mine; }\netcdctl", "mine"),
         ("mkfifo pipe\ncat pipe > seen &\necho a > pipe\nwait\ncat seen", "a"),
         ("sleep 999 &\nkill $!\nwait $! 2> /dev/null\necho $?", "143"),

@@ -41,6 +41,7 @@ _before_prompt() {{
     set +aeux
     source {state}/prepare
     PS1= PS2=
+    [[ -d {state} ]] || command mkdir {state}
     : >| {state}/ready
     set -$options
 }}; unset HISTFILE; readonly PROMPT_COMMAND='{{ _before_prompt; }} > /dev/null 2>&1'; set -a
