@@ -1,11 +1,15 @@
-"""Real processes keep the promises of their responses despite pauses, crashes and slow disks."""
+"""Servers keep the promises of their responses despite pauses, crashes and slow disks."""
 
 import shutil
 import signal
 from contextlib import ExitStack, contextmanager
+from unittest.mock import AsyncMock, Mock
 
 import pytest
+import trio
 
+from learnetcd.etcd.server.v3 import lock_service
+from learnetcd.etcd.server.v3.callers import Authenticator, Client
 from learnetcd.etcd.wire.rpcpb import auth, kv, lease
 from learnetcd.etcd.wire.rpcpb.cluster import MemberUpdateRequest
 from learnetcd.etcd.wire.rpcpb.election import (
@@ -17,16 +21,19 @@ from learnetcd.etcd.wire.rpcpb.election import (
     ProclaimRequest,
 )
 from learnetcd.etcd.wire.rpcpb.errors import AUTH_OLD_REVISION, INVALID_TOKEN, USER_EMPTY
-from learnetcd.etcd.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequest, UnlockResponse
+from learnetcd.etcd.wire.rpcpb.lock import LockRequest, UnlockRequest
 from learnetcd.etcd.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.history.clusters import txn
-from tests.etcd.server.v3.json_calls import PendingCall, call, grant, wait_for_queue
+from tests.etcd.server.test_member_driver import run
+from tests.etcd.server.v3.json_calls import PendingCall, call
 from tests.support.processes import OURS, Process
-from tests.support.waiting import elapsed, wait_until
+from tests.support.waiting import elapsed, eventually, wait_until
 
 pytestmark = pytest.mark.outside
+
+LEASE = 7
 
 
 @pytest.fixture
@@ -59,8 +66,8 @@ def paused(server):
         server.send_signal(signal.SIGCONT)
 
 
-def read(url, key, revision=0):
-    return call(url, "kv/range", kv.RangeRequest(key, revision=revision), kv.RangeResponse).kvs
+def read(url, key):
+    return call(url, "kv/range", kv.RangeRequest(key), kv.RangeResponse).kvs
 
 
 def test_a_lease_that_was_reported_as_expired_stays_expired_after_a_crash(folder):
@@ -99,28 +106,41 @@ def test_two_healthy_members_elect_a_leader_despite_an_eager_one_with_a_slow_dis
         cluster.kill_all()
 
 
-@pytest.mark.parametrize("is_lock", [True, False], ids=["lock", "campaign"])
-def test_a_winners_key_exists_at_the_revision_of_its_response(cluster, is_lock):
-    leader, follower = leader_and_follower(cluster)
-    path, kind = ("lock/lock", LockRequest) if is_lock else ("election/campaign", CampaignRequest)
-    wins = 0
-    for turn in range(1000):
-        name, lease_id = b"%d" % turn, grant(leader.url)
-        holder = call(leader.url, "lock/lock", LockRequest(name, grant(leader.url)), LockResponse)
-        with PendingCall(follower.url, path, kind(name, lease_id)) as waiting:
-            key = wait_for_queue(leader.url, name, 2)[1].key
-            call(leader.url, "lock/unlock", UnlockRequest(holder.key), UnlockResponse)
-            for _ in range(turn % 3):  # vary the delay
-                read(leader.url, key)
-            revocation = lease.LeaseRevokeRequest(lease_id)
-            call(leader.url, "lease/revoke", revocation, lease.LeaseRevokeResponse)
-            response = waiting.next_json()
-        if "error" not in response:
-            assert read(leader.url, key, int(response["header"]["revision"]))
-            wins += 1
-        if wins == 30:
-            return
-    pytest.fail(f"only {wins} calls won before their lease was revoked")
+@pytest.mark.plain("it delays a step of the Lock service")
+@pytest.mark.parametrize(
+    ("handler", "kind"),
+    [(lock_service.lock, LockRequest), (lock_service.campaign, CampaignRequest)],
+)
+def test_a_winners_key_exists_at_the_revision_of_its_response(monkeypatch, handler, kind):
+    """The lease is revoked right after the read that finds the key."""
+    execute_now = Client.execute
+
+    async def execute_then_revoke(client, message):
+        response = await execute_now(client, message)
+        if isinstance(message, kv.RangeRequest):
+            await execute_now(client, lease.LeaseRevokeRequest(LEASE))
+        return response
+
+    async def scenario(driven):
+        driver = driven.driver
+        client = Client(driver, "")
+        await client.execute(lease.LeaseGrantRequest(600, LEASE))
+        await client.execute(kv.PutRequest(b"db/holder"))
+
+        async def unlock():
+            await eventually(lambda: len(driver.member.v3.watchers))
+            await client.execute(kv.DeleteRangeRequest(b"db/holder"))
+
+        waiting = Mock(metadata={}, request_of=AsyncMock(return_value=kind(b"db", LEASE)))
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(unlock)
+            response = await handler(Authenticator(driver, client_cert_auth=False), waiting)
+        store = driver.member.v3.store
+        assert not store.range(kv.RangeRequest(b"db/7")).kvs
+        assert store.range(kv.RangeRequest(b"db/7", revision=response.header.revision)).kvs
+
+    monkeypatch.setattr(Client, "execute", execute_then_revoke)
+    run(scenario)
 
 
 # -- revoked tokens ---------------------------------------------------------------------------
@@ -153,7 +173,6 @@ REVOCATIONS = {
     "disabled and enabled": [("auth/disable", auth.AuthDisableRequest()), ENABLE],
 }
 REJECTIONS = (INVALID_TOKEN.message, AUTH_OLD_REVISION.message, USER_EMPTY.message)
-LEASE = 7
 REQUESTS = [
     ("kv/range", kv.RangeRequest(b"k")),
     ("kv/range", kv.RangeRequest(b"k", revision=10**6)),
