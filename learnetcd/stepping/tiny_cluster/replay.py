@@ -53,7 +53,8 @@ class Replay:
         start = run.number
         played = [run.moment]
         for count in range(STRETCH * len(moves) + SPARE_STEPS):
-            run.perform(moves[min(count, len(moves) - 1)].command)
+            for _ in run.perform_in_parts(moves[min(count, len(moves) - 1)].command):
+                yield count
             played.append(run.moment)
             yield count
             if _find_last_move(moves, played) and _is_ready(run.moment, moves[-1], action):

@@ -15,7 +15,7 @@ from learnetcd.stepping.tiny_cluster.beats.stepper import Stepper
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.host import Host
 from learnetcd.stepping.tiny_cluster.machine import NAMES
-from learnetcd.stepping.tiny_cluster.sources import read_sources
+from learnetcd.stepping.tiny_cluster.sources import released_sources
 from learnetcd.stepping.tiny_cluster.world import World
 
 SNAPSHOT_COUNT = 5
@@ -37,7 +37,7 @@ def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
             _add_beat(stepper, step, calls[step["member"]])
         return stepper.animation.beats
 
-    host = Host(read_sources(snapshot_count=SNAPSHOT_COUNT), seed)
+    host = Host(released_sources(SNAPSHOT_COUNT), seed)
     try:
         return host.call(walk)
     finally:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from learnetcd.stepping.stage.run import Action
 from learnetcd.views.controller.glossary import QUESTION, Entry, entries_of
-from learnetcd.views.controller.keys import key_of_label
+from learnetcd.views.controller.keys import Key, key_of_label
 from learnetcd.views.controller.menu import shortcuts
 from learnetcd.views.controller.menu.common import ALL, LIST_ALL, common_items
 from learnetcd.views.controller.menu.item import Group, MenuItem
@@ -44,17 +44,19 @@ class RunMenu:
 
     filter_name = ""
 
-    def __init__(self, controller: RunController) -> None:
+    def __init__(self, controller: RunController, own_keys: Sequence[Key] = ()) -> None:
+        """`own_keys` are those that only the view has."""
         self._controller = controller
         self.actions = {
             self._action_item(action): action
             for action in controller.actions()
             if action.verb != "step"
         }
+        own = [MenuItem(Group.QUESTIONS, key.label, key.help, key=key) for key in own_keys]
         groups = list(Group)
         member = controller.target_member
         self._items = sorted(
-            [*self.actions, *self._key_items()],
+            [*self.actions, *self._key_items(), *own],
             key=lambda item: (groups.index(item.group), not item.concerns(member)),
         )
 

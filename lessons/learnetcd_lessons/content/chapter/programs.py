@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from functools import cache
-from importlib.resources import files
 from typing import TYPE_CHECKING
 
+from learnetcd.stepping.code_view.edits import released_texts
 from learnetcd_lessons.checks.exercise import Code, Method
 from learnetcd_lessons.content.chapter.catalog import chapters
 from learnetcd_lessons.content.merge_sources import PartSource, merge_parts
@@ -74,9 +74,5 @@ def assemble_member(file_name: str = SOLUTION) -> str:
 
 @cache
 def tiny_edition_files() -> dict[str, str]:
-    """Return the modules of the tiny edition, by their paths in the learner's copy."""
-    return {
-        f"{LAB_FOLDER}/{file.name}": file.read_text(encoding="utf-8")
-        for file in sorted(files("learnetcd.tiny").iterdir(), key=lambda file: file.name)
-        if file.name.endswith(".py")
-    }
+    """Return the tiny edition's original modules, by their paths in the learner's copy."""
+    return {f"{LAB_FOLDER}/{name}": text for name, text in sorted(released_texts().items())}

@@ -1,0 +1,81 @@
+"""Says what other code does in a step: the original, or the code before the latest save.
+
+With the original code, S2's timer has 1.3 s left, not 0.4 s.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from textwrap import shorten
+
+from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.stage.run import Topic
+from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.stepping.tiny_cluster.replay import changed_part
+
+FIELDS = ("role", "term", "voted_for", "commit_index", "applied_index", "match_index", "next_index")
+MAX_WIDTH = 70
+
+
+def describe_other(version: str, other: Moment, moment: Moment) -> str:
+    """A sentence about the `other` moment, which `version` names; "" if both look the same."""
+    if other.beat.caption != moment.beat.caption:
+        return f"With {version}: {other.beat.caption}"
+    if not (part := changed_part(other, moment)):
+        return ""
+    name = next((name for name in moment.states if name in part), "")
+    return f"With {version}, {_contrast(part, name, other, moment) or f'{part} is different'}."
+
+
+def with_explanation(moment: Moment, why: str, code: CodeView | None) -> Moment:
+    """Give a step another reason, and other code in place of its outline."""
+    if code is None:
+        return replace(moment, beat=replace(moment.beat, why=why))
+    return replace(moment, beat=replace(moment.beat, why=why, code=code), outline=None)
+
+
+def _contrast(part: str, name: str, other: Moment, moment: Moment) -> str:
+    is_sent = part == f"what {name} sends"
+    if name in other.syncing and (is_sent or name not in moment.syncing):
+        return f"{name} first waits for its fsync"
+    if is_sent:
+        return _lists(name, "sends", "does not send", _sent(name, other), _sent(name, moment))
+    if part.endswith("timer"):
+        return f"{part} has {_time_left(name, other)} left, not {_time_left(name, moment)}"
+    if part.endswith(("store", "disk")):
+        topic: Topic = "store" if part.endswith("store") else "disk"
+        theirs, ours = (
+            [f"“{line.strip()}”" for line in each.details[name][topic]] for each in (other, moment)
+        )
+        return _lists(part, "has", "has no extra", theirs, ours)
+    for field in FIELDS if name else ():
+        old, new = (getattr(each.states[name], field) for each in (other, moment))
+        if old != new:
+            return f"{name}'s {field} is {old!r}, not {new!r}"
+    return ""
+
+
+def _lists(subject: str, has: str, lacks: str, theirs: Sequence[str], ours: Sequence[str]) -> str:
+    """Name the first item that each side has more often than the other."""
+    missing = [item for item in theirs if theirs.count(item) > ours.count(item)]
+    extra = [item for item in ours if ours.count(item) > theirs.count(item)]
+    if missing and extra:
+        return f"{subject} {has} {missing[0]}, not {extra[0]}"
+    if missing:
+        return f"{subject} also {has} {missing[0]}"
+    return f"{subject} {lacks} {extra[0]}" if extra else ""
+
+
+def _sent(name: str, moment: Moment) -> list[str]:
+    frame = moment.beat.after
+    return [
+        f"{frame.name(message.receiver)} {shorten(message.detail, MAX_WIDTH, placeholder=' …)')}"
+        for message in frame.messages
+        if message.sender == moment.id_of(name)
+    ]
+
+
+def _time_left(name: str, moment: Moment) -> str:
+    member = moment.beat.after.members[moment.id_of(name) - 1]
+    return f"{(member.timer_ms or 0) / 1000:.1f} s"

@@ -1,0 +1,74 @@
+"""Finds the files of a folder that its members import, without running any of them.
+
+    find_modules(folder)    {"raft": folder / "raft.py", "util.config": folder / "util/config.py"}
+
+Other files, such as an editor's backup, are never read, so a mistake in one does not matter.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from functools import lru_cache
+from pathlib import Path
+
+from learnetcd.stepping.code_view.edits import FOLDER, RELEASED
+
+PACKAGE = "__init__"
+"""The name of the folder's own module."""
+
+
+def find_modules(folder: Path) -> dict[str, Path]:
+    """The file of each module, by its name within the folder. A package is its `__init__.py`."""
+    found: dict[str, Path] = {}
+    names = [Path(name).stem for name in RELEASED]
+    while names:
+        name = names.pop(0)
+        path = folder.joinpath(*name.split("."))
+        for file in path / "__init__.py", path.with_name(f"{path.name}.py"):
+            if name not in found and file.is_file():
+                found[name] = file
+                names += _imported_by(file, folder)
+    return found
+
+
+def local_name(name: str, level: int, importer: Path, folder: Path) -> str | None:
+    """What an import calls a module within the folder: "" for the folder, or None if outside."""
+    if level:
+        parts = importer.parent.parts[len(folder.parts) :] if folder in importer.parents else ()
+        if level > len(parts) + 1:
+            return None
+        return ".".join(filter(None, [*parts[: len(parts) + 1 - level], name]))
+    package = "learnetcd.tiny" if folder.resolve() == FOLDER.resolve() else folder.name
+    if name == package or name.startswith(f"{package}."):
+        return name.removeprefix(package).removeprefix(".")
+    return None
+
+
+def _imported_by(file: Path, folder: Path) -> Iterator[str]:
+    """The names that may be modules: `from .util import config` does not say which are."""
+    try:
+        imports = _imports(file.read_bytes())
+    except (OSError, SyntaxError, ValueError):  # whoever loads the file reports that
+        return
+    for name, level in imports:
+        local = local_name(name, level, file, folder)
+        if local == "":
+            yield PACKAGE
+        elif local:
+            parts = local.split(".")
+            yield from (".".join(parts[:end]) for end in range(1, len(parts) + 1))
+
+
+@lru_cache(maxsize=64)
+def _imports(source: bytes) -> list[tuple[str, int]]:
+    """Each imported name, with the number of dots before it."""
+    found = []
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.Import):
+            found += [(alias.name, 0) for alias in node.names]
+        elif isinstance(node, ast.ImportFrom):
+            module = node.module or ""
+            found.append((module, node.level))
+            found += [(f"{module}.{alias.name}".lstrip("."), node.level) for alias in node.names]
+    return found

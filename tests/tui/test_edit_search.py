@@ -1,0 +1,57 @@
+"""After an edit, the TUI searches for a run that fails, and leads from there to the cause."""
+
+from math import inf
+
+import pytest
+
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
+from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd_tui.app import folder_application
+from learnetcd_tui.app.folder_application import FolderApplication
+from tests.stepping.tiny_cluster.copies import act, copy_with
+from tests.stepping.tiny_cluster.test_mistakes import FSYNC
+from tests.tui.terminal_user import use
+
+
+@pytest.fixture
+def without_fsync(tmp_path):
+    return copy_with(tmp_path, "wal.py", {FSYNC: "pass"})
+
+
+def test_a_run_with_the_users_own_action_stays_until_they_ask(without_fsync):
+    watcher = Watcher(without_fsync)
+    act(watcher.run, "Crash S3")
+
+    async def scenario(user):
+        while "Press Y" not in user.screen:
+            assert "S3 loses power" in user.screen
+            await user.wait()
+        await user.type("/", "edit breaks", "enter")
+        assert "is lost" in user.screen
+        await user.type("F")
+        assert FSYNC in user.screen
+        assert "first waits for its fsync" in user.screen
+        await user.type("Y")
+        assert "S3 loses power" in user.screen
+        await user.type("/", "help", "enter")
+        assert "first step that your edit changes" in user.screen
+
+    use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
+
+
+def test_quick_presses_stop_once_at_the_failure(without_fsync, monkeypatch):
+    monkeypatch.setattr(folder_application, "QUICK_S", inf)
+    watcher = ScenarioWatcher(without_fsync, find_scenarios("power-failure"))
+    last = watcher.run.number
+    watcher.run.back()
+    application = FolderApplication(watcher.run, watcher)
+
+    async def scenario(user):
+        await user.type("right", "right")
+        assert watcher.run.number == last
+        assert "is lost" in user.screen
+        await user.type("right")
+        assert watcher.run.number > last
+
+    use(application, scenario)
