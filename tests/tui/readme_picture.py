@@ -1,11 +1,13 @@
 """The README's pictures of the TUI, as animated SVGs: `make stored`.
 
 They show the first election and write of `learnetcd tui`, and a write's way through a member and
-through the tiny edition's tasks, stepped by key in the real application. A test fails when the
-screen changes.
+through the tiny edition's tasks, and the run that a deleted line breaks. They are stepped by key in
+the real application. A test fails when the screen changes.
 """
 
 import asyncio
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from animation import AnimationFrame, animate
 
@@ -13,16 +15,20 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.stepping.tiny_cluster.scenarios.search import Search
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
+from learnetcd_tui.app.folder_application import FolderApplication
 from learnetcd_tui.app.run_application import RunApplication
-from tests.stepping.tiny_cluster.copies import act, play_until
+from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 from tests.support.paths import ROOT
 from tests.tui import screen_helpers
 
 PICTURE = ROOT / "tui" / "first-election.svg"
 INSIDE_PICTURE = ROOT / "tui" / "inside.svg"
 TASKS_PICTURE = ROOT / "tui" / "trio-tasks.svg"
+EDIT_PICTURE = ROOT / "tui" / "deleted-line.svg"
 
 ELECTION = [
     AnimationFrame("", "learnetcd tui starts paused, with three members.", seconds=3),
@@ -76,6 +82,29 @@ WRITE = [
 ]
 WRITE_STILL_FRAME = 9
 
+DELETED_LINE = "self.save(HardState(self.term, voted_for=candidate))"
+EDIT = [
+    AnimationFrame("", "You delete a line and save. The TUI finds a run that fails.", seconds=6),
+    AnimationFrame("F", "F shows your edit, and what the original would have done.", seconds=8),
+    AnimationFrame("→", "S2 has not saved its vote, so it votes again."),
+    AnimationFrame("→", "Both candidates now have a majority.", seconds=6),
+]
+EDIT_STILL_FRAME = 1
+
+
+def deleted_line() -> str:
+    """The SVG of the run that the README's edit breaks."""
+    with TemporaryDirectory() as parent:
+        folder = copy_with(Path(parent), "raft.py", {f"            {DELETED_LINE}\n": ""})
+        search = Search(Watcher(folder))
+        while not search.poll():
+            pass
+        run = search.found.run
+        run.title = "Your edit of raft.py"  # as if the copy were the folder itself
+        application = FolderApplication(run, search.found, animates=False)
+        application.close_pane()
+        return asyncio.run(animate(application, EDIT, EDIT_STILL_FRAME))
+
 
 def trio_tasks() -> str:
     """The SVG of the tiny edition."""
@@ -107,3 +136,4 @@ if __name__ == "__main__":
     PICTURE.write_text(first_election(), encoding="utf-8")
     INSIDE_PICTURE.write_text(inside(), encoding="utf-8")
     TASKS_PICTURE.write_text(trio_tasks(), encoding="utf-8")
+    EDIT_PICTURE.write_text(deleted_line(), encoding="utf-8")

@@ -4,10 +4,12 @@ from xml.etree import ElementTree
 
 import pytest
 from readme_picture import (
+    EDIT_PICTURE,
     ELECTION,
     INSIDE_PICTURE,
     PICTURE,
     TASKS_PICTURE,
+    deleted_line,
     first_election,
     inside,
     trio_tasks,
@@ -39,3 +41,7 @@ def test_the_picture_of_the_tasks_has_the_current_text():
 
 def test_the_picture_of_the_boxes_has_the_current_text():
     assert words_in(INSIDE_PICTURE.read_text(encoding="utf-8")) == words_in(inside()), REFRESH
+
+
+def test_the_picture_of_the_edit_has_the_current_text():
+    assert words_in(EDIT_PICTURE.read_text(encoding="utf-8")) == words_in(deleted_line()), REFRESH
