@@ -51,9 +51,8 @@ EXAMPLE = re.compile(r"`examples/\w+\.py`")
 """The name of an example, which becomes a link to the manual."""
 PROGRESS = re.compile(r"^(?:Your etcd has none of your|\S+ +ours, until you solve).*\n?", re.M)
 """Lines of output that report which exercises the reader has solved. Stored ones cannot know."""
-NOT_FOR_THE_SITE = re.compile(r"(?:In a notebook|To open the website),.*?\.(?: |$)", re.M)
+NOT_FOR_THE_SITE = re.compile(r"In a notebook,.*?\.(?: |$)", re.M)
 """A sentence, which an opening page must keep on one line."""
-EVENING = "etcd in one evening"
 
 
 def chapter_page(chapter: Chapter, *, has_lab: bool = False) -> str:
@@ -81,11 +80,10 @@ def unnumbered_page(page: unnumbered.UnnumberedPage, *, has_lab: bool = False) -
 
 
 def _for_newcomers(part: lesson.Part) -> lesson.Part:
-    """Drop the instructions that a reader of the site cannot follow, and link to the evening."""
+    """Drop the instructions that a reader of the site cannot follow."""
     if not isinstance(part, lesson.Prose):
         return part
-    text = NOT_FOR_THE_SITE.sub("", part.text)
-    return replace(part, text=text.replace(f"*{EVENING}*", f"[{EVENING}](evening.md)"))
+    return replace(part, text=NOT_FOR_THE_SITE.sub("", part.text))
 
 
 def _link_to_notebook(page_cells: list[dict[str, Any]], file_name: str) -> None:

@@ -28,7 +28,6 @@ class Reader:
     def __init__(self, machine, version):
         self.members = {name: machine.open_terminal() for name in ("m1", "m2", "m3", "m4")}
         self.client = machine.open_terminal()
-        self.client.run(f"PATH=$PATH:{Path(sys.executable).parent}")  # for `learnetcd ctl`
         if version == "3.4":  # as the page says
             self.client.run('etcdutl() { etcdctl "$@"; }')
         self.ids = {}
@@ -98,9 +97,25 @@ def test_three_members_print_what_the_page_says(machine, version):
     reader.type_blocks("three")
 
 
+def test_the_readers_own_watch_sees_the_put_and_the_program(machine):
+    heading = "In your own terminal"
+    start, watch, put = map(str.strip, blocks("run", heading))
+    (program,) = re.findall(r"^```python\n(.*?)^```", section("run", heading), re.M | re.S)
+    cluster, watcher, writer = (machine.open_terminal() for _ in range(3))
+    for terminal in cluster, watcher, writer:
+        terminal.run(f"PATH={Path(sys.executable).parent}:$PATH")
+    cluster.start(start)
+    wait_until(lambda: "ready:" in cluster.output(), cluster.output)
+    watcher.start(watch)
+    wait_until(lambda: writer.run(put) and "red" in watcher.output(), watcher.output)
+    printed = [writer.run(f"python - <<'END'\n{program}END").strip() for _ in range(2)]
+    assert printed == ["painted", "not red"]
+    wait_until(lambda: watcher.output().split()[-3:] == ["PUT", "color", "blue"], watcher.output)
+
+
 def test_each_command_of_the_table_does_its_task(machine):
     _, *rows = re.findall(
-        r"^\| (.+) \| (.+) \| (.+) \|$", section("run", "Optional: the v2 API"), re.M
+        r"^\| (.+) \| (.+) \| (.+) \|$", section("v2", "v2 and v3 commands (chapter 1)"), re.M
     )
     v3 = {task: SPAN.findall(cell) for task, cell, _ in rows}
     v2 = {task: SPAN.findall(cell) for task, _, cell in rows}
@@ -140,4 +155,4 @@ def check_plain_commands(machine, client, program, table):
 def test_the_default_quota_is_as_stated(machine):
     metrics = start_alone(machine).run("curl -s http://127.0.0.1:2379/metrics")
     quota = float(re.search(r"^etcd_server_quota_backend_bytes (.+)", metrics, re.M)[1])
-    assert f"quota is {quota / 2**30:g} GiB" in section("run", "The limits")
+    assert f"the database {quota / 2**30:g} GiB" in section("run", "The limits")

@@ -13,7 +13,5 @@ def test_the_site_has_no_instruction_for_a_notebook(page):
         assert words not in text
 
 
-def test_the_hour_links_to_the_evening_and_saves_no_answer():
-    text = unnumbered_page(HOUR)
-    assert "(evening.md)" in text
-    assert "data-answers" not in text
+def test_the_hour_saves_no_answer():
+    assert "data-answers" not in unnumbered_page(HOUR)

@@ -16,10 +16,10 @@ from tests.support.paths import ROOT
 __all__ = ["lecture"]
 
 CHAPTER = "01_a_first_cluster.ipynb"
-PYTHON_CELL = 5
+PYTHON_CELL = 2
 
 
-def test_chapter_1_shows_a_failover(page, tmp_path):
+def test_chapter_1_shows_a_cluster(page, tmp_path):
     (tmp_path / "home").mkdir()
     shutil.copy(ROOT / "notebooks" / CHAPTER, tmp_path / "home")
     page.emulate_media(reduced_motion="reduce")

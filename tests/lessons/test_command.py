@@ -55,8 +55,8 @@ def test_checking_a_chapter_ends_with_what_is_still_required(current_folder, cap
     assert main(["lesson", "check", "1"]) == 1
     summary = capsys.readouterr().out.split("\n\n")[-1]
     assert "Required, and not passed yet:" in summary
-    assert "\n  Survive a leader crash [1.a]\n" in summary
-    assert "check first_failover" in summary
+    assert "\n  Predict the outcome [1.b]\n" in summary
+    assert "check how_much_failure" in summary
 
 
 def test_next_to_a_lessons_folder_the_error_names_it(lesson_folder, monkeypatch, capsys):
@@ -305,7 +305,7 @@ def test_a_learning_path_decides_the_next_exercise(
         progress.for_exercise(id_).skipped = id_.partition(".")[0] in ("3", "4", "5", "8", "9")
     progress.save()
     assert main(["lesson"]) == 0
-    assert "completed the interview path.\nNext: Survive a leader crash" in capsys.readouterr().out
+    assert "completed the interview path.\nNext: Predict the outcome" in capsys.readouterr().out
 
 
 def test_a_learning_path_omits_unwritten_chapters():

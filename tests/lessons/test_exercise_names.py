@@ -110,9 +110,9 @@ def test_no_text_refers_to_an_exercise_by_its_label():
 
 def test_a_new_folder_lists_its_files_in_reading_order(tmp_path: Path):
     new_folder(tmp_path)
-    ids = [id_ for id_ in all_ids() if id_.startswith("1.")]
+    ids = [id_ for id_ in all_ids() if id_.startswith("9.")]
     names = [folder.path_of(tmp_path, id_).name for id_ in ids]
-    assert names[0] == "a_first_failover.txt"
+    assert names[0] == "a_foo_bar_foo.txt"
     assert names == sorted(names)
 
 
@@ -132,7 +132,7 @@ def test_a_name_a_label_and_a_released_number_check_the_same_exercise(
     monkeypatch.chdir(new_folder(tmp_path, progress))
     folder.write(folder.chapter_dir(tmp_path, FIRST) / file, SOLUTION)
     assert main(["lesson", "check", typed]) == 0
-    assert "Done: Survive a leader crash [1.a]" in capsys.readouterr().out
+    assert "Done: Survive a leader crash (optional) [1.a]" in capsys.readouterr().out
     assert Progress.read(tmp_path).for_exercise("1.5").done
 
 

@@ -80,7 +80,7 @@ def test_the_members_of_an_exercise_stay_in_view_after_a_v3_request(chapter, exe
         assert Stage(session).view().picture == expected
 
 
-@pytest.mark.parametrize("title", ["first_failover", "How much failure is too much? (1)"])
+@pytest.mark.parametrize("title", ["first_failover", "Predict the outcome (1)"])
 def test_the_recording_of_an_exercise_opens_in_its_picture(title, tmp_path):
     session, path = Session.open(profile="etcd-3.3"), tmp_path / "run.recording"
     for command in ("elect S1", "v3 put S1 x=1", "settle"):

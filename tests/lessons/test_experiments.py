@@ -111,16 +111,17 @@ def test_every_suggestion_has_a_test():
     assert sorted(names) == sorted(set(tested))
 
 
-def test_a_key_can_be_read_after_one_crash_but_not_after_two(results):
+def test_a_write_to_a_leader_that_is_cut_off_survives_only_a_short_partition(results):
     run = results(1)
-    assert run.printed(0).startswith("hello from S")
-    assert "timed out" in run.tried("two_crashes").text
+    assert run.printed(0).startswith("red from S1")
+    assert re.search("timed out.*overwritten.*color is red", run.printed(1), re.S)
+    assert ": ok after" in run.tried("short_partition").text
 
 
-def test_a_leader_that_is_cut_off_leads_until_the_network_heals(results):
+def test_the_same_error_hides_a_committed_write_and_a_lost_one(results):
     run = results(1)
-    assert len(re.findall(r"^S\d  leader", run.printed(2), re.M)) == 2
-    assert run["cluster"]["S1"].role == "follower"
+    for text, color in (run.printed(2), "blue"), (run.tried("earlier_crash").text, "red"):
+        assert re.search(f"unknown, the connection was closed.*color is {color}", text, re.S)
 
 
 def test_a_second_vote_makes_a_second_leader(results):

@@ -3,12 +3,12 @@
 import ast
 import json
 import re
+from itertools import pairwise
 
 import pytest
 
 from learnetcd.stepping.cluster.guesses.python_errors import hint_for
 from learnetcd.stepping.simulator.language.scene_runner import play
-from learnetcd.stepping.stage import Stage
 from learnetcd.views.widgets.stage_script import build_poster
 from learnetcd_lessons.content import claims
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
@@ -28,14 +28,15 @@ from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.jupyter.control_plane import ControlPlane
 from learnetcd_lessons.jupyter.layout import LINK_TARGET, file_name
 from learnetcd_lessons.search.entries import course_index
-from learnetcd_lessons.terminal.output import run_chapter, stored_outputs
+from learnetcd_lessons.terminal.output import code_cells, run_chapter, stored_outputs
 from tests.support.paths import ROOT
 
 README = (ROOT / "README.md").read_text("utf-8")
 
 
 def test_the_tour_is_the_first_link_to_the_course(lesson_folder):
-    for text in (README, contents.index_page(), contents.course_contents(Progress(lesson_folder))):
+    ending = README.splitlines()[-1]
+    for text in (ending, contents.index_page(), contents.course_contents(Progress(lesson_folder))):
         assert LINK_TARGET.search(text)["name"] == HOUR.file_name
     assert lab.first_notebook_url(lesson_folder).endswith(HOUR.file_name)
 
@@ -110,12 +111,30 @@ def test_a_newcomers_search_finds_an_opening_page(query, page):
     assert course_index().search(query)[0].page == page.name
 
 
-def test_chapter_1_names_no_version_until_it_explains_them():
-    before, _ = chapter_by_number(1).text("lesson.md").split("## Ask your own question")
-    assert not re.search(r"\b3\.\d", before)
-    lesson = Lesson(1, hooks=True)
-    for cluster in (lesson.scene("failover"), lesson.open("first_failover")):
-        assert Stage(cluster._runner.session).view().rules == ""
+def test_chapter_1_keeps_the_rules_of_the_hour():
+    chapter = chapter_by_number(1)
+    shown = [part.scene for part in chapter.body() if isinstance(part, ScenePart)]
+    rounds = chapter.exercise("how_much_failure").rounds
+    code = "\n".join(cell.code for cell in code_cells(chapter))
+    setups = [*map(chapter.scene_text, shown), *(round_.setup for round_ in rounds)]
+    assert all("etcd-3.5" in setup for setup in [*setups, *re.findall(r"Cluster\(.*", code)])
+
+
+@pytest.mark.parametrize(("number", "scene"), [(1, "lost-response"), (3, "yes-to-everybody")])
+def test_the_first_chapters_open_their_scenes_at_the_start(number, scene):
+    player = Lesson(number, hooks=True).scene(scene)._display_()
+    assert (player.shown["stage"]["poster"], player.shown["stage"]["number"]) == (None, 0)
+
+
+def test_the_hour_keeps_each_answer_a_picture_away_from_its_question():
+    cells = json.loads(notebook.page_text(HOUR))["cells"]
+    for quiz, scene in pairwise(cells):
+        if "lesson.quiz(" in "".join(quiz["source"]):
+            assert scene["outputs"][0]["data"]["text/html"][0].startswith("<img")
+
+
+def test_a_stored_notebook_of_chapter_1_finds_the_blocks_that_the_text_has_dropped():
+    assert [block.server for block in Lesson(1)._blocks] == [*["three"] * 3, "alone"]
 
 
 def test_no_chapter_shows_a_raw_request_or_watch_expression():

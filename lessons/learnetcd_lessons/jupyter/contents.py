@@ -12,7 +12,6 @@ from learnetcd_lessons.content.chapter import (
     chapter_by_id,
     chapter_by_number,
     exercise_or_none,
-    label_of,
     title_of,
 )
 from learnetcd_lessons.grading.progress import Progress
@@ -159,7 +158,7 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
             row = f"○ {name} (skipped)"
         else:
             row = f"○ {name}{_open_questions(id_, lessons_dir)}"
-        rows.append(f"{row} [{label_of(id_)}]")
+        rows.append(row)
     for incident in chapter.incidents():
         tick = "✓" if incident.name in progress.incidents else "○"
         rows.append(f"{tick} On call: {incident.title} (optional)")

@@ -10,6 +10,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from learnetcd.stepping.simulator.language.scene_file import Scene
 from learnetcd.stepping.stage import Beat, Frame, Stage
 from learnetcd.stepping.stage.model import map_frames
 from learnetcd.views.figures.stage import stage_still
@@ -53,11 +54,15 @@ def question_picture(exercise: Predict, number: int) -> str:
     """Draw the cluster at the moment of a question, as SVG, above the commands that follow."""
     round_ = exercise.rounds[number - 1]
     scene = answer_sheet.question_to_scene(round_)
+    return opening_picture(scene, summarize_commands(scene))
+
+
+def opening_picture(scene: Scene, caption: str) -> str:
+    """Draw a scene before its first command, as SVG."""
     beat = _opening(Stage(pages.open_scene_session(scene)))
-    commands = summarize_commands(scene)
-    if beat.board:  # the question is about another picture than Raft's, such as the store
-        return stage_still.board_strip([replace(beat, caption=commands)])
-    return stage_still.still_image(beat.after, commands)
+    if beat.board:  # it has another picture than Raft's, such as the store
+        return stage_still.board_strip([replace(beat, caption=caption)])
+    return stage_still.still_image(beat.after, caption)
 
 
 def _opening(stage: Stage) -> Beat:

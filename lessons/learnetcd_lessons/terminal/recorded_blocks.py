@@ -34,7 +34,7 @@ def record_blocks(chapter: Chapter) -> None:
     runs = {}
     with closing(Sessions(blocks)) as sessions:
         for number, block in enumerate(blocks, 1):
-            if WILDCARD in block.text:
+            if WILDCARD in block.text and block in chapter.body():
                 printed = "\n".join(sessions.run_block(number, typed_lines(block)))
                 lines = sessions.with_documented_ids(printed).splitlines()  # later blocks use them
                 runs[typed_lines(block)] = [line for line in lines if not line.startswith(NOTES)]

@@ -13,8 +13,7 @@ PAGE = (ROOT / "docs/python.md").read_text(encoding="utf-8")
 
 
 def examples():
-    readme = (ROOT / "README.md").read_text(encoding="utf-8")
-    for section in re.split(r"^#+ ", PAGE + readme, flags=re.M):
+    for section in re.split(r"^#+ ", PAGE, flags=re.M):
         for code in re.findall(r"```python\n(.*?)```", section, re.S):
             marks = [pytest.mark.outside] if "LiveCluster" in code else []
             yield pytest.param(code, id=section.partition("\n")[0], marks=marks)

@@ -52,7 +52,7 @@ def test_the_status_has_the_sizes_and_the_quota_of_the_picture():
 @pytest.mark.parametrize("line", ["version", "endpoint status"])
 def test_the_two_versions_are_explained_once(line):
     prompt = Prompt(Session.open())
-    assert "etcdctl 3.6, and the members are etcd 3.4" in printed(prompt, line, "hint")
+    assert "etcdctl 3.6. The members report 3.4, whichever" in printed(prompt, line, "hint")
     assert not printed(prompt, line, "hint")
 
 

@@ -33,7 +33,7 @@ ALARM_AS_NO_OP = (
     "here, the prompt sends `alarm list` in its place."
 )
 HEALTH_CHECK = "A health check reads a key and lists the alarms, which adds an entry to the log."
-VERSIONS = "This is etcdctl 3.6, and the members are etcd 3.4. The versions need not match."
+VERSIONS = "This is etcdctl 3.6. The members report 3.4, whichever version's rules they simulate."
 ALL_ENDPOINTS = (
     "Here, `endpoint status` reports on every member. A real etcdctl asks only one by default. "
     "To get one result, type `endpoint status --endpoints=:2379`."

@@ -26,7 +26,7 @@ from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import mismatch
 from learnetcd_lessons.content.chapter import read_chapter
 
-# --- make it happen: a failover -------------------------------------------------------------------
+# --- optional: a failover -------------------------------------------------------------------------
 
 
 def leader_crashes(run: Run) -> list[tuple[int, int]]:
@@ -79,6 +79,7 @@ FIRST_FAILOVER = MakeIt(
     name="first_failover",
     number=5,
     letter="a",
+    optional=True,
     title="Survive a leader crash",
     task="""
 S1 is the leader. Write a key, crash S1, and then see whether the key is still there.
@@ -98,7 +99,7 @@ you can also click a member.
 
 # --- predict: the limits --------------------------------------------------------------------------
 
-ETCD = "profile etcd-3.3"
+ETCD = "profile etcd-3.5"
 WITH_A_KEY = "elect S1; put S1 x=1; settle"
 OUTCOMES = (
     Option("it succeeds", "c2 done"),
@@ -109,7 +110,7 @@ HOW_MUCH_FAILURE = Predict(
     name="how_much_failure",
     number=6,
     letter="b",
-    title="How much failure is too much?",
+    title="Predict the outcome",
     task="""
 Three members have committed `x=1`, and S1 is the leader. Predict what happens after each failure.
 
@@ -313,7 +314,7 @@ elects itself, and then a client writes. Which Raft index does the last write ge
     ),
 )
 
-# --- optional: member IDs -------------------------------------------------------------------------
+# --- retired: kept for learners who have begun them -----------------------------------------------
 
 MEMBERS = (
     (("http://localhost:2380",), "etcd-cluster"),
@@ -360,8 +361,6 @@ With the defaults, `["http://localhost:2380"]` and `"etcd-cluster"`, you get `"8
     reference_symbols=("learnetcd.etcd.member.identity:member_id",),
     check=check_member_id,
 )
-
-# --- retired: kept for learners who have begun them -----------------------------------------------
 
 
 def check_leader_elected(run: Run) -> str:
@@ -447,7 +446,7 @@ AFTER_A_CRASH = Quiz(
 CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
-    summary="Write a key, kill the leader, and watch the cluster recover with the key intact.",
+    summary="Build a cluster in Python, break it at a chosen moment, and ask it why.",
     exercises=(
         FIRST_FAILOVER,
         HOW_MUCH_FAILURE,
@@ -458,8 +457,8 @@ CHAPTER = read_chapter(
     ),
     quizzes=(AFTER_A_CRASH, TWO_NUMBERS),
     statements=(
-        Statement("A cluster replaces a failed leader by itself.", "failover"),
-        Statement("A write is acknowledged only once a majority has stored it.", "one-write"),
-        Statement("An acknowledged write survives even if every member restarts.", "all-crash"),
+        Statement("An acknowledged write survives a power failure.", "crash-alone"),
+        Statement("A write that reaches no majority can be lost.", "lost-write"),
+        Statement("A write that ends in an error may still take effect.", "lost-response"),
     ),
 )
