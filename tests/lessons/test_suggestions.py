@@ -11,13 +11,13 @@ from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.terminal import messages, pages
 
 CHAPTER = chapter_by_number(1)
-(SUGGESTION,) = [part for part in CHAPTER.body() if isinstance(part, Suggestion)]
-ANSWER = "The second read times out"
-OUTPUT = "timed out after"
+SUGGESTION, _ = [part for part in CHAPTER.body() if isinstance(part, Suggestion)]
+ANSWER = "The client sees the same"
+OUTPUT = "was closed after 0 ms"
 
 
 def assert_revealed_later(shown, hidden):
-    assert "What if two members crash" in shown
+    assert "What if S1 crashes earlier" in shown
     for spoiler in (ANSWER, OUTPUT):
         assert spoiler not in shown
         assert spoiler in hidden

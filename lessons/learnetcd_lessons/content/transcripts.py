@@ -34,7 +34,7 @@ REAL_THINGS = re.compile(
 """The processes, terminals, files, IDs and HTTP responses of real members."""
 HEADING = re.compile(r"^#+ (?:\d+ )?(.+)", re.M)
 PROMISES_REAL = re.compile(r"\breal\b", re.I)
-"""A heading such as "Elections on real processes" would be false as the title of a simulation."""
+"""A heading such as "Kill a real one" would be false as the title of a simulation."""
 
 
 @cache
