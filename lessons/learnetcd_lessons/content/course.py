@@ -166,7 +166,6 @@ EVENING = CoursePath(
     (1, 4, 9, 10, 11, 15, 19),
     "for engineers who run Kubernetes",
     exercises=(
-        (1, "first_failover"),
         (1, "how_much_failure"),
         (4, "which_part"),
         (9, "fresh_or_old"),
