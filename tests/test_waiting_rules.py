@@ -32,6 +32,8 @@ MAY_MEASURE_TIME = {
     "etcd/server/transport/test_link.py",
     "etcd/server/v3/test_grpc_calls.py",
     "stepping/session/real/test_live.py",
+    # This outlasts a TTL while the server is paused, and so cannot be asked.
+    "etcd/server/v3/test_promises.py",
     # These imitate slow work or a slow server.
     "lessons/test_sandbox.py",
     "etcd/server/forwarding.py",
