@@ -2,39 +2,47 @@
 
     read the directory          the response has index 41
     wait for index 42 or later  ... /jobs/7 set, at 45
-    wait for index 46 or later  ... no event for 10 s; the member was at index 90 at the start
-    wait for index 91 or later  ...
+    wait for index 46 or later  ... no event for 10 s
+    wait for index 46 or later  ... at the next member
 
 A naive loop that repeatedly waits for "the next change" misses any changes that occur between its
 requests. A `Watch` includes a start index in each request, so it can resume at any time and on any
 member, even after a connection failure.
 
-Each member retains the last 1,000 changes across all keys. A watch that falls further behind raises
-`HistoryCompactedError`, and the program must read the current state again. To keep changes to other
-keys from pushing an idle watch out of that window, the watch restarts after 10 s without an event,
-from the index that the member reported when the previous request began.
+After 10 s without an event, the watch repeats its request at the next member, because a member that
+is partitioned from the cluster sends no events and cannot tell that it is missing any. Only an
+event advances the start index. Silence proves nothing, since the event may have been lost.
 
-The new request goes to the next member, because a member that is partitioned from the cluster sends
-no events and cannot tell that it is missing any. As long as the next member is connected, a change
-is therefore reported within 10 s.
+Each member retains the last 1,000 changes across all keys. A request that starts before them raises
+`HistoryCompactedError`, and the program must read the current state again. An open request never
+falls behind, so once many other keys have changed, an idle watch keeps its request open. Every
+10 s, it checks with a linearizable read that its member is connected and its keys look unchanged.
+
+**Not guaranteed**: that read does not reveal every change. If the open request's connection has
+failed silently, the watch may notice only at a later change.
 
 Source: etcd's Documentation/v2/api.md, "Watch from cleared event index".
 """
 
 from __future__ import annotations
 
+from contextlib import suppress
 from math import inf
 from typing import Self
 
 import trio
 
-from learnetcd.client.failover import Members, etcd_index, parse_response
-from learnetcd.client.results import Change
+from learnetcd.client.failover import Body, Members, etcd_index, parse_response
+from learnetcd.client.results import Change, ClientError, KeyNotFoundError, Node
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.net.http_client import NoResponseError
 
 POLL_TIMEOUT_S = 10.0
 """How long to wait for an event from one member before trying the next."""
+MAX_LAG = 100
+"""A request that starts more than this many changes in the past may be too old to repeat."""
+GRACE_S = 1.0
+"""How long to wait for the event of a change that a read has already shown."""
 
 
 class Watch:
@@ -63,24 +71,50 @@ class Watch:
                 return change
 
     async def _receive_from(self, url: str) -> Change | None:
-        """Wait for an event from one member. Return None if none arrives in `POLL_TIMEOUT_S`."""
+        """Wait for an event from one member. Return None to try the next member."""
         wait_index = self.after + 1
         query = f"wait=true&waitIndex={wait_index}&recursive={self._recursive}"
         path = f"{self._key_path}?{query}"
         async with self._members.transport.stream(url, path, {}) as (head, body):
-            chunks = []
-            with trio.move_on_after(POLL_TIMEOUT_S) as poll_scope:
-                while chunk := await body.read_chunk():
-                    chunks.append(chunk)
-        if poll_scope.cancelled_caught:
-            # The member found no matching change up to this index.
-            self.after = max(self.after, etcd_index(head))
+            content = bytearray()
+            is_complete = await _read_body(body, content, POLL_TIMEOUT_S)
+            if not is_complete and etcd_index(head) - self.after > MAX_LAG:
+                is_complete = await self._keep_waiting(url, body, content)
+        if not is_complete:
             self._members.fail_over(url)
             return None
-        content = b"".join(chunks)
         ended_without_event = head.status == 200 and not content.strip()
         if ended_without_event and etcd_index(head):  # other web servers send no index
             raise NoResponseError(
                 "the member is shutting down, and closed the watch without an event"
             )
-        return parse_response(url, HttpResponse(head.status, head.headers, content))
+        return parse_response(url, HttpResponse(head.status, head.headers, bytes(content)))
+
+    async def _keep_waiting(self, url: str, body: Body, content: bytearray) -> bool:
+        """Like `_read_body`, but give up only if the member fails, or has not reported a change."""
+        with suppress(ClientError, NoResponseError):
+            first = files = await self._read_files(url)
+            while files == first and all(file.created_index <= self.after for file in files):
+                if await _read_body(body, content, POLL_TIMEOUT_S):
+                    return True
+                files = await self._read_files(url)
+        return await _read_body(body, content, GRACE_S)
+
+    async def _read_files(self, url: str) -> list[Node]:
+        """Read the watched files, without the fields that a refresh changes without an event."""
+        path = f"{self._key_path}?quorum=true&sorted=true&recursive={self._recursive}"
+        try:
+            read = parse_response(url, await self._members.transport.request(url, "GET", path))
+        except KeyNotFoundError:
+            return []
+        files = read.node.files() if self._recursive == "true" else [read.node]
+        return [Node(file.key, file.value, file.created_index) for file in files]
+
+
+async def _read_body(body: Body, content: bytearray, timeout_s: float) -> bool:
+    """Append a body to `content`. Return whether it has ended in time."""
+    with trio.move_on_after(timeout_s):
+        while chunk := await body.read_chunk():
+            content.extend(chunk)
+        return True
+    return False

@@ -11,10 +11,13 @@ already happened.
 **The recipe**: the program uses a mirror, which reads the key and then watches from the index of
 that read. After each change, it evaluates the condition against the current state rather than the
 event. It then makes no difference whether the condition became true after one change, after ten, or
-before the first read.
+before the first read. That read is linearizable, because a partitioned member may still show a
+condition that has long been false.
 
 **Not guaranteed**: the condition may be false again by the time the program continues. A party
 that crashes at a barrier still counts as having arrived, whereas etcd's recipe ties it to a lease.
+So does a cancelled party that cannot reach the cluster within 5 s. If either had just recorded that
+it passed, its next call joins the next round.
 """
 
 from __future__ import annotations
@@ -33,6 +36,7 @@ from learnetcd.client import (
     KeyNotFoundError,
     Mirror,
     Node,
+    OutcomeUnknownError,
 )
 from learnetcd.client.failover import retry_through_outage
 from learnetcd.etcd.store_v2.path import clean
@@ -57,7 +61,11 @@ async def wait_until(
     client: AnyClient, directory: str, predicate: Callable[[Mirror], bool]
 ) -> Mirror:
     """Wait until `predicate` holds for a mirror of a directory or a single file."""
-    mirror = await Mirror.of(client, directory)
+    mirror = Mirror(client, directory)
+    while True:
+        with suppress(OutcomeUnknownError):  # the cluster has no leader for now
+            await mirror.read(quorum=True)
+            break
     async with in_background(mirror.follow):
         while not predicate(mirror):
             await mirror.changed()
@@ -105,7 +113,7 @@ async def wait_at_barrier(client: AnyClient, barrier: str, name: str, parties: i
     except trio.Cancelled:
         with trio.move_on_after(LEAVE_TIMEOUT_S) as cleanup_scope, suppress(ClientError):
             cleanup_scope.shield = True
-            await _record(client, key, Arrival(generation, LEFT))
+            await record(LEFT)
         raise
 
 
@@ -126,9 +134,9 @@ async def _record(client: AnyClient, key: str, arrival: Arrival) -> None:
         return
     while True:
         file = (await client.get(key, quorum=True)).node
-        stored = _parse_arrival(file)
-        if stored == arrival or stored.generation > arrival.generation:
+        if _parse_arrival(file).generation > arrival.generation:
             return
+        # Write even an unchanged value: the new index makes any delayed write fail.
         with suppress(CompareFailedError):
             await client.swap(key, value, index=file.modified_index)
             return
@@ -139,8 +147,12 @@ def completed_rounds(files: Iterable[Node], parties: int) -> int:
     arrivals = list(map(_parse_arrival, files))
     reached = sorted(map(_latest_round_reached, arrivals), reverse=True)
     reached_by_all = reached[parties - 1] if len(reached) >= parties else 0
-    passed = (arrival.generation for arrival in arrivals if arrival.state == PASSED)
-    return max(reached_by_all, max(passed, default=0))
+    return max([reached_by_all, *map(_latest_round_passed, arrivals)])
+
+
+def _latest_round_passed(arrival: Arrival) -> int:
+    # A party joins a round only once the previous one is complete, even if it then leaves.
+    return arrival.generation if arrival.state == PASSED else arrival.generation - 1
 
 
 def _latest_round_reached(arrival: Arrival) -> int:

@@ -20,7 +20,8 @@ mutual exclusion fails.
 protect storage that is unable to compare tokens, as Jepsen showed for etcd's own locks in 2020.
 
 With a `v3.Client`, the lock uses the same queue of keys as `etcdctl lock` (`wait_queue`), and the
-token is the creation revision of the holder's key.
+token is the creation revision of the holder's key. It cannot be compared with etcdctl's
+`ETCD_LOCK_REV`, so one storage must use one kind of token.
 
 Source: M. Kleppmann, "How to do distributed locking" (2016), for fencing tokens.
 """

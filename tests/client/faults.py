@@ -24,3 +24,10 @@ async def heal_all(cluster):
             member.restart()
     cluster.heal()
     await trio.sleep(10)
+
+
+class SilentBody:
+    """The body of a response whose connection fell silent after the head."""
+
+    async def read_chunk(self):
+        await trio.sleep_forever()

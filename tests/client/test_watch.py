@@ -1,5 +1,6 @@
 """A watch misses no change, also when members and connections fail."""
 
+from contextlib import asynccontextmanager
 from random import Random
 
 import pytest
@@ -9,8 +10,9 @@ from hypothesis import strategies as st
 
 from learnetcd.client import Client, ClientError, HistoryCompactedError, Mirror
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
-from learnetcd.client.watch import POLL_TIMEOUT_S
-from tests.client.faults import heal_all, inject_random_fault
+from learnetcd.client.watch import MAX_LAG, POLL_TIMEOUT_S
+from learnetcd.stepping.cluster.programs.transport import SimulatedTransport
+from tests.client.faults import SilentBody, heal_all, inject_random_fault
 from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 
@@ -49,6 +51,58 @@ def test_watch_of_an_idle_key_does_not_lag_behind_writes_to_other_keys():
         assert values == ["at last"]
 
     run_on_cluster(program, size=1)
+
+
+class FallsSilentOnce(SimulatedTransport):
+    """Passes on only the head of its first stream."""
+
+    streams = 0
+
+    def __init__(self, cluster):
+        super().__init__(cluster._runner, cluster.client("silent").name, (0, 0))
+
+    @asynccontextmanager
+    async def stream(self, *arguments):
+        self.streams += 1
+        async with super().stream(*arguments) as (head, body):
+            yield head, SilentBody() if self.streams == 1 else body
+
+
+@pytest.mark.parametrize("backlog", [6, MAX_LAG + 1])
+def test_watch_keeps_its_backlog_if_a_response_ends_after_its_head(backlog):
+    async def program(cluster, nursery):
+        etcd = Client(urls_of(cluster), FallsSilentOnce(cluster))
+        changes = etcd.watch("/x", after=await etcd.now())
+        for number in range(backlog):
+            await etcd.append("/x", str(number))
+        with trio.fail_after(2 * POLL_TIMEOUT_S):
+            assert (await anext(changes)).node.value == "0"
+
+    run_on_cluster(program, size=1)
+
+
+@pytest.mark.parametrize("fault", ["silent connection", "partitioned member"])
+def test_idle_watch_gives_up_an_open_request_that_has_missed_a_deletion(fault):
+    async def program(cluster, nursery):
+        is_silent = fault == "silent connection"
+        etcd = Client(urls_of(cluster), (FallsSilentOnce if is_silent else new_transport)(cluster))
+        writer = Client(urls_of(cluster)[1:], new_transport(cluster))
+        changes = etcd.watch("/x", after=(await writer.set("/x", "1")).node.modified_index)
+        for _ in range(2 * MAX_LAG):
+            await writer.set("/busy", "")
+
+        async def delete_later():
+            await trio.sleep(POLL_TIMEOUT_S + 1)
+            if not is_silent:
+                cluster.isolate("S1")
+            await trio.sleep(5)
+            await writer.delete("/x")
+
+        nursery.start_soon(delete_later)
+        with trio.fail_after(3 * POLL_TIMEOUT_S):
+            assert (await anext(changes)).is_removal
+
+    run_on_cluster(program)
 
 
 def test_watch_fails_over_from_a_partitioned_member():

@@ -104,3 +104,32 @@ def test_a_holder_finds_out_that_its_key_was_deleted():
                 assert (first.is_valid, second.is_valid) == (False, True)
 
     run_on_cluster(program)
+
+
+class PausesAfterGrant(SimulatedTransport):
+    """Pauses once, for longer than the TTL of the lease that it has just received."""
+
+    has_paused = False
+
+    async def request(self, url, method, path, *arguments):
+        response = await super().request(url, method, path, *arguments)
+        if path.endswith("lease/grant") and not self.has_paused:
+            self.has_paused = True
+            await trio.sleep(10)
+        return response
+
+
+@pytest.mark.parametrize("method", ["set", "create", "append", "swap"])
+def test_a_file_is_written_although_its_first_lease_has_expired(method):
+    async def program(cluster, nursery):
+        transport = PausesAfterGrant(cluster._runner, cluster.client("slow").name, (0, 0))
+        etcd = v3.Files(v3.Client(urls_of(cluster), transport))
+        if method == "swap":
+            await etcd.set("/x", "old")
+        await getattr(etcd, method)("/x", "new", ttl_s=2)
+        files, _ = await etcd.files("/x")
+        assert [file.value for file in files] == ["new"]
+        await trio.sleep(10)
+        assert (await etcd.files("/x"))[0] == []
+
+    run_on_cluster(program, size=1)

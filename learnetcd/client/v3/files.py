@@ -23,9 +23,11 @@ Source: etcd 3.4 etcdserver/api/v2v3, which emulates the v2 API on the v3 store.
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import Self
 
+from learnetcd.client.failover import ResultT
 from learnetcd.client.results import (
     ERROR_CLASSES,
     Change,
@@ -96,20 +98,21 @@ class Files:
 
     async def set(self, key: str, value: str, *, ttl_s: int | None = None) -> Change:
         """Write a file, overwriting any existing value."""
-        lease = await self._grant_lease(ttl_s)
-        result = await self._client.put(clean(key), value, lease=lease, previous=True)
+        result = await self._with_lease(
+            ttl_s, lambda lease: self._client.put(clean(key), value, lease=lease, previous=True)
+        )
         return change_for_put("set", key, value, result)
 
     async def create(self, key: str, value: str, *, ttl_s: int | None = None) -> Change:
         """Create a file. Raise `KeyExistsError` if it already exists."""
-        lease = await self._grant_lease(ttl_s)
-        request = put(clean(key), value, lease=lease, previous=True)
-        result = await self._modify_if(key, request, [Key(clean(key)).version == 0], KEY_EXISTS)
+        result = await self._put_if(key, value, ttl_s, [Key(clean(key)).version == 0], KEY_EXISTS)
         return change_for_put("create", key, value, result)
 
     async def append(self, directory: str, value: str, *, ttl_s: int | None = None) -> Change:
         """Create a file in a directory that sorts after all previously appended files."""
-        lease = await self._grant_lease(ttl_s)
+        return await self._with_lease(ttl_s, lambda lease: self._append(directory, value, lease))
+
+    async def _append(self, directory: str, value: str, lease: int) -> Change:
         counter = f"{clean(directory)}/"
         while True:
             last = (await self._client.get(counter)).pair
@@ -134,9 +137,7 @@ class Files:
         ttl_s: int | None = None,
     ) -> Change:
         """Compare-and-swap: write a file only if it matches `index` and `previous`, if given."""
-        lease = await self._grant_lease(ttl_s)
-        request = put(clean(key), value, lease=lease, previous=True)
-        result = await self._modify_if(key, request, conditions(key, index, previous))
+        result = await self._put_if(key, value, ttl_s, conditions(key, index, previous))
         return change_for_put("compareAndSwap", key, value, result)
 
     async def refresh(self, key: str, ttl_s: int, *, previous: str | None = None) -> Change:
@@ -180,12 +181,31 @@ class Files:
             raise v2_error(KEY_NOT_FOUND, path, result.revision)
         return _change_for_delete(path, result.revision)
 
-    async def _grant_lease(self, ttl_s: int | None) -> int:
-        """Grant a lease for one file. If the file is never written, the lease simply expires."""
+    async def _with_lease(
+        self, ttl_s: int | None, write: Callable[[int], Awaitable[ResultT]]
+    ) -> ResultT:
+        """Write one file with a new lease. If the write fails, the lease simply expires."""
         if ttl_s is None:
-            return 0  # no lease
-        lease = await self._client.grant(ttl_s)
-        return lease.id
+            return await write(0)  # no lease
+        while True:
+            lease = await self._client.grant(ttl_s)
+            # A pause or an outage can outlast the lease. The write is then rejected, so repeat it.
+            with suppress(LeaseNotFoundError):
+                return await write(lease.id)
+
+    async def _put_if(
+        self,
+        key: str,
+        value: str,
+        ttl_s: int | None,
+        when: list[Compare],
+        code: int = COMPARE_FAILED,
+    ) -> KeyValueResult:
+        async def write(lease: int) -> KeyValueResult:
+            request = put(clean(key), value, lease=lease, previous=True)
+            return await self._modify_if(key, request, when, code)
+
+        return await self._with_lease(ttl_s, write)
 
     async def _modify_if(
         self, key: str, request: Request, when: list[Compare], code: int = COMPARE_FAILED
