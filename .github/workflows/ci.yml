@@ -1,11 +1,13 @@
 # Runs the steps of .ci/run as parallel jobs, and `.ci/run periodic` and `make long` once a week.
 # If all steps pass on main, it publishes the site that they tested.
 # To enable that: Settings > Pages > Source: GitHub Actions.
+# If they pass on a tag such as v1.2.3, it publishes the tested wheel and the book as a release.
 name: CI
 
 on:
   push:
     branches: [main]
+    tags: ["v[0-9]*"]
   pull_request:
   schedule:
     - cron: "17 3 * * 0"
@@ -47,6 +49,14 @@ jobs:
         uses: actions/upload-pages-artifact@v5
         with:
           path: build/site
+      - if: matrix.step == 'packaging' && github.ref_type == 'tag'
+        uses: actions/upload-artifact@v7
+        with:
+          name: release
+          path: |
+            build/wheel/*.whl
+            book/how-etcd-works.pdf
+          if-no-files-found: error
 
   # The TUI, one notebook, exercise checks and a vote. The site does not wait for these jobs.
   platform:
@@ -82,3 +92,24 @@ jobs:
     steps:
       - id: deployment
         uses: actions/deploy-pages@v5
+
+  # The only job that may write to the repository, so it runs none of the repository's code.
+  release:
+    needs: check
+    if: github.event_name == 'push' && github.ref_type == 'tag'
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          name: release
+      # The wheel's name contains the version, so a tag that differs from it publishes nothing.
+      - run: >-
+          gh release create "$GITHUB_REF_NAME" --verify-tag
+          --title "learnetcd ${GITHUB_REF_NAME#v}" --notes "CHANGELOG.md lists the changes."
+          "build/wheel/learnetcd-${GITHUB_REF_NAME#v}-py3-none-any.whl" book/how-etcd-works.pdf
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
