@@ -63,11 +63,15 @@ def findings(page: Page, theme: str, selector: str | None = None) -> list[str]:
     return [f"{theme} theme, {finding}" for finding in page.evaluate(AUDIT, selector)]
 
 
+IS_LOADED = """stage => stage.matches(".alive, [data-run]:has(.le-stage), :has(> button)")"""
+"""A stage is live, plays its recording, or offers to start Python."""
+
+
 def check_both_themes(page: Page) -> None:
     """Load every stage that scrolling would load, so that none appears during the audit."""
     for stage in page.locator("details.frames[open]:visible").element_handles():
         stage.scroll_into_view_if_needed()
-        page.wait_for_function("stage => stage.classList.contains('alive')", arg=stage)
+        page.wait_for_function(IS_LOADED, arg=stage)
     found = findings(page, "light") + findings(page, "dark")
     assert not found, "\n\n".join(found)
 

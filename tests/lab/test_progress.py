@@ -50,10 +50,10 @@ def visit(browser, profile, address):
 
 
 def type_lines(page, *lines):
-    page.locator(".task .alive").wait_for()
     for line in lines:
         page.locator(".task").get_by_role("textbox").fill(line)
         page.keyboard.press("Enter")
+    page.locator(".task .alive").wait_for()
     expect(page.locator(".task .pending")).to_have_count(0)
 
 

@@ -1,6 +1,6 @@
 // Runs Python in the page (`learnetcd site`), so that a cluster is as interactive as in a notebook. Python
-// starts when the reader opens the first stepper, and runs in a worker to keep the page responsive. Until
-// it is ready, a recorded run serves the widget.
+// is a large download, so it starts only when the reader first needs it. It runs in a worker to keep the page
+// responsive. Until it is ready, a recorded run serves the widget.
 
 const NO_SERVER =
   "Python could not start: these pages must come from a web server that serves .mjs files as text/javascript.";
@@ -63,13 +63,14 @@ function startPython() {
   }).finally(() => void checkVersion());
 }
 
-const QUEUED = "Python is still starting. Your action will follow in a moment.";
+const QUEUED = "Python is starting. Your action will follow in a moment.";
 
 let clusters = 0;
 
 // The widget's model: a recording until Python starts, and then the cluster that `request` opens.
 // After each reply, `told` receives the whole of it, including its share code.
-function alive(first, request, told = () => {}) {
+// With `isLazy`, Python starts only at the first message that the recording cannot serve.
+function alive(first, request, told = () => {}, isLazy = false) {
   const cluster = clusters++;
   const listeners = new Set();
   const tell = () => listeners.forEach((listener) => listener());
@@ -124,17 +125,21 @@ function alive(first, request, told = () => {}) {
     return { ...state, stage: { prompt: {}, ...state.stage, interactive: true, notice } };
   };
   const sendEarly = (message) => {
+    const isRecorded = ["seek", "show"].includes(message.stage?.do);
+    if (!isRecorded) start();
     if (message.stage?.do === "complete") return tell();
     if (message.stage?.do === "tab" && !isQueuing) {
       tab = message.stage.words;
       return tell();
     }
-    isQueuing ||= !["seek", "show"].includes(message.stage?.do);
+    isQueuing ||= !isRecorded;
     if (!isStarting || !isQueuing) return first.send(message);
     hear(message).catch(() => {}); // `started` reports the failure
     tell();
   };
-  const started = hear();
+  let start;
+  const started = new Promise((resolve) => (start = resolve)).then(() => hear());
+  if (!isLazy) start();
   started.catch(() => {
     isStarting = false;
     tell();
@@ -158,6 +163,18 @@ function saying(said) {
 const LAST = Number.MAX_SAFE_INTEGER; // a step past the end of any run
 const STARTS = "Starting Python in your browser. This takes a few seconds.";
 
+// Shows a button in place of a stepper, and waits until the reader presses it.
+function untilPressed(details, name) {
+  return new Promise((resolve) => {
+    const button = action(name, () => {
+      details.focus();
+      button.remove();
+      resolve();
+    });
+    details.append(button);
+  });
+}
+
 // A stepper backed by Python, for a recorded run, the run in the page's URL, or an exercise.
 async function live(details) {
   const { run: name, tries, shared, title = "A shared run" } = details.dataset;
@@ -169,10 +186,14 @@ async function live(details) {
     const isSolved = incident ? incident.is_solved : goals.length > 0 && goals.every((goal) => goal.is_reached);
     if (name && isSolved) reportWork(details.closest(".task")?.id ?? name);
   };
+  // A page from disk reports at once that it has no Python, and an incident's page is of no use without it.
+  const isLazy = !python && location.protocol !== "file:" && !details.closest(".on-call-page");
   let model;
-  if (tries) model = alive(saying(STARTS), () => ({ tries, code: "", step: LAST }), told);
-  else if (name) {
-    (python ??= startPython()).catch(() => {}); // while the recording loads; `started` reports a failure
+  if (tries) {
+    // An exercise has no recording, and a required one is open without a click.
+    if (isLazy && details.matches(".stage")) await untilPressed(details, "Solve this exercise here");
+    model = alive(saying(STARTS), () => ({ tries, code: "", step: LAST }), told);
+  } else if (name) {
     const run = await load(name);
     const first = recorded(run);
     const opening = run.stage.stops[0].step;
@@ -182,7 +203,7 @@ async function live(details) {
       const { step, stage } = first.get("shown");
       return { code, title, storyboard, transcript, opening, disks, step, picture: stage.picture };
     };
-    model = alive(first, request, told);
+    model = alive(first, request, told, isLazy);
   } else {
     const [code, step] = (shared ?? decodeURIComponent(location.hash.slice(1))).split("@");
     if (!code) return saying("This URL has no share code after the #.");

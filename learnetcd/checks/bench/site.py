@@ -3,7 +3,7 @@
     learnetcd bench site --site etcd-course       the folder that `learnetcd site` made
 
 Chromium loads a scene's page from a loopback server. The page shows a recorded run first, and
-becomes interactive once Python has started. On the second visit, the files are already cached.
+starts Python at a click on Details. On the second visit, the files are already cached.
 
 Left out: the network between a school's server and the student, which must carry the requests that
 each row counts.
@@ -120,9 +120,15 @@ def measure_page(
             yield page_visit_measurement(
                 f"Visit {number}: the run is visible", began, sent, MAX_VISIBLE_S
             )
-            tab.locator(LIVE_SELECTOR).first.wait_for()
+            start_python(tab)
             yield page_visit_measurement("... Python responds", began, sent, MAX_INTERACTIVE_S)
             tab.close()
+
+
+def start_python(tab: Page) -> None:
+    """Open the details of a page's stage, which need Python, and wait until it responds."""
+    tab.get_by_role("button", name="Details").click()
+    tab.locator(LIVE_SELECTOR).first.wait_for(timeout=1000 * TIMEOUT_S)
 
 
 def measure_stage(browser: Browser, site: Path) -> Figure:

@@ -6,12 +6,15 @@ import shutil
 from pathlib import Path
 from zipfile import ZipFile
 
+import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from learnetcd.checks.bench import site as bench
 from learnetcd_book import python_runtime
+from learnetcd_lessons.content.unnumbered import HOUR
 from tests.lab import play_everything
-from tests.lab.conftest import PAGE_ERRORS
+from tests.lab.conftest import PAGE_ERRORS, REQUESTED_URLS
+from tests.lab.published import CHAPTER
 from tests.lab.site.pages import PYTHON_MS
 
 
@@ -35,15 +38,30 @@ def test_a_page_that_is_opened_as_a_file_steps_the_recorded_run(folder: Path, pa
     expect(page.locator(".candidate .name")).to_have_text("S2")
 
 
-def test_a_click_before_python_has_started_is_queued(site: str, page: Page):
+@pytest.mark.parametrize(
+    "path", [f"{HOUR.slug}.html", f"{CHAPTER.slug}.html", "evening/failover.html"]
+)
+def test_reading_a_page_loads_no_python(path: str, site: str, page: Page):
+    page.goto(f"{site}/{path}")
+    stages = page.locator("details.frames[open]:visible").all()
+    assert stages
+    for stage in stages:
+        stage.scroll_into_view_if_needed()
+        expect(stage.locator(".le-stage, button").first).to_be_visible()
+    assert not [url for url in REQUESTED_URLS if "/python/" in url]
+    assert PAGE_ERRORS == []
+
+
+def test_the_first_click_that_needs_python_starts_it_and_is_queued(site: str, page: Page):
     held = []
     page.context.route("**/learnetcd.bundle", lambda route: held.append(route))
-    with page.expect_request("**/learnetcd.bundle"):
-        page.goto(f"{site}/scene.html")
+    page.goto(f"{site}/scene.html")
     page.get_by_role("button", name="Next", exact=True).click()
     page.locator(".member.candidate").click()
-    page.get_by_role("button", name="Crash S2").click()
-    expect(page.locator(".le-stage")).to_contain_text("Python is still starting")
+    assert not [url for url in REQUESTED_URLS if "/python/" in url]
+    with page.expect_request("**/learnetcd.bundle"):
+        page.get_by_role("button", name="Crash S2").click()
+    expect(page.locator(".le-stage")).to_contain_text("Python is starting")
     held[0].continue_()
     expect(page.locator(".crashed .name")).to_have_text("S2", timeout=PYTHON_MS)
 
@@ -60,6 +78,7 @@ Worker.prototype.postMessage = function (message) {
 def test_a_step_while_python_opens_the_run_is_kept(site: str, page: Page):
     page.add_init_script(HOLD_FIRST_REQUEST)
     page.goto(f"{site}/scene.html")
+    page.get_by_role("button", name="Details").click()
     page.wait_for_function("'release' in window")
     page.get_by_role("button", name="Next", exact=True).click()
     page.evaluate("release()")
@@ -110,9 +129,9 @@ def test_a_later_visit_restores_a_snapshot_unless_it_is_stale_or_damaged(
     os.utime(python / python_runtime.BUNDLE, (1e9, 1e9))  # browsers cache an old file for long
 
     def visit_restores_snapshot() -> bool:
+        page.goto(f"{address}/scene.html")
         with page.expect_worker() as worker:
-            page.goto(f"{address}/scene.html")
-        page.locator(bench.LIVE_SELECTOR).wait_for()
+            bench.start_python(page)
         return worker.value.evaluate("performance.getEntriesByName('snapshot restored').length > 0")
 
     with bench.serve_folder(tmp_path) as (address, _):
@@ -128,7 +147,6 @@ def test_a_later_visit_restores_a_snapshot_unless_it_is_stale_or_damaged(
                 archive.writestr(name, content)
         python_runtime.write_bundle(python)
         assert not visit_restores_snapshot()
-        page.get_by_role("button", name="Details").click()
         page.get_by_role("tab", name="More").click()
         expect(page.get_by_text("Link to this run")).to_have_attribute("href", re.compile("#new"))
 

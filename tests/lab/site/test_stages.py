@@ -21,7 +21,7 @@ def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Pag
     page.emulate_media(reduced_motion="reduce")
     page.goto(f"{site}/scenes/first-leader.html")
     expect(page.locator(".leader .name")).to_have_text("S1")
-    page.locator(bench.LIVE_SELECTOR).wait_for(timeout=PYTHON_MS)
+    bench.start_python(page)
     expect(page.locator(".leader .name")).to_have_text("S1")
     expect(page.get_by_text("Link to this run")).to_be_hidden()
     page.get_by_role("button", name="Step through").click()
@@ -35,6 +35,7 @@ def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Pag
     expect(page.get_by_role("button", name="S1, crashed, term 2")).to_be_visible(timeout=PYTHON_MS)
 
     page.goto(f"{site}/exercise.html")
+    page.get_by_role("button", name="Solve this exercise here").click()
     expect(page.locator(".le-stage .member")).to_have_count(3, timeout=PYTHON_MS)
     assert PAGE_ERRORS == []
 
@@ -53,14 +54,14 @@ def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str
     page.emulate_media(reduced_motion="reduce")
     held = []
     page.context.route("**/learnetcd.bundle", lambda route: held.append(route))
-    with page.expect_request("**/learnetcd.bundle"):
-        page.goto(f"{site}/transcript.html")
+    page.goto(f"{site}/transcript.html")
     field, log = page.get_by_role("textbox", name="etcdctl command"), page.get_by_role("log")
     expect(page.locator(".upcoming")).to_contain_text("$ etcdctl get color --rev=4")
     expect(page.locator(".transcript > pre")).to_be_hidden()
     expect(log).to_be_empty()  # although the transcript before it has run
 
-    field.press("Enter")
+    with page.expect_request("**/learnetcd.bundle"):
+        field.press("Enter")
     field.press_sequentially("put note '<b>early</b>'")
     field.press("Enter")
     field.press("Enter")
