@@ -46,6 +46,9 @@ def add_excerpts(folder: Path) -> None:
     bodies = {
         "work.html": frames.collapsible_stepper("first-leader") + work,
         "scene.html": frames.stage_element("first-leader"),
+        "two-scenes.html": frames.stage_element("first-leader")
+        + '<div style="height: 400vh"></div>'
+        + frames.stage_element("first-leader", has_poster=True),
         "exercise.html": work_area_block("3.2", exercise_by_id("3.2")[1]),
         "method.html": work_area_block("3.6", exercise_by_id("3.6")[1]),
         "listing.html": listing_runs.run_element(chapter_by_number(3), GRANT_VOTE),

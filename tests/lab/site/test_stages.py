@@ -21,9 +21,6 @@ def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Pag
     page.emulate_media(reduced_motion="reduce")
     page.goto(f"{site}/scenes/first-leader.html")
     expect(page.locator(".leader .name")).to_have_text("S1")
-    bench.start_python(page)
-    expect(page.locator(".leader .name")).to_have_text("S1")
-    expect(page.get_by_text("Link to this run")).to_be_hidden()
     page.get_by_role("button", name="Step through").click()
     expect(page.locator(".position")).to_have_text(re.compile("^1 of"))
     page.get_by_role("button", name="Next", exact=True).click()
@@ -38,6 +35,17 @@ def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Pag
     page.get_by_role("button", name="Solve this exercise here").click()
     expect(page.locator(".le-stage .member")).to_have_count(3, timeout=PYTHON_MS)
     assert PAGE_ERRORS == []
+
+
+def test_a_scene_becomes_live_by_itself_once_python_has_started(site: str, page: Page):
+    page.goto(f"{site}/two-scenes.html")
+    bench.start_python(page)
+    second = page.locator("details.stage").last
+    second.scroll_into_view_if_needed()
+    expect(page.locator(bench.LIVE_SELECTOR)).to_have_count(2, timeout=PYTHON_MS)
+    expect(second.locator(".leader .name")).to_have_text("S1")
+    expect(second.get_by_role("button", name="Step through")).to_be_visible()
+    expect(second.get_by_text("Link to this run")).to_be_hidden()
 
 
 def test_a_scene_plays_from_its_start(folder: Path, page: Page):
