@@ -59,7 +59,7 @@ V3_MUTANTS = (
         API_SEMANTICS,
         module="etcd.store_v3.lease_clock",
         old="        if deadline != self._deadlines.get(lease.ID):\n",
-        new="        if lease.ID not in self._deadlines:\n",
+        new="        if self._deadlines.get(lease.ID) is None:\n",
     ),
     v3_mutant(
         "V05",
