@@ -16,6 +16,7 @@ from learnetcd.stepping.simulator.histories.linearizability import Linearizable
 
 HistoryRow = tuple[int, str, str, tuple[str, str | None]]
 """An event in the format of `jepsen_history`."""
+SHARED_ID = "If two requests have the same ID, one client gets the other's response."
 
 
 @dataclass
@@ -37,15 +38,29 @@ def find_conflict(history: Sequence[HistoryRow]) -> list[Operation]:
     return []
 
 
-def describe_conflict(conflict: Sequence[Operation], calls: dict[object, Call]) -> str:
+def describe_conflict(
+    conflict: Sequence[Operation], history: Sequence[HistoryRow], calls: dict[object, Call]
+) -> str:
     """List the requests in the order of sending. `calls` has them by process."""
     key = conflict[0].key
-    lines = [f"Linearizability: no order of these requests for {key} explains their responses."]
+    heading = f"no order of these requests for {key} explains their responses."
+    if len(conflict) == 1:
+        heading = _describe_foreign_value(conflict[0], history)
+    lines = [f"Linearizability: {heading}"]
     for operation in sorted(conflict, key=lambda operation: operation.called):
         call = calls[operation.process]
         end = "…" if call.answered_s is None else f"{call.answered_s:.3f} s"
         lines.append(f"  {call.sent_s:.3f} to {end}  {call.client} {_describe(operation, call)}")
     return "\n".join(lines)
+
+
+def _describe_foreign_value(read: Operation, history: Sequence[HistoryRow]) -> str:
+    """A read is wrong by itself only if nobody wrote its value to its key."""
+    problem = f'a read of {read.key} returned "{read.value}", which no client wrote to that key.'
+    for _, kind, action, (key, value) in history:
+        if (kind, action, value) == ("invoke", "write", read.value):
+            return f"{problem}\nIt was written to {key}.\n{SHARED_ID}"
+    return problem
 
 
 def _shrink(conflict: list[Operation]) -> list[Operation]:
@@ -67,4 +82,5 @@ def _describe(operation: Operation, call: Call) -> str:
     if operation.f == "read":
         return f"reads at {call.member}: {value}"
     response = "no response" if call.answered_s is None else "OK"
-    return f"writes {value} at {call.member}: {response}"
+    action = "deletes it" if operation.value is None else f"writes {value}"
+    return f"{action} at {call.member}: {response}"

@@ -1,4 +1,4 @@
-"""Seeded runs: clients write and read while messages are lost and members crash.
+"""Seeded runs: clients write, delete and read while messages are lost and members crash.
 
 A run fails if it violates an invariant, if the clients' history is not linearizable, or if the
 cluster doesn't recover and converge once the faults end.
@@ -14,7 +14,13 @@ from unittest.mock import patch
 import trio
 
 from learnetcd.checks.tiny.cluster import NAMES, Cluster, Step, simulate
-from learnetcd.checks.tiny.conflicts import Call, HistoryRow, describe_conflict, find_conflict
+from learnetcd.checks.tiny.conflicts import (
+    SHARED_ID,
+    Call,
+    HistoryRow,
+    describe_conflict,
+    find_conflict,
+)
 from learnetcd.checks.tiny.editions import Edition
 from learnetcd.checks.tiny.invariants import Invariants, ViolationError
 
@@ -22,6 +28,8 @@ FAULTS = 12
 CLIENTS = 2
 KEYS = ("/x", "/y", "/z")
 KEY_NOT_FOUND = 100
+DELETE_INTERVAL = 3
+"""About one write in this many is a delete."""
 READ_ATTEMPTS = 10
 """How often a key is read after the faults end before the cluster counts as stuck."""
 
@@ -31,6 +39,7 @@ class Run:
     """What happened with one seed."""
 
     seed: int
+    has_deletes: bool
     steps: list[Step] = field(default_factory=list)
     history: list[HistoryRow] = field(default_factory=list)
     """The clients' operations, in the format of `jepsen_history`."""
@@ -49,17 +58,17 @@ class Run:
 
 
 def first_failure(edition: Edition, seeds: Iterable[int]) -> Run | None:
-    """Run one seed after another until one fails."""
+    """Run seeds until one fails. This grades exercises, whose code needs only put and get."""
     for seed in seeds:
-        result = run(edition, seed)
+        result = run(edition, seed, has_deletes=False)
         if result.violation:
             return result
     return None
 
 
-def run(edition: Edition, seed: int) -> Run:
+def run(edition: Edition, seed: int, *, has_deletes: bool = True) -> Run:
     """Run one seed. An exception in the code under test propagates."""
-    result = Run(seed)
+    result = Run(seed, has_deletes)
 
     async def scenario(cluster: Cluster) -> None:
         cluster.observers += [result.steps.append, Invariants(cluster)]
@@ -149,19 +158,21 @@ async def run_client(cluster: Cluster, result: Run, number: int) -> None:
         name = random.choice(NAMES)
         key = random.choice(KEYS)
         unique_value = str(len(result.history))
-        value = random.choice([None, unique_value])  # None makes it a read
+        method = random.choice(["GET", "PUT"])
+        if method == "PUT" and result.has_deletes and len(result.history) % DELETE_INTERVAL == 0:
+            method = "DELETE"
+        value = unique_value if method == "PUT" else None
         if name in cluster.members and cluster.members[name].raft.leader:
-            await call(cluster, result, f"client {number + 1}", name, key, value)
+            await call(cluster, result, f"client {number + 1}", name, method, key, value)
 
 
 async def call(
-    cluster: Cluster, result: Run, client: str, name: str, key: str, value: str | None
+    cluster: Cluster, result: Run, client: str, name: str, method: str, key: str, value: str | None
 ) -> bool:
-    """Write a value, or read if there is none. Record it, and return whether it completed."""
+    """Make a request, record it, and return whether it completed. A delete writes None."""
     # Each call is a new process of the history, because one that times out never completes.
     process = len(result.history)
-    action = "read" if value is None else "write"
-    method = "GET" if value is None else "PUT"
+    action = "read" if method == "GET" else "write"
     result.history.append((process, "invoke", action, (key, value)))
     record = result.calls[process] = Call(client, name, trio.current_time())
     response = await cluster.request(name, method, key, value or "")
@@ -171,8 +182,10 @@ async def call(
     seen: str | None
     if not isinstance(response, int):
         seen = response.node.value
-    elif response == KEY_NOT_FOUND and action == "read":
+    elif response == KEY_NOT_FOUND and method != "PUT":
         seen = None
+    elif response == KEY_NOT_FOUND:
+        raise ViolationError(f"A write of {key} got “Key not found”, as a read would.\n{SHARED_ID}")
     else:
         raise ViolationError(f"A {action} of {key} failed with error {response}.")
     result.history.append((process, "ok", action, (key, seen)))
@@ -186,7 +199,7 @@ async def check_recovery(cluster: Cluster, result: Run) -> None:
     if conflict := find_conflict(result.history):
         calls = (result.calls[operation.process] for operation in conflict)
         result.violated_at_s = max(call.answered_s or call.sent_s for call in calls)
-        raise ViolationError(describe_conflict(conflict, result.calls))
+        raise ViolationError(describe_conflict(conflict, result.history, result.calls))
     stores = [member.store for member in cluster.members.values()]
 
     def have_converged() -> bool:
@@ -210,6 +223,6 @@ async def _read_with_retries(cluster: Cluster, result: Run, key: str) -> None:
     for _ in range(READ_ATTEMPTS):
         if not await cluster.wait_until(cluster.leader):
             raise ViolationError("Liveness: no leader was elected after the faults ended.")
-        if await call(cluster, result, "the last client", cluster.leader(), key, value=None):
+        if await call(cluster, result, "the last client", cluster.leader(), "GET", key, None):
             return
     raise ViolationError("Liveness: reads still time out after the faults ended.")

@@ -168,6 +168,8 @@ class Guard:
             for frame, line in traceback.walk_tb(error.__traceback__)
             if line and frame.f_code.co_filename in self._sources.texts
         ]
+        if not frames and isinstance(error, AttributeError) and self._is_unassigned(error):
+            return Failure(_problem(error))
         if not frames and isinstance(error, AttributeError | TypeError):
             detail = re.sub(r"tiny_run_\w+:", "", str(error))
             problem = f"the simulator needs the original names and signatures.\n{detail}"
@@ -185,6 +187,12 @@ class Guard:
         text = self._sources.line(path, line)
         is_limitation = _is_limitation(error, text)
         return Failure(_problem(error), location, frame.f_code.co_name, line, text, is_limitation)
+
+    def _is_unassigned(self, error: AttributeError) -> bool:
+        """Whether a class's own file still uses a missing attribute, which was thus not renamed."""
+        definition = re.compile(rf"^class {type(error.obj).__name__}\b", re.MULTILINE)
+        texts = filter(definition.search, self._sources.texts.values())
+        return any(re.search(rf"\bself\.{error.name}\b", text) for text in texts)
 
     def _outermost_loop(self, frames: list[tuple[FrameType, int]]) -> tuple[FrameType, int] | None:
         """Prefer `while` to `for`, and a plain function to a task, which may loop by design."""

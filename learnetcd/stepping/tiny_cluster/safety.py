@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from learnetcd.stepping.labels import Label
+from learnetcd.stepping.labels import Label, key_label, pair_label
 from learnetcd.stepping.stage.beats.tiny.drawing import command_text
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.state import Log, State
@@ -154,7 +154,7 @@ class Safety:
             reason = (
                 f"After entry {index}, {name}'s store differs from the one that {first.name} had."
             )
-        self._report(name, "state machine safety", reason)
+        self._report(name, "state machine safety", reason + _first_difference(state, first))
 
     def _find_loss(self, index: int, states: Sequence[State]) -> tuple[Entry, str, str, str] | None:
         entry, term = self._committed[index]
@@ -179,6 +179,18 @@ class Safety:
     def _report(self, member: str, invariant: str, reason: str) -> None:
         if all(violation.invariant != invariant for violation in self.violations):
             self.violations.append(Violation(member, invariant, reason))
+
+
+def _first_difference(state: State, expected: State) -> str:
+    """A sentence about the first key in which two stores differ."""
+    for key in sorted(state.store.keys() | expected.store.keys()):
+        found, wanted = (
+            pair_label(key, one.store[key]) if key in one.store else f"no {key_label(key)}"
+            for one in (state, expected)
+        )
+        if found != wanted:
+            return f" It has {found}, but should have {wanted}."
+    return ""
 
 
 def _may_remove(request: Request, write: Request) -> bool:

@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd.checks.tiny import editions, harness
 from learnetcd.cli import check_tiny, check_tiny_lab, main
-from tests.stepping.tiny_cluster.copies import copy_with
+from tests.stepping.tiny_cluster.copies import copy_with, counted_ids
 
 
 def test_tiny_edition_survives_fault_runs_that_cover_every_message_type():
@@ -101,3 +101,17 @@ def test_a_lost_write_is_explained_by_a_few_requests(tmp_path):
     assert 2 <= len(requests) <= 4
     assert re.search(r'client \d writes "\d+" at \w+: OK', run.violation)
     assert " reads at " in requests[-1]
+
+
+def test_a_value_of_another_key_is_traced_to_its_write(tmp_path):
+    edition = editions.load(copy_with(tmp_path, "member.py", counted_ids('f"{self.count}"')))
+    violations = (harness.run(edition, seed).violation for seed in range(1, 20))
+    violation = next(text for text in violations if "no client wrote" in text)
+    read, written = re.search(r"read of (/.) .*\nIt was written to (/.)", violation).groups()
+    assert read != written
+
+
+def test_a_key_that_survives_a_snapshot_is_found(tmp_path):
+    edits = {"self.nodes = {row": "self.nodes |= {row"}
+    edition = editions.load(copy_with(tmp_path, "store.py", edits))
+    assert any(harness.run(edition, seed).violation for seed in range(1, 51))

@@ -15,13 +15,31 @@ def missed_write(driver: Driver) -> Script:
     successor, lagging = driver.followers
     yield from driver.crash(lagging)
     yield from driver.put("x", "1")
+    yield from driver.elect()  # meanwhile, the successor applies the write
     yield from driver.crash(driver.moment.leader)
     yield from driver.restart(lagging)
     yield from driver.time_out(successor)
-    yield from driver.send("put", "y", "2")  # in a design without a no-op, this commits x=1
+    write = yield from driver.send("put", "y", "2")
     yield from _catch_up(driver, lagging)
+    yield from driver.serve(write)
     read = yield from driver.read_locally("x", lagging)
     yield from driver.expect(read, HTTPStatus.OK, f"{lagging} has caught up")
+
+
+def lost_ack(driver: Driver) -> Script:
+    """A follower replies to entries that it has already committed, so that the leader moves on."""
+    yield from driver.elect()
+    lagging = driver.followers[-1]
+    yield from driver.isolate(lagging)
+    yield from driver.put("x", "1")
+    yield Command("heal")
+    yield from driver.wait(
+        lambda: driver.moment.states[lagging].commit_index == driver.highest_commit_index
+    )
+    yield from driver.isolate(lagging)  # before its acknowledgment arrives
+    yield from driver.put("y", "2")
+    yield Command("heal")
+    yield from _catch_up(driver, lagging)
 
 
 def conflict(driver: Driver) -> Script:
@@ -56,6 +74,7 @@ def missed_delete(driver: Driver) -> Script:
     delete = yield from driver.send("delete", "x")
     yield from driver.expect(delete, HTTPStatus.OK, "x exists")
     yield from driver.put("y", "2")
+    yield from driver.put("z", "3")  # these two entries follow the snapshot
     yield Command("heal")
     yield from _catch_up(driver, lagging)
     read = yield from driver.read_locally("x", lagging)

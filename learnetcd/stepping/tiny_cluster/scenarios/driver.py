@@ -18,7 +18,7 @@ Script = Iterator[Command]
 
 NEXT = Command("next")
 NO_LEADER = "no leader was elected"
-MAX_STEPS = 400
+MAX_STEPS = 200
 MAX_FUTILE_STEPS = 30
 """Steps in a row that change no member, such as a message and its rejection."""
 MAX_ELECTIONS = 6
@@ -205,11 +205,13 @@ class Driver:
     def serve(self, request: Request) -> Script:
         """Wait for the response to a request that no fault disturbs. It must not time out."""
         start_ms = self.now_ms
-        problem = f"`{request.label}` at {request.name} got no response"
-        yield from self.wait(lambda: self.response(request).state != "waiting", problem)
+        what = f"`{request.label}` at {request.name}"
+        yield from self.wait(
+            lambda: self.response(request).state != "waiting", f"{what} got no response"
+        )
         # A design without a leader may say so at once, with the same error.
         has_timed_out = self.response(request) == TIMEOUT and self.now_ms > start_ms
-        require(not has_timed_out, f"`{request.label}` at {request.name} timed out, with no fault.")
+        require(not has_timed_out, f"{what} timed out, although a majority was up.")
 
     def expect(self, request: Request, status: HTTPStatus, fact: str) -> Script:
         """Wait for a response, which must have this status because of a fact."""

@@ -7,18 +7,32 @@ harm follows that step closely.
 from __future__ import annotations
 
 from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.scenarios.driver import NO_LEADER, Driver, Script
 from learnetcd.stepping.tiny_cluster.world import TICK_MS
 
 
 def first_write(driver: Driver) -> Script:
     """A write waits for a leader, and is on disk once it is acknowledged."""
-    first, *_ = driver.moment.states
+    first = NAMES[0]
     write = yield from driver.send("put", "x", "1", at=first)
     yield from driver.time_out(first)
     yield from driver.wait(lambda: driver.moment.leader, NO_LEADER)
     yield from driver.serve(write)
-    yield from driver.crash(*driver.moment.states)
+    yield from driver.crash(*NAMES)
+
+
+def one_member(driver: Driver) -> Script:
+    """A member without peers is a majority by itself."""
+    (name,) = driver.moment.states
+    yield from driver.time_out(name)
+    yield from driver.wait(lambda: driver.moment.leader)
+    if not driver.moment.states[name].term:  # the project `pre-vote` does not ask for this case
+        driver.untested.append("Not tested: a cluster of one, whose member starts no election.")
+        return
+    write = yield from driver.send("put", "x", "1")
+    yield from driver.serve(write)
+    yield from driver.crash(name)
 
 
 def two_candidates(driver: Driver) -> Script:
@@ -30,7 +44,7 @@ def two_candidates(driver: Driver) -> Script:
     yield from driver.send("put", "x", "2", at=second)
     yield from driver.time_out(first)
     yield from driver.time_out(second)
-    yield from driver.run(TICK_MS)
+    yield from _wait_a_tick(driver)
 
 
 def voter_restart(driver: Driver) -> Script:
@@ -43,7 +57,7 @@ def voter_restart(driver: Driver) -> Script:
     yield from driver.isolate(first)
     yield from driver.restart(voter)
     yield from driver.time_out(second)
-    yield from driver.run(TICK_MS)
+    yield from _wait_a_tick(driver)
 
 
 def split_vote(driver: Driver) -> Script:
@@ -53,3 +67,10 @@ def split_vote(driver: Driver) -> Script:
     yield from driver.time_out(first)
     yield from driver.time_out(second)
     yield from driver.wait(lambda: driver.moment.leader, f"{NO_LEADER} after the vote was split")
+
+
+def _wait_a_tick(driver: Driver) -> Script:
+    """Unlike `Driver.run`, this leaves an endless exchange of messages to a simpler scenario."""
+    end_ms = driver.now_ms + TICK_MS
+    move = Command("next", until_ms=end_ms, delayed_links=driver.delayed_links)
+    yield from driver.wait(lambda: driver.now_ms >= end_ms, move=move)
