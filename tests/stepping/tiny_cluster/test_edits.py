@@ -68,12 +68,13 @@ def test_a_replay_gives_the_old_value_and_the_line(tmp_path):
 
 def test_a_students_program_is_not_compared_with_the_original(tmp_path):
     folder = copy_with(tmp_path, "raft.py", ANY_LOG)
-    assert read_sources(folder).changes
+    assert open_run(folder).sources.changes
+    assert not read_sources(folder).changes  # as the graders read an answer
     (folder / FOLDS_FILE).write_text("{}")
-    assert not read_sources(folder).changes
+    assert not open_run(folder).sources.changes
     (folder / FOLDS_FILE).unlink()
     save(folder, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = 64\n" * 14})
-    assert not read_sources(folder).changes
+    assert not open_run(folder).sources.changes
 
 
 @pytest.mark.parametrize(
