@@ -100,12 +100,26 @@ def test_a_process_that_has_imported_the_core_is_not_patched_any_more():
         ("C07", "crash recovery"),
         ("C08", "G3 log matching"),
         ("C09", "P1 internal assertions"),
+        ("M01", "early expiry"),
+        ("M02", "missed expiry"),
+        ("M03", "renewal"),
+        ("M04", "renewal"),
+        ("M05", "early expiry"),
+        ("M06", "G9 store consistency"),
+        ("M07", "read quorum"),
+        ("M08", "candidate's configuration"),
         ("S01", "crash recovery"),
         ("S05", "G2 monotonic terms"),
         ("S07", "crash recovery"),
         ("S09", "G9 store consistency"),
+        ("S14", "early expiry"),
+        ("S17", "watch history"),
+        ("S20", "watch history"),
         ("S33", "L11 watch completeness"),
+        ("V03", "missed expiry"),
+        ("V04", "early expiry"),
         ("V08", "L11 watch completeness"),
+        ("V09", "watch history"),
     ],
 )
 def test_a_random_run_catches_the_mutant(mutant: str, expected: str):
@@ -116,7 +130,7 @@ def test_a_random_run_catches_the_mutant(mutant: str, expected: str):
 
 
 def test_with_selected_mutants_the_baseline_reruns_only_the_catching_checks():
-    selected = [mutant for mutant in MUTANTS if mutant.name in ("second-vote", "deaf-leader")]
+    selected = [mutant for mutant in MUTANTS if mutant.name in ("second-vote", "half-snapshot")]
     *caught, sound = runner.check_mutants(selected, seconds=8.0)
     assert [result.repeat_args[0] for result in caught] == ["swarm", "scenes"]
     assert (sound.mutant, sound.detected_by, sound.where) == (

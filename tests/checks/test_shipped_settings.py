@@ -8,11 +8,15 @@ from learnetcd.checks.jobs import seeds
 from learnetcd.checks.model.model_checker import Search
 from learnetcd.checks.model.moves import Bounds
 from learnetcd.checks.model.start_states import server_start_states
-from learnetcd.checks.random_runs.swarm import run
+from learnetcd.checks.random_runs.swarm import SwarmRun, run
 from learnetcd.checks.random_runs.swarm_plans import SHIPPED, add_shipped_settings, draw_plan
+from learnetcd.checks.random_runs.verdict import TIMEOUT_ELECTIONS
+from learnetcd.etcd.member.request import MembershipRequest
 from learnetcd.etcd.raft.config import SERVER_SETTINGS
+from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.etcd.server.options.raft_config import build_raft_config
 from learnetcd.etcd.server.options.settings import Settings
+from learnetcd.stepping.simulator.decisions import Submit
 from learnetcd.stepping.simulator.live_recorder import changed_settings
 from learnetcd.stepping.simulator.setup import FILES, VALUES, Setup
 from learnetcd.stepping.simulator.world import World
@@ -46,8 +50,19 @@ def test_the_swarms_command_adds_the_shipped_settings():
 
 
 def test_a_member_that_joins_after_the_faults_gets_time_to_catch_up():
-    """In this run, S5 starts late, and copies over 600 entries with one in each message."""
-    assert "found" not in seeds.run_swarm_seed(137)
+    """S2 starts late, and copies the whole log with one entry in each round trip."""
+    plan = replace(draw_plan(1, "healthy"), members=1, election_ms=100, network_ms=(20, 20))
+    plan.settings.update(max_append_bytes=0, max_inflight_appends=1)
+    plan.intervals_ms = {"put": 10}
+    plan.steps = 800
+    late = SwarmRun(plan)
+    late._run_with_faults()
+    add = MembershipRequest(ConfigChange((Change(ChangeKind.ADD_LEARNER, 2),)))
+    late.world.decide(Submit(1, late.world.clients.last_id + 1, add))
+    repaired_at = late.world.now
+    late._settle()
+    assert late.world.now - repaired_at > TIMEOUT_ELECTIONS * plan.election_ms
+    assert late.world.member(2).applied_index == late.committed
 
 
 @pytest.mark.parametrize("broken", [(), ("one-vote",)])
@@ -59,9 +74,9 @@ def test_the_model_checker_tells_a_sound_server_from_a_broken_one(broken):
     assert bool(search.counterexample) == bool(broken)
 
 
-@pytest.mark.parametrize("seed", [3, 19, 44, 50])
+@pytest.mark.parametrize("seed", [31, 50])
 def test_correct_code_survives_reboots(seed):
-    """With `crash_mutants` C03 or C04, each of these runs fails."""
+    """With `crash_mutants` C03 and C04, in this order, these runs fail."""
     plan = draw_plan(seed, SHIPPED)
     assert "reboots" in plan.features
     assert run(plan).finding is None

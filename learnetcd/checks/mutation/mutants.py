@@ -8,6 +8,7 @@
     P01 to P05    the proxy                                       `access_mutants`
     V01 to V30    the v3 store                                    `v3_mutants`
     E01 to E10    bugs that etcd has had                          `etcd_mutants`
+    M01 to M08    leases, TTLs and quorums                        `guarantee_mutants`
 
 `mutant` defines what a mutant is, and `jobs.runner` describes how the checks detect one.
 """
@@ -18,6 +19,7 @@ from learnetcd.checks.mutation.access_mutants import ACCESS_MUTANTS
 from learnetcd.checks.mutation.crash_mutants import CRASH_MUTANTS
 from learnetcd.checks.mutation.disk_mutants import DISK_MUTANTS
 from learnetcd.checks.mutation.etcd_mutants import ETCD_MUTANTS
+from learnetcd.checks.mutation.guarantee_mutants import GUARANTEE_MUTANTS
 from learnetcd.checks.mutation.raft_mutants import RAFT_MUTANTS
 from learnetcd.checks.mutation.server_mutants import SERVER_MUTANTS
 from learnetcd.checks.mutation.store_mutants import STORE_MUTANTS
@@ -34,6 +36,7 @@ MUTANTS = tuple(
             *ACCESS_MUTANTS,
             *V3_MUTANTS,
             *ETCD_MUTANTS,
+            *GUARANTEE_MUTANTS,
         ),
         key=lambda mutant: mutant.id,
     )

@@ -42,7 +42,7 @@ STORE_MUTANTS = (
         module="etcd.member.expiry",
         old="member.raft.propose(Expiry(member.wall_ns).encode())",
         new="member.raft.propose(Expiry(member.wall_ns + 10**9).encode())",
-        hint=NO_RUN,
+        hint="shipped",
         known_from="etcd #2508, #2927",
     ),
     Mutant(
@@ -117,7 +117,7 @@ STORE_MUTANTS = (
         module="etcd.store_v2.watch",
         old="event = store.history.scan(key, since_index, recursive=recursive)",
         new="event = None",
-        hint=NO_RUN,
+        hint="shipped",
         tests=STORE_TESTS,
     ),
     Mutant(
@@ -153,7 +153,7 @@ STORE_MUTANTS = (
         old="since_index = since_index or store.etcd_index + 1",
         new="since_index = since_index or max(store.etcd_index, 1)",
         known_from="etcd #15271",
-        hint=NO_RUN,
+        hint="shipped",
         tests=STORE_TESTS,
     ),
 )

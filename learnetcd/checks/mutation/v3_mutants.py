@@ -51,6 +51,7 @@ V3_MUTANTS = (
         module="etcd.member.leases",
         old="LeaseClock(leases, ",
         new="LeaseClock((), ",
+        hint="shipped",
     ),
     v3_mutant(
         "V04",
@@ -60,6 +61,7 @@ V3_MUTANTS = (
         module="etcd.store_v3.lease_clock",
         old="        if deadline != self._deadlines.get(lease.ID):\n",
         new="        if self._deadlines.get(lease.ID) is None:\n",
+        hint="shipped",
     ),
     v3_mutant(
         "V05",
@@ -107,6 +109,7 @@ V3_MUTANTS = (
         module="etcd.store_v3.watch",
         old="if self._next[watcher_id] < keys.compact_revision:",
         new="if keys.compact_revision > keys.revision:",
+        hint="shipped",
     ),
     v3_mutant(
         "V10",

@@ -5,10 +5,10 @@
                                       elected in term 4")
 
 A run consists of a plan (`swarm_plans`) and random decisions (`random_scheduler`). The judge checks
-every invariant after each step. At the end, all faults are repaired and `verdict` checks the run as
-a whole. A seed produces the same run on every machine, so it is enough to reproduce a bug. Each
-finding is also saved as a recording, which opens in the TUI and remains valid even if a later
-version generates different plans from the same seeds.
+every invariant after each step, and `monitor` checks leases and quorums. At the end, all faults are
+repaired, and `verdict` and `watchers` check the run as a whole. A seed produces the same run on
+every machine, so it is enough to reproduce a bug. Each finding is also saved as a recording, which
+opens in the TUI and remains valid even if a later version generates different plans from the seeds.
 
 A failed assertion in the code counts as a finding, too.
 """
@@ -18,9 +18,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from learnetcd.checks.random_runs import verdict
+from learnetcd.checks.random_runs import verdict, watchers
+from learnetcd.checks.random_runs.monitor import Monitor
 from learnetcd.checks.random_runs.random_scheduler import RandomScheduler
 from learnetcd.checks.random_runs.swarm_plans import SwarmPlan
+from learnetcd.etcd.member.effects import Effect
+from learnetcd.etcd.member.inputs import Input
 from learnetcd.stepping.simulator.decisions import Decision
 from learnetcd.stepping.simulator.histories.history import ApplyRecorder
 from learnetcd.stepping.simulator.invariants.checker import InvariantChecker
@@ -59,7 +62,11 @@ class SwarmRun:
         self.checker = InvariantChecker()
         self.world = World(self.setup, judge=self.checker)
         self.recorder = ApplyRecorder()
-        self.world.observer = self.recorder
+        self.world.observer = self._observe
+        self.monitor: Monitor | None = None
+        if plan.is_monitored:
+            self.monitor = Monitor(self.world)
+            self.world.set_tracer(self.monitor.after_trace_event)
         self.decisions: list[Decision] = []
         self.finding: SwarmFinding | None = None
 
@@ -81,6 +88,11 @@ class SwarmRun:
         except CheckFailedError as error:
             check, sentence = error.args
             self.finding = SwarmFinding(check, sentence, self.steps)
+
+    def _observe(self, world: World, member: int, input: Input, effects: list[Effect]) -> None:
+        self.recorder(world, member, input, effects)
+        if self.monitor is not None:
+            self.monitor.after_input(member, input, effects)
 
     # -- the two halves -----------------------------------------------------------------------
 
@@ -108,6 +120,38 @@ class SwarmRun:
         last_request_id = self.world.clients.last_id
         self._run_until_settled(since=last_request_id)
         self._run_final_checks(since=last_request_id)
+        if self.monitor is None:
+            return
+        if verdict.is_settled(self.world, last_request_id):
+            self._run_until_expired()
+        if problem := watchers.check_events(self.world, self.monitor):
+            raise CheckFailedError("watch history", problem)
+
+    def _run_until_expired(self) -> None:
+        """Run until all leases and TTLs have ended, which they must, because nobody renews them."""
+        world = self.world
+        timeout_ms = verdict.expiry_timeout_ms(self.plan, world)
+        deadline = world.now + timeout_ms
+        while unexpired := verdict.find_unexpired(world):
+            if verdict.is_unrecoverable(world, self.checker):
+                return
+            if world.now > deadline:
+                sentence = f"{unexpired} has not expired after {timeout_ms} ms without any fault"
+                raise CheckFailedError("missed expiry", sentence)
+            # A membership change may have been in flight.
+            self._execute_decisions(verdict.reconcile_members(world))
+            self._run_for(2 * self.plan.election_ms)
+
+    def _run_for(self, duration_ms: int) -> None:
+        end = self.world.now + duration_ms
+        for _ in range(verdict.MAX_STEPS):
+            if self.world.now >= end:
+                return
+            decision = self.world.next_decision()
+            if decision is None:
+                break
+            self._execute_decision(decision)
+        raise CheckFailedError("progress", f"time has stopped at {self.world.now} ms")
 
     def _run_until_settled(self, since: int) -> None:
         """Run until a write after the request `since` reaches all members, or time is up."""
@@ -165,6 +209,10 @@ class SwarmRun:
         if self.checker.violations:
             violation = self.checker.violations[0]
             raise CheckFailedError(f"{violation.invariant} {violation.title}", violation.sentence)
+        if self.monitor is not None:
+            self.monitor.after_decision(decision)
+            if self.monitor.finding is not None:
+                raise CheckFailedError(*self.monitor.finding)
 
     # -- recording ----------------------------------------------------------------------------
 

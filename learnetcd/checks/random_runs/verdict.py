@@ -21,8 +21,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from learnetcd.checks.random_runs.random_scheduler import leaders
+from learnetcd.checks.random_runs.random_scheduler import LEASES, MAX_TTL, TREE, leaders
 from learnetcd.checks.random_runs.swarm_plans import SwarmPlan
+from learnetcd.etcd.member.leases import REVOKE_RETRY_MS
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.member.request import KeyRequest, Method, Outcome
 from learnetcd.etcd.raft.configuration import Configuration
@@ -74,6 +75,14 @@ def timeout_ms(plan: SwarmPlan, world: World) -> int:
     # Syncs and applies that began before the repair are still slow.
     slow_tasks_ms = 10 * (max(plan.disk_ms) + max(plan.apply_ms))
     return TIMEOUT_ELECTIONS * plan.election_ms + slow_tasks_ms + catch_up_ms
+
+
+def expiry_timeout_ms(plan: SwarmPlan, world: World) -> int:
+    """How long the last lease or key may take to expire in a cluster that has settled."""
+    # A key's deadline may come from a clock that is ahead of the leader's.
+    clocks = [world.clock(member) for member in world.member_ids]
+    skew_ms = max(clocks) - min(clocks)
+    return MAX_TTL * 1000 + skew_ms + REVOKE_RETRY_MS + 10 * plan.election_ms
 
 
 def _alive_members(world: World) -> list[Member]:
@@ -229,11 +238,25 @@ def _describe_member(member: Member) -> str:
 # -- looking back --------------------------------------------------------------------------------
 
 
+def find_unexpired(world: World) -> str:
+    """Name a lease, or a key with a TTL, that still exists."""
+    member = _most_advanced_member(world)
+    for lease in member.v3.store.leases.all():
+        return f"lease {lease.ID}"
+    for path in (*LEASES, *TREE):
+        node = member.node_at(path)
+        if node is not None and node.expires_ns is not None:
+            return path
+    return ""
+
+
 def check_stores_equal(world: World) -> str:
     """Describe any difference between stores that have applied the same entries."""
     first: dict[int, tuple[int, str]] = {}  # by applied index: a member, and its digest
     for member_id in world.alive_ids:
         member = world.member(member_id)
+        if member.v3.store.consistent_index > member.applied_index:
+            continue  # it has restarted, and its database is ahead of the entries that it replays
         digest = f"{member.store.digest()} {member.v3.store.digest()}"
         other, expected = first.setdefault(member.applied_index, (member_id, digest))
         if digest != expected:
