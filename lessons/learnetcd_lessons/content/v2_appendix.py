@@ -18,7 +18,8 @@ INTRODUCTION = """\
 Most of the course uses the **v3 API**. It's based on gRPC, and it's what Kubernetes and today's
 client libraries speak. The older **v2 API** is plain HTTP and JSON, so curl can show you everything
 that goes over the wire. That is why the tiny edition, and the etcd that you build, serve only v2.
-etcd 3.4 and 3.5 turn it off by default, and 3.6 removed it. learnetcd still serves both.
+In etcd 3.4 and 3.5, it needs `--enable-v2` for the server and `ETCDCTL_API=2` for `etcdctl`, and
+3.6 removed it. learnetcd still serves both.
 
 Everything here is optional. Each section continues the chapter that its title names, and shows what
 v2 does differently. To type a section's commands, run `learnetcd serve` in an empty directory,
