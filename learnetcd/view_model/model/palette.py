@@ -38,16 +38,20 @@ PALETTE = {
 }
 
 TERM_COLORS = (
-    Color("#d5efb4", "#3a5220"),
-    Color("#e3e6ea", "#39424f"),
-    Color("#ffdfae", "#6b4312"),
-    Color("#fbcfdc", "#6e2a45"),
-    Color("#cde2fd", "#1f4678"),
-    Color("#dad1fb", "#4a3787"),
+    Color("#f0c8f5", "#763a76"),
+    Color("#bfdcfd", "#1f4678"),
+    Color("#ffdfae", "#774712"),
     Color("#bdeee4", "#14564e"),
+    Color("#fbcfdc", "#6e2a45"),
+    Color("#dad1fb", "#4a3787"),
     Color("#f6f0a6", "#57520f"),
+    Color("#e3e6ea", "#39424f"),
 )
-"""The fills of the cells in a log grid, on which `ink` is readable. Later terms repeat them."""
+"""The fill of a log entry is its term, so the entry has one color wherever it is drawn.
+
+`ink` is readable on all of them, and they still differ in a terminal with 256 colors. Later terms
+repeat them.
+"""
 
 
 def term_color(term: int) -> str:
