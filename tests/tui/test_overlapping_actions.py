@@ -103,11 +103,9 @@ def test_a_message_that_outlives_its_leader_says_so():
     assert re.search("S2 .*commit x=1.* crashed", aside)
 
 
-def test_a_caption_returns_to_a_request_only_while_its_client_waits():
-    writes = (6, "put S2 x=1", "put S2 x=2")
-    assert words(played(*writes, 1))[0].startswith("Back to put x=1: ")
-    assert words(played(*writes, "crash S2", 1))[0].startswith("Back to x=1: ")
-    assert "Back to" not in words(played(6, "put S2 x=1", 1))[0]
+def test_a_caption_about_an_older_write_names_it_without_a_prefix():
+    caption, _ = words(played(6, "put S2 x=1", "put S2 x=2", 1))
+    assert re.match("S1 and S3 .*x=1", caption)
 
 
 def test_a_remark_names_every_member_that_has_yet_to_save_an_entry():

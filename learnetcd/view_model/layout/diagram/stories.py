@@ -1,13 +1,13 @@
 """Stories: a *story* is all that follows from one request, fault or election.
 
 The user acts while the clock stands still, so stories often overlap. The diagram draws them all,
-and the caption says which one it continues:
+and the *aside* below the caption explains a message that has outlived its story:
 
-    Back to put x=1: S2 and S3 save x=1 to disk and acknowledge it.
+    S2 and S3 save x=1 to disk and acknowledge it.
     S1 had sent "x=1" before it stepped down.
 
-The second line is the *aside*. `in_context` adds both it and the "Back to". A story that overlaps
-with no other starts a clean *page* of the diagram, which `first_step_of_page` finds.
+`in_context` adds that line. A story that overlaps with no other starts a clean *page* of the
+diagram, which `first_step_of_page` finds.
 """
 
 from __future__ import annotations
@@ -19,10 +19,9 @@ from learnetcd.view_model.focus.remarks import brief, remark_after
 from learnetcd.view_model.layout.diagram.causes import is_routine
 from learnetcd.view_model.model import Beat, Frame
 from learnetcd.view_model.model.occurrences import Change, NetworkChange, Occurrence, Transit
-from learnetcd.view_model.model.sentence import Sentence
 
 STORY_BEATS = 16
-"""How far a caption looks back for the start of its story."""
+"""How far an aside looks back for the sending of a message."""
 
 FAULTS = ("crashed", "stopped", "started", "paused", "resumed", "forced")
 """The changes that are done to a member from outside. Repairs and forced timeouts count, too."""
@@ -73,11 +72,10 @@ def _is_quiet(frame: Frame, routine_messages: Collection[str]) -> bool:
 
 
 def in_context(beat: Beat, earlier: Sequence[Beat]) -> Beat:
-    """A beat of the user's own run, with its aside, and a caption that says what it continues.
+    """A beat of the user's own run, with its aside.
 
     A response that overtakes the user's new request becomes an aside to that request's caption.
-    Any other caption gets "Back to …" if it returns to an earlier story. Its aside is the beat's
-    own, or else explains a late message, or else is a general remark.
+    Any other aside is the beat's own, or else explains a late message, or else is a general remark.
     """
     if beat.board or not earlier:
         return beat
@@ -87,11 +85,8 @@ def in_context(beat: Beat, earlier: Sequence[Beat]) -> Beat:
         aside = f"Meanwhile, {beat.caption}"
         return replace(beat, caption=previous.caption, aside=aside, subjects=subjects)
     beats = [*earlier[-STORY_BEATS:], beat]
-    caption = beat.caption
-    if subject := _resumed_subject(beats):
-        caption = Sentence("Back to ", subject, ": ", caption)
     aside = beat.aside or _describe_late_message(beats) or remark_after(beat)
-    return replace(beat, caption=caption, aside=aside)
+    return replace(beat, aside=aside)
 
 
 def _overtakes_request(beat: Beat, previous: Beat) -> bool:
@@ -110,35 +105,6 @@ def _overtakes_request(beat: Beat, previous: Beat) -> bool:
 def _waiting_requests(frame: Frame) -> set[str]:
     """The IDs that the waiting requests have as occurrences."""
     return {f"request-{client.id}" for client in frame.clients if client.state == "waiting"}
-
-
-def _resumed_subject(beats: Sequence[Beat]) -> str:
-    """What follows "Back to" in the last beat's caption; empty if it resumes no story.
-
-    A caption resumes a story if that began with a request in an earlier beat, and the previous
-    caption was about another. The subject is the request while it waits, and later its entry.
-    """
-    *earlier, beat = beats
-    reported = reported_occurrences(beat)
-    # A fault interrupts a story, but does not change the subject.
-    earlier_reports = (
-        reported_occurrences(other) for other in reversed(earlier) if not _is_fault(other)
-    )
-    previous = next(filter(None, earlier_reports), None)
-    names_request = beat.kind in ("request", "response")
-    if names_request or not (reported and previous):
-        return ""
-    origins = _origins(beats)
-    request = origins[reported[-1].id]
-    if not (isinstance(request, Transit) and is_action(request)):
-        return ""  # the story did not begin with a request
-    if request.step >= beat.first or any(origins[item.id] == request for item in previous):
-        return ""  # the story is new, or was never left
-    if request.id in _waiting_requests(beat.before):
-        return brief(request.label)
-    # Naming a request that has ended would suggest that its client still waits.
-    change = reported[-1]
-    return brief(change.object) if isinstance(change, Change) and change.indexes else ""
 
 
 def reported_occurrences(beat: Beat) -> list[Occurrence]:
@@ -180,24 +146,6 @@ def _arrivals(beat: Beat) -> list[Transit]:
     transits = (item for item in beat.occurrences if isinstance(item, Transit))
     arrivals = (item for item in transits if item.phase == "arrived")
     return [item for item in arrivals if not beat.subjects or f"message-{item.id}" in beat.subjects]
-
-
-def _origins(beats: Sequence[Beat]) -> dict[str, Occurrence]:
-    """For each ID, the start of its story. Of several causes, the most recent story counts."""
-    origins: dict[str, Occurrence] = {}
-    entry_origins: dict[tuple[int, str], Occurrence] = {}
-    for item in (item for beat in beats for item in beat.occurrences):
-        causes = [origins[cause] for cause in item.causes if cause in origins]
-        origin = max(causes, key=lambda cause: cause.step, default=item)
-        if isinstance(item, Change) and item.indexes:
-            # An entry stays in its own story, whichever message has brought news of it.
-            # Its first change fixes that story. Unless that is an append, it starts a new one.
-            entry = item.indexes[-1], item.object
-            origin = entry_origins.setdefault(entry, origin if item.kind == "appended" else item)
-        # A message's transits share an ID, and the first fixes its story. A later occurrence may
-        # cite this one by any of its `names`.
-        origins |= dict.fromkeys(item.names, origins.setdefault(item.id, origin))
-    return origins
 
 
 def _describe_late_message(beats: Sequence[Beat]) -> str:

@@ -114,8 +114,7 @@ def audit_visit(seed, folder):
                 audit.record = Record(timeline.setup)
             audit.record.follow(timeline, beat.last)
             page = code_page(subject)
-            caption = re.sub("^Back to [^:]*: ", "", beat.caption)
-            previous, shown = shown, (beat.last, caption, page.heading, page.blocks)
+            previous, shown = shown, (beat.last, beat.caption, page.heading, page.blocks)
             if visitor.key == "tab":
                 audit.expect("Tab keeps the moment", shown == previous, previous[:3], shown[:3])
             check_inside(beat, audit.record, audit.expect)
