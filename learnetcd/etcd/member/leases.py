@@ -23,8 +23,8 @@ longer than a TTL. It waits only if one of those entries may grant or revoke its
 Source: etcd 3.4 etcdserver/server.go, run (the leader ends expired leases); lease/lessor.go.
 
 Differs: on a real server, the leader confirms its leadership with a round of heartbeats before it
-renews a lease. In etcd 3.4, a deposed leader can still renew leases without its successor's
-knowledge.
+renews a lease, or reports that one does not exist. In etcd 3.4, a deposed leader can do both
+without its successor's knowledge.
 
 Differs: the server makes no lease checkpoints, which record a lease's remaining time, so every new
 leader restarts each TTL. etcd makes them with `--experimental-enable-lease-checkpoint`. Those of an
@@ -156,6 +156,15 @@ def require_clock(member: Member) -> LeaseClock:
     if member.v3.lease_clock is None:
         raise RpcError(NOT_LEADER)
     return member.v3.lease_clock
+
+
+def must_confirm_leadership(member: Member, message: Message) -> bool:
+    """Whether the response would extend a lease, or deny one that a successor may have granted."""
+    config = member.config
+    if isinstance(message, LeaseTimeToLiveRequest):
+        is_unknown = message.ID not in member.v3.store.leases
+        return config.confirm_renewals and config.correction_level >= 1 and is_unknown
+    return config.confirm_renewals
 
 
 def lease_to_renew(member: Member, request: object) -> int | None:

@@ -11,6 +11,7 @@ from learnetcd.etcd.wire.rpcpb.lease import (
     LeaseCheckpointRequest,
     LeaseGrantRequest,
     LeaseKeepAliveRequest,
+    LeaseTimeToLiveRequest,
 )
 from tests.etcd.history.clusters import V3Cluster
 
@@ -104,3 +105,19 @@ def test_a_renewal_succeeds_only_once_its_checkpoint_is_cleared():
     cluster.settle()
     assert cluster.responses[renewal].response.TTL == TTL
     assert cluster.store(1).leases.find(LEASE).RemainingTTL == 0
+
+
+def test_a_deposed_leader_does_not_deny_a_lease_that_its_successor_granted():
+    cluster = cluster_with_lease()
+    query = LeaseTimeToLiveRequest(LEASE + 1)
+    assert cluster.call(query).TTL == -1
+    cluster.isolated = {1}
+    cluster.elect(2)
+    cluster.call(LeaseGrantRequest(600, query.ID), member=2)
+    request_id = cluster.send(1, query)
+    assert request_id not in cluster.responses
+    cluster.isolated = set()
+    run(cluster, 1000)
+    cluster.step(2, TimerFired(cluster.now))
+    run(cluster, 1000)
+    assert cluster.responses[request_id].refused.status == NOT_LEADER

@@ -35,7 +35,7 @@ from learnetcd.etcd.tracing.clients import LocalReadAnswered
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, RequestOp, TxnRequest
-from learnetcd.etcd.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseLeasesRequest
+from learnetcd.etcd.wire.rpcpb.lease import LeaseLeasesRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest
 
 if TYPE_CHECKING:
@@ -69,9 +69,8 @@ def read_lease_clock(
     clock = leases.require_clock(member)  # raises "not leader" on any other member
     leases.begin_renewal(member, clock, request)
     clients.register_pending(member, request_id, request)
-    if member.config.confirm_renewals and isinstance(request.message, LeaseKeepAliveRequest):
-        # A read index proves that this member still leads, and so may extend the lease.
-        clients.request_read_index(member, request_id)
+    if leases.must_confirm_leadership(member, request.message):
+        clients.request_read_index(member, request_id)  # proves that this member still leads
     else:  # the lease's grant may be committed but not yet applied on this member
         member.fresh_reads[request_id] = member.raft.log.commit_index
         clients.serve_linearizable_reads(member, effects)
