@@ -18,6 +18,9 @@ Likewise, a member that lags may accept a token that has been revoked. That is c
 The rest is judged by this member's own state, like a serializable read: keepalives, and the calls
 that must work without a quorum, such as Status and Snapshot.
 
+`catch_up` costs a read, so a member skips it until it knows of a user or role. If it has missed all
+of them, it still admits anonymous watches and administrative requests, as etcd does.
+
 Source: etcd 3.4 auth/store.go (AuthInfoFromCtx, AuthInfoFromTLS); auth/simple_token.go.
 
 Differs: a client certificate also identifies the user of a JSON client. etcd's gateway does not
@@ -120,7 +123,7 @@ class Client:
 
 
 def has_accounts(driver: MemberDriver) -> bool:
-    """Whether authentication is enabled, or may have been by an entry that this member lacks."""
+    """Whether this member has ever had a user or role, so that authentication may be enabled."""
     return not driver.member.v3.store.accounts.is_new
 
 

@@ -183,7 +183,8 @@ class JoinTransaction(LocalClient):
     async def execute(self, value: bytes) -> LockWaiter:
         """Propose the transaction, and wait for its result."""
         driver = self._client.driver
-        request = V3Request(lock_queue.join(self._name, self._lease, value), self._client.caller)
+        txn = lock_queue.join(self._name, self._lease, value)
+        request = V3Request(txn, await self._client.authorize(txn))
         request_id = driver.next_request_id()
         announce_request = LOCAL_CLIENT_HOOK.get()
         announce_request(request_id, request)

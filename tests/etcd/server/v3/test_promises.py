@@ -20,7 +20,12 @@ from learnetcd.etcd.wire.rpcpb.election import (
     LeaderResponse,
     ProclaimRequest,
 )
-from learnetcd.etcd.wire.rpcpb.errors import AUTH_OLD_REVISION, INVALID_TOKEN, USER_EMPTY
+from learnetcd.etcd.wire.rpcpb.errors import (
+    AUTH_OLD_REVISION,
+    INVALID_TOKEN,
+    PERMISSION_DENIED,
+    USER_EMPTY,
+)
 from learnetcd.etcd.wire.rpcpb.lock import LockRequest, UnlockRequest
 from learnetcd.etcd.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
@@ -257,5 +262,30 @@ def test_a_revocation_ends_waiting_calls_but_not_an_established_watch(folder):
             assert watcher.next(WatchResponse).events[0].kv.value == b"new"
             assert observer.next_json()["error"]["message"] == INVALID_TOKEN.message
             assert waiter.error() == INVALID_TOKEN.message
+    finally:
+        server.kill()
+
+
+def test_a_user_cannot_join_a_queue_with_the_lease_of_keys_that_it_may_not_write(folder):
+    """The lease's owner could no longer renew it, unless it may write the new key."""
+    server = Process(OURS, folder / "data")
+    try:
+        url = server.wait_until_ready().url
+        permission = auth.Permission(auth.PermissionType.READWRITE, b"e/", b"e0")
+        administer(
+            url,
+            "",
+            ("auth/role/add", auth.AuthRoleAddRequest("r")),
+            ("auth/role/grant", auth.AuthRoleGrantPermissionRequest("r", permission)),
+            ("auth/user/add", auth.AuthUserAddRequest("bob", "secret")),
+            ("auth/user/grant", auth.AuthUserGrantRoleRequest("bob", "r")),
+        )
+        enable_authentication(url)
+        administer(url, log_in(url, "ann"), ("kv/put", kv.PutRequest(b"k", lease=LEASE)))
+        token = log_in(url, "bob")
+        for path, kind in ("lock/lock", LockRequest), ("election/campaign", CampaignRequest):
+            with PendingCall(url, path, kind(b"e", LEASE), token) as pending:
+                assert pending.error() == PERMISSION_DENIED.message
+        administer(url, token, ("lock/lock", LockRequest(b"e")))
     finally:
         server.kill()
