@@ -31,6 +31,7 @@ import trio.testing
 from learnetcd.errors import UserError
 from learnetcd.etcd.api_v2.http import HttpRequest
 from learnetcd.etcd.member import bootstrap, identity
+from learnetcd.etcd.member.api_v3.v3_request import V3Command
 from learnetcd.etcd.member.cluster import ClusterMember
 from learnetcd.etcd.member.command import Command, decode_command
 from learnetcd.etcd.member.inputs import (
@@ -40,8 +41,9 @@ from learnetcd.etcd.member.inputs import (
     RequestSubmitted,
     SnapshotReported,
 )
-from learnetcd.etcd.member.request import MemberResponse, Request
+from learnetcd.etcd.member.request import MemberResponse, Request, request_id_of
 from learnetcd.etcd.peer import messages
+from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.raft.entry import StoredState
 from learnetcd.etcd.raft.messages import InstallSnapshot, Message
 from learnetcd.etcd.server.assembly import Server, StartupValues, assemble
@@ -188,11 +190,12 @@ class HeldCluster:
         highest = 0
         for stored in found:
             for entry in stored.entries:
-                if not isinstance(entry.payload, bytes) or not entry.payload:
-                    continue
-                command = decode_command(entry.payload)
-                if isinstance(command, Command):
-                    highest = max(highest, command.request_id)
+                if isinstance(entry.payload, ConfigChange):
+                    highest = max(highest, request_id_of(entry.payload))
+                elif entry.payload:
+                    command = decode_command(entry.payload)
+                    if isinstance(command, Command | V3Command):
+                        highest = max(highest, command.request_id)
         self.request_ids = count(highest + 1)
 
     # -- start and crash ----------------------------------------------------------------------

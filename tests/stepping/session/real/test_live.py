@@ -334,6 +334,20 @@ def test_the_folder_of_a_cluster_can_be_opened_again(folder):
         assert_live_matches_simulation(session)
 
 
+def test_a_folder_that_is_opened_again_reuses_no_lease_id(folder):
+    """A lease is named after the request that granted it."""
+    lease_ids = set()
+    for _ in range(2):
+        with ready_session(folder, size=1) as session:
+            for _ in range(4):
+                curl = Curl(f"{session.client_urls[0]}/v3/lease/grant", "POST", b'{"TTL": 600}')
+                wait_until(session.waiting_requests)
+                step_until(session, lambda curl=curl: not curl.is_pending)
+                assert curl.status == 200, curl.body
+                lease_ids.add(curl.body["ID"])
+    assert len(lease_ids) == 8
+
+
 def test_a_single_member_cluster_serves_writes(folder):
     with ready_session(folder, size=1) as session:
         curl = put(session, 1, "x", "1")
