@@ -5,6 +5,7 @@ import pytest
 from learnetcd.etcd.etcdctl import explain
 from learnetcd.etcd.etcdctl.v3.completion import candidates
 from tests.etcd.etcdctl.running import run
+from tests.support.processes import OURS, Process
 
 
 @pytest.fixture(scope="module")
@@ -87,6 +88,15 @@ def test_explain_falls_back_to_headers_without_a_trace(url, monkeypatch):
     assert len(narration) == 3
     assert "became a Raft log entry" in narration[1]
     assert "responded in term" in narration[2]
+
+
+def test_explain_does_not_promise_that_a_full_database_changed_nothing(tmp_path):
+    server = Process(OURS, tmp_path / "data", "--quota-backend-bytes=1")
+    try:
+        narration = run_explained(server.wait_until_ready().url, "put", "k", "v")[2]
+    finally:
+        server.kill()
+    assert narration[-1].endswith("space exceeded. The write may still have taken effect.")
 
 
 def test_explain_covers_rejections_and_each_kind_of_read(url):

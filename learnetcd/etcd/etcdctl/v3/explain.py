@@ -19,10 +19,12 @@ from collections.abc import Iterator
 from http import HTTPStatus
 
 from learnetcd.etcd.api_v3 import lock_queue
+from learnetcd.etcd.api_v3.gateway_errors import parse_status
 from learnetcd.etcd.api_v3.message_json import from_json
 from learnetcd.etcd.etcdctl.exchange import Request, Response
 from learnetcd.etcd.etcdctl.v3.gateway import parse_error
 from learnetcd.etcd.store_v3.transaction import is_read_only
+from learnetcd.etcd.wire.rpcpb.errors import NO_SPACE
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
 
 LOGGED_WRITE = (
@@ -64,7 +66,10 @@ EXPLANATIONS = {
 def explain_request(request: Request, response: Response, *, is_traced: bool) -> Iterator[str]:
     """Explain one request. If `is_traced`, the member's trace already covers its replication."""
     if response.status != HTTPStatus.OK:
-        yield f"The member rejected it: {parse_error(response.body)}. Nothing changed."
+        # A member also checks its quota after it has applied a write.
+        is_full = parse_status(response.body) == NO_SPACE
+        effect = "The write may still have taken effect." if is_full else "Nothing changed."
+        yield f"The member rejected it: {parse_error(response.body)}. {effect}"
         return
     explanation = _choose_explanation(request)
     if explanation is not LOGGED_WRITE or not is_traced:
