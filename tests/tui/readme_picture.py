@@ -102,7 +102,6 @@ def deleted_line() -> str:
         run = search.found.run
         run.title = "Your edit of raft.py"  # as if the copy were the folder itself
         application = FolderApplication(run, search.found, animates=False)
-        application.close_pane()
         return asyncio.run(animate(application, EDIT, EDIT_STILL_FRAME))
 
 
@@ -111,7 +110,9 @@ def trio_tasks() -> str:
     run = open_run()
     play_until(run, "Only heartbeats")
     act(run, "Write to S1")
-    return asyncio.run(animate(RunApplication(run, animates=False), WRITE, WRITE_STILL_FRAME))
+    application = RunApplication(run, animates=False)
+    application.open_tab("code")
+    return asyncio.run(animate(application, WRITE, WRITE_STILL_FRAME))
 
 
 def inside() -> str:

@@ -11,6 +11,7 @@ from learnetcd_tui.app import folder_application
 from learnetcd_tui.app.folder_application import FolderApplication
 from tests.stepping.tiny_cluster.copies import act, copy_with
 from tests.stepping.tiny_cluster.test_mistakes import FSYNC
+from tests.stepping.tiny_cluster.test_replay import save
 from tests.tui.terminal_user import use
 
 
@@ -36,6 +37,22 @@ def test_a_run_with_the_users_own_action_stays_until_they_ask(without_fsync):
         assert "S3 loses power" in user.screen
         await user.type("/", "help", "enter")
         assert "first step that your edit changes" in user.screen
+
+    use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
+
+
+def test_a_save_that_stops_a_member_opens_its_line(tmp_path):
+    folder = copy_with(tmp_path, "raft.py", {})
+    watcher = Watcher(folder)
+    act(watcher.run, "Time out S1")
+
+    async def scenario(user):
+        assert not user.app.tab
+        save(folder, "raft.py", {"self.term + 1": "self.term + one"})
+        while user.app.player.run.moment.beat.kind != "stop":
+            await user.wait()
+        await user.wait()
+        assert "self.term + one" in user.screen
 
     use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
 

@@ -21,36 +21,15 @@ from learnetcd_tui.options import (
 )
 from learnetcd_tui.players import tour
 from learnetcd_tui.saved_state import Preferences
-from tests.tui.screen_helpers import SMALL, new_app
+from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
+from tests.tui.tourist import follow_tour
 
 COMMON_KEYS = (
     *("right right right", "left", "space space", "? ? right", "P enter", "right " * 4, "K"),
     *("$ get space x enter escape", "I I", "$ put space y space 2 enter escape", "? escape"),
     *("C enter", "1 right"),  # some that a curious user adds
 )
-
-
-async def follow_tour(user):
-    """Press the first key that each hint names, and return the kinds of the beats."""
-    kinds = []
-    boxes = 0
-    while (hint := user.app.state.hint) != tour.FINISHED:
-        board = user.app.state.view.beat.board
-        has_boxes = board is not None and (board.request or user.app.controller.boxes.lit)
-        if has_boxes and (board.is_replay or not hint.startswith("Tour")):
-            boxes += 1  # each has its own line below the caption
-            assert boxes < 20, kinds
-            await user.type("right")
-            continue
-        assert hint.startswith("Tour"), kinds
-        assert len(kinds) < 40, hint
-        assert " ".join(hint.split()) in " ".join(user.screen.split()) or user.app.state.notice
-        key = hint.lower().partition("press ")[2].split()[0].removeprefix("shift-")
-        names = {"→": "right", "→.": "right", "p,": "P enter", "↑": "up enter", "tab": "tab"}
-        await user.type(*names.get(key, key.upper()).split())
-        kinds.append(user.app.state.view.beat.kind)
-    return kinds
 
 
 def test_the_tour_can_be_followed_by_its_own_instructions_and_comes_only_once(tmp_path: Path):
@@ -60,7 +39,8 @@ def test_the_tour_can_be_followed_by_its_own_instructions_and_comes_only_once(tm
     async def scenario(user):
         kinds = await follow_tour(user)
         assert "[Inside]" in user.screen
-        await user.type("right")
+        await user.type("q")
+        assert user.app._exit
         return [kind for kind in kinds if kind in ("elected", "commit", "crash", "restart")]
 
     milestones = use(first_run(), scenario, SMALL)
@@ -77,8 +57,20 @@ def test_the_tour_survives_common_keys_in_any_order(seed: int):
             if user.app.state.hint == tour.FINISHED:
                 return
             await user.type(*group.split())
-            assert user.app.player.hints.is_touring, groups
+            assert user.app.player.tour.is_on, groups
         await follow_tour(user)
+
+    use(new_app(is_new=True), scenario, SMALL)
+
+
+@pytest.mark.parametrize(
+    ("keys", "asks"),
+    [("P enter", False), ("P enter " * 3, True), ("C enter", True), ("escape P enter", True)],
+)
+def test_q_offers_to_save_only_what_goes_beyond_the_tour(keys, asks):
+    async def scenario(user):
+        await user.type(*ELECTION, *keys.split(), "q")
+        assert (user.app.question is not None, user.app._exit) == (asks, not asks)
 
     use(new_app(is_new=True), scenario, SMALL)
 

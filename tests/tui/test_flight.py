@@ -202,7 +202,7 @@ def test_a_new_hint_or_notice_waits_and_an_unchanged_one_stays():
 
 def test_the_tours_footer_stays_short_while_its_hint_waits():
     app = new_app(animates=True)
-    app.player.hints.is_touring = True
+    app.player.tour.is_on = True
     app.player.next()
     app.player.next()
     drawn = app.screen_state()

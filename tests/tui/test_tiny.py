@@ -13,11 +13,9 @@ from learnetcd.views.controller.run_menu import RunMenu
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION
 from learnetcd_tui.app.run_application import RunApplication
-from learnetcd_tui.players import tiny_tour
 from learnetcd_tui.saved_state import Preferences
 from learnetcd_tui.tabs.code import draw_code
 from learnetcd_tui.tabs.pane import DetailsPane
-from tests.stepping.tiny_cluster.copies import act
 from tests.support.paths import ROOT
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
@@ -27,8 +25,7 @@ WAKES = "execute() wakes the client handler"
 
 def test_a_small_screen_shows_the_cluster_with_the_decisive_line():
     async def scenario(user):
-        await user.type("right")
-        await user.type(".")
+        await user.type("right", ".", "??")
         for text in ("vote? ─", "counts votes", "up_to_date = ", "(0, 0) >= (0, 0) is True"):
             assert text in user.screen
         await user.type("NNNP", "enter", "N")
@@ -58,7 +55,7 @@ def test_the_diagram_has_no_message_before_its_call_and_the_handler_keeps_a_row(
 @pytest.mark.parametrize("is_tiny", [True, False])
 def test_j_gives_the_code_the_whole_height_of_a_small_screen(is_tiny):
     async def scenario(user):
-        await user.type("right", "right", "right", "" if is_tiny else "??", "j")
+        await user.type("right", "right", "right", "??", "j")
         assert "term 1 " not in user.screen
         assert user.app.pane.size.height >= 19
         await user.type("j")
@@ -74,26 +71,44 @@ def test_the_menus_of_both_editions_define_the_terms_of_the_trio_code(term):
         assert menu.find(f"what is {term}?")[0].text.startswith(f"define {term}: ")
 
 
-def test_the_tour_ends_with_a_write_and_is_shown_once(tmp_path):
+def test_a_tour_that_was_closed_in_one_edition_is_over_in_both(tmp_path):
     def new_tiny_app():
         preferences = Preferences(tmp_path / "tui.json")
         return RunApplication(open_run(), animates=False, preferences=preferences)
 
-    async def scenario(user):
-        for hint, keys in [
-            (tiny_tour.START, ["N"]),
-            (tiny_tour.ELECT, ["NNN"]),
-            (tiny_tour.WRITE, ["P", "enter"]),
-            (tiny_tour.FOLLOW, ["N", "eeeeeee"]),
-            (tiny_tour.FINISHED, ["q"]),
-        ]:
-            assert hint in user.screen
-            await user.type(*keys)
+    assert "Tour 1/5" in screen_after(new_tiny_app(), "e", "escape", size=SMALL)
+    screen_after(new_tiny_app(), "escape", size=SMALL)
+    full = new_app(is_new=True, preferences=Preferences(tmp_path / "tui.json"))
+    assert not full.player.tour.is_on
+    assert not new_tiny_app().player.tour.is_on
 
-    of_the_full_edition = Preferences(tmp_path / "tui.json")
-    use(new_tiny_app(), scenario, SMALL)
-    of_the_full_edition.set("has_seen_tour", True)
-    assert "Tour" not in screen_after(new_tiny_app(), size=SMALL)
+
+@pytest.mark.parametrize("is_tiny", [True, False])
+def test_only_a_wide_window_has_why_above_code_until_it_is_closed_there(is_tiny):
+    async def resize(user, width, height):
+        await user.pilot.resize_terminal(width, height)
+        await user.wait()
+
+    async def scenario(user):
+        await user.type("right")
+        assert "Why" not in user.screen
+        await user.type("?", "escape")
+        await resize(user, 160, 45)
+        assert user.screen.index("? Why") < user.screen.index("─ Code · ")
+        await user.type("escape")
+        await resize(user, 180, 50)
+        assert "Why" not in user.screen
+
+    use(RunApplication(open_run(), animates=False) if is_tiny else new_app(), scenario, SMALL)
+
+
+def test_the_menu_cuts_and_restores_the_power_of_all_members():
+    async def scenario(user):
+        for keys, running in [("/power outage", 0), ("/restore the power", 3), ("z", 0), ("z", 3)]:
+            await user.type(keys, *(["enter"] if keys != "z" else []))
+            assert sum(member.up for member in user.app.state.frame.members) == running
+
+    use(RunApplication(open_run(), animates=False), scenario, SMALL)
 
 
 @pytest.mark.parametrize("query", ["tiny", "trio", "wal code", "handler", "tasks"])
@@ -123,12 +138,6 @@ def test_wrapped_code_fits_and_loses_nothing(width):
         assert "".join(row.text for row in rows).replace(" ", "") == text.replace(" ", "")
 
 
-def test_the_tour_elects_a_leader_before_it_follows_an_early_write():
-    run = open_run()
-    act(run, "Write to S1")
-    assert tiny_tour.next_tiny_hint(run.view().beat.after) == tiny_tour.NO_LEADER
-
-
 def screen_of(seed, keys, size=(120, 40)):
     """The screen after keys that are separated by spaces. `→3` takes three steps, not rounds."""
     run = open_run(seed=seed)
@@ -144,7 +153,9 @@ def screen_of(seed, keys, size=(120, 40)):
                 await user.type(key)
         return user.screen
 
-    return use(RunApplication(run, animates=False), scenario, size)
+    app = RunApplication(run, animates=False)
+    app.open_tab("code")
+    return use(app, scenario, size)
 
 
 def test_an_entry_that_is_committed_before_it_is_saved_has_both_marks():

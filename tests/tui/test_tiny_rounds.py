@@ -4,6 +4,7 @@ from random import Random
 
 import pytest
 
+from learnetcd.stepping.tiny_cluster.inside.board import draw
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.view_model.layout.diagram.stories import in_context
 from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
@@ -150,6 +151,9 @@ def test_a_replay_has_the_roles_of_its_time_and_returns_to_the_present():
     present = controller.view().beat
     controller.show(INSIDE)
     assert (route(controller), roles(controller)[1]) == ({}, "crashed")
+    assert controller.view().beat.board == draw(
+        controller.run.moments, controller.run.moment.leader
+    )
     assert "replay put x=1" in controller.remark
     captions_until(controller, "responds")
     assert controller.view().beat.board.is_replay

@@ -11,20 +11,19 @@ FULL_EDITION = ("etcd", "stepping.simulator", "stepping.session", "stepping.stag
 
 def play_tour(app):
     from learnetcd.views.figures.images.stage_still import WIDE, draw_beat
-    from learnetcd_tui.players import tiny_tour
+    from learnetcd_tui.players import tour
     from tests.tui.terminal_user import use
+    from tests.tui.tourist import follow_tour
 
     async def scenario(user):
-        for hint, keys in [
-            (tiny_tour.START, ["N"]),
-            (tiny_tour.ELECT, ["NNN"]),
-            (tiny_tour.WRITE, ["P", "enter"]),
-            (tiny_tour.FOLLOW, ["N", "eeeeeee"]),
-            (tiny_tour.FINISHED, ["?"]),
-            ("Inside S", ["k", "d", "i", "tab", "tab", "K", "right", "U", "/"]),
+        assert {"elected", "crash", "restart"} < set(await follow_tour(user))
+        for text, keys in [
+            (tour.FINISHED_IN_TINY.splitlines()[0], ["P", "enter", "e"]),
+            ("tasks take turns", ["?"]),
+            ("Why", ["k", "d", "i", "tab", "tab", "K", "right", "U", "/"]),
             ("Actions", ["escape"]),
         ]:
-            assert hint in user.screen, user.screen
+            assert text in user.screen, user.screen
             await user.type(*keys)
         assert "<text" in draw_beat(user.app.state.view.beat, WIDE)[0]
 

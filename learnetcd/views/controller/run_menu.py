@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from learnetcd.view_model.run import Action
 from learnetcd.views.controller.glossary import QUESTION, Entry, entries_of
 from learnetcd.views.controller.keys import Key, key_of_label
-from learnetcd.views.controller.menu.common import ALL, LIST_ALL, common_items
+from learnetcd.views.controller.menu.common import ALL, LIST_ALL, POWER_ITEMS, common_items
 from learnetcd.views.controller.menu.item import Group, MenuItem
 from learnetcd.views.controller.menu.key_groups import KEYWORDS, LABELS
 from learnetcd.views.controller.menu.search import NO_MATCH, find_items
@@ -52,6 +53,7 @@ class RunMenu:
             for action in controller.actions()
             if action.verb != "step"
         }
+        self.actions |= dict(self._power_actions())
         own = [MenuItem(Group.QUESTIONS, key.label, key.help, key=key) for key in own_keys]
         groups = list(Group)
         member = controller.target_member
@@ -89,6 +91,13 @@ class RunMenu:
         text = action.text[0].lower() + action.text[1:]
         return MenuItem(group, label, text, keywords, member=action.member)
 
+    def _power_actions(self) -> Iterator[tuple[MenuItem, Action]]:
+        """Crash or restart several members at once."""
+        for verb, item in POWER_ITEMS.items():
+            parts = [action for action in self.actions.values() if action.verb == verb]
+            if len(parts) > 1:
+                yield item, Action(parts[0].verb, item.text, partial(_perform_all, parts))
+
     def _key_items(self) -> Iterator[MenuItem]:
         for group, labels in LABELS.items():
             for key in filter(None, map(key_of_label, labels.split())):
@@ -100,3 +109,8 @@ class RunMenu:
                 else:
                     keywords = KEYWORDS.get(key.label, "")
                     yield MenuItem(group, key.label, key.help, keywords, key=key)
+
+
+def _perform_all(actions: Sequence[Action], answer: str) -> None:
+    for action in actions:
+        action.perform(answer)

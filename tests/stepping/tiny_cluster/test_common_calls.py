@@ -1,6 +1,7 @@
 """The chapters' common calls do the same on `Cluster` and on `TinyCluster`."""
 
 import json
+import re
 from inspect import signature
 
 import pytest
@@ -35,6 +36,43 @@ def test_time_passes_exactly(cluster):
     cluster.run(seconds=2.5)
     assert cluster.run_until(lambda: cluster.leader).role == "leader"
     assert cluster.now_ms == 2750
+
+
+def test_cuts_add_up_and_heal_one_at_a_time(cluster):
+    leader = cluster.wait_for_leader()
+    first, second = cluster.followers
+    cluster.cut(leader, first)
+    cluster.put("x", "1")
+    cluster.cut(second, leader)
+    request = cluster.put("x", "2", wait=False)
+    cluster.run(ms=300)
+    assert not request.done
+    assert re.search("waits for a majority|must acknowledge it", str(cluster.why(request)))
+    cluster.heal(leader, second)
+    request.result()
+    assert len(first.log) < len(second.log)
+    with pytest.raises(UserError, match="two members"):
+        cluster.cut(leader, leader)
+
+
+def test_why_repeats_the_step_that_decided_a_role_or_a_request():
+    cluster = TinyCluster()
+    while not cluster.leader:
+        caption = cluster.step()
+    request = cluster.put("x", "1", wait=False)
+    while not request.done:
+        response = cluster.step()
+    cluster.run(ms=500)
+    assert cluster.why(cluster.leader).title == "S1 is the leader in term 1."
+    assert caption in str(cluster.why("S1"))
+    assert response in str(cluster.why(request))
+    with pytest.raises(UserError, match="another cluster"):
+        TinyCluster().why(request)
+    with pytest.raises(UserError, match="a member, or a request"):
+        cluster.why(None)
+    cluster.back(100)
+    with pytest.raises(UserError, match="undone"):
+        cluster.why(request)
 
 
 def test_isolations_add_up(cluster):

@@ -39,6 +39,8 @@ MIN_HEIGHT = 10
 TALL_HEIGHT = 30
 LARGE_HEIGHT = 45
 """From this height on, a pane beside the picture shows Why and Code together."""
+PAIRED_WIDTH = 71
+"""The fewest columns that they get."""
 
 ROWS_AROUND_MIDDLE = 5
 """The usual rows of the title, the caption and the footer. A tall screen's caption has one more."""
@@ -102,7 +104,8 @@ class Layout:
         if self.state.shows_map and self.height >= LARGE_HEIGHT and self.parts.console is None:
             return 0  # beside the map, most of the pane would stay empty
         if room >= WIDE_WIDTH:
-            share = self.width * 4 // 9 if self.height >= LARGE_HEIGHT else self.width // 3
+            is_large = self.height >= LARGE_HEIGHT
+            share = max(PAIRED_WIDTH, self.width * 2 // 5) if is_large else self.width // 3
             return min(max(pane.wanted_width, share), room - MIN_DIAGRAM_WIDTH)
         if self.is_panel and room >= WIDE_PANEL_WIDTH:
             return min(pane.wanted_width, room - MIN_WIDTH)

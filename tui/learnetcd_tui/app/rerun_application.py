@@ -28,6 +28,7 @@ class RerunApplication(RunApplication):
         """Start at a position in the current beat's outline."""
         super().__init__(run, light=light, ascii_only=ascii_only, animates=animates)
         self.controller.walk.select(position)
+        self.open_tab("code")
 
     @property
     def _is_following_code(self) -> bool:

@@ -17,7 +17,7 @@ NEXT_CALL = KeyHint("e", "e", "next call")
 
 
 def run_footer_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
-    """The keys that would not be refused. The pane is usually open."""
+    """The keys that would not be refused."""
     hints = _run_keys(app, state)
     return tuple(hint for hint in hints if not app.controller.obstacle(KEYS_BY_NAME[hint.name]))
 
@@ -35,11 +35,13 @@ def _run_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
         following = state.pictures.neighbor(state.view.picture, +1)
         moves.append(KeyHint("tab", "tab", TITLES[following]))
     cluster = keys.cluster_keys(state, controller.target_of, has_prompt=False)
-    if app.has_pane_focus:
-        return *moves, *pane, *cluster, keys.MENU, keys.QUIT
+    if app.tab:
+        return *moves, *pane, *cluster, *keys.KEPT_KEYS
     if state.selected_member:
-        pane = [keys.DESELECT]
-    return *moves, *cluster[:2], *pane[:2], *cluster[2:], *pane[2:], keys.MENU, keys.QUIT
+        cluster.insert(3, keys.DESELECT)
+    if cluster[0] == keys.ONE_MESSAGE:  # beside `e`, it would crowd out the faults
+        cluster.insert(2, cluster.pop(0))
+    return *moves, *cluster[:2], *pane, *cluster[2:], *keys.KEPT_KEYS
 
 
 def selection_footer(

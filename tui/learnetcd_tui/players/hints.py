@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from learnetcd.stepping.code_view.rerun import Rerun
 from learnetcd.stepping.session import table_runs
 from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.stage.assembly.passage import FAULTS
 from learnetcd.stepping.stage.reasons.faults import STRANDED_LEADER
 from learnetcd.view_model.inside import DUE_NOW, NO_SNAPSHOT
@@ -19,15 +22,12 @@ from learnetcd_tui.players import tour
 END_OF_SCENE = "End of the scene. Press Home to replay it, → to continue, or s for another."
 AT_TABLE = "Press ? for the answers, ← for the history, or J to edit the table."
 LEFT_SCENE = "This run has left the scene's story. Press {}."
-MANY_BEATS = "Several things happened. Press ← to step back through them."
 REJECTED = "Nothing happened. {} Press ? again to explain the step above."
-STAGES = "Press → for the next box, or ? for the code behind this one."
 STAGES_WITH_PANE = "Press → for the next box."
 STAGES_WITH_RERUN = "Press → for the next box, or Enter to step into a running trio handler."
 TAKE_SNAPSHOT = "To save the store in a snapshot, type /take snapshot. Or ← goes back a box."
 STAGES_IN_WHY = "Press ↓ to select a part, and Enter to see its code."
 NEEDS_REQUEST = "That picture needs a request. Press Shift-P to write a key."
-AFTER_CRASH = "Press Shift-U to restart it and watch it recover, or → to go on without it."
 WATCH_RECOVERY = "Press Tab to watch it recover, one part at a time."
 ETCD_RULES = "For a new run with etcd's rules, press Shift-F and choose etcd-3.5."
 MORE_TIME = "To make etcdctl wait longer, add --command-timeout=1h."
@@ -36,14 +36,21 @@ PLAY_FIRST = "Press space and retry, or give etcdctl --command-timeout=1h."
 COMMAND_WIDTH = 78
 """What fits into the caption of a terminal with 80 columns."""
 
+TOUR_ACTIONS = Counter({decisions.Submit: 2, decisions.Crash: 2, decisions.Restart: 1})
+"""The most that the tour asks for, including its last hint."""
+ROUTINE = (
+    *(decisions.Deliver, decisions.Dispatch, decisions.FireTimer, decisions.PassTime),
+    *(decisions.Sync, decisions.ApplyCommitted, decisions.FinishBackendCommit),
+    *(decisions.Report, decisions.Expire),
+)
+"""What happens without an action of the user."""
+
 
 class Hints:
     """What the user has been through, as far as the next hint depends on it."""
 
-    def __init__(self) -> None:
-        self.is_touring = False
-        self._has_followed_request = False
-        """Whether the user has seen a request's last box in Inside, which ends the tour."""
+    def __init__(self, first_tour: tour.Tour) -> None:
+        self._tour = first_tour
         self._has_stepped_to_end = False
         self._left_scene_at: int | None = None
         """The beat at which the user was told that the run has left the scene."""
@@ -67,8 +74,11 @@ class Hints:
             return _left_scene_hint(session)
         if is_guided:
             return offer
-        if self.is_touring and not session.view().scene and view.title != table_runs.HEADING:
-            return self._tour_hint(state, offer)
+        if self._tour.is_on and not session.view().scene and view.title != table_runs.HEADING:
+            if STRANDED_LEADER.rule in view.beat.why and not state.is_playing:
+                return ETCD_RULES
+            is_urgent = offer not in ("", REPLAY_OVER)
+            return self._tour.hint(state, offer, ending=tour.FINISHED, is_urgent=is_urgent)
         if offer:
             return offer
         board = view.beat.board
@@ -84,25 +94,12 @@ class Hints:
             return END_OF_SCENE
         return _next_action_hint(session, view, is_playing=state.is_playing)
 
-    def _tour_hint(self, state: StageState, offer: str) -> str:
-        view = state.view
-        board = view.beat.board
-        if state.is_playing or state.is_racing:
-            return ""
-        if view.number == 0:  # the tour may be taken again
-            self._has_followed_request = False
-        if board and board.request and not offer:
-            has_response = "respond" in board.verbs
-            self._has_followed_request |= has_response
-            if board.is_replay or not has_response:
-                return AFTER_CRASH if view.beat.kind == "crash" else STAGES
-        if STRANDED_LEADER.rule in view.beat.why:
-            return ETCD_RULES
-        if hint := tour.next_tour_hint(view.beat.after):
-            return hint if offer in ("", REPLAY_OVER) else offer
-        if self._has_followed_request:
-            return tour.FINISHED
-        return tour.last_tour_hint(is_inside=bool(board and board.is_map), offer=offer)
+
+def has_only_tour(session: Session) -> bool:
+    """Whether a run has no more actions than the tour asks for."""
+    kinds = map(type, session.history.timeline.decisions())
+    actions = Counter(kind for kind in kinds if kind not in ROUTINE)
+    return actions <= TOUR_ACTIONS and len(session.branches()) == 1
 
 
 def _offers_recovery(state: StageState) -> bool:
@@ -114,15 +111,15 @@ def _offers_recovery(state: StageState) -> bool:
 
 def _request_hint(view: StageView, board: Board) -> str:
     if view.beat.kind == "crash":
-        return AFTER_CRASH
+        return tour.AFTER_CRASH
     verbs = board.verbs
     if "respond" not in verbs:
-        return STAGES if has_waiting_client(view.beat) or not view.at_end else ""
+        return tour.NEXT_BOX if has_waiting_client(view.beat) or not view.at_end else ""
     if view.beat.kind in FAULTS:
         return ""
     *_, snapshot = (row.holds for row in board.rows if row.holds)
     if DUE_NOW in (snapshot.if_empty, snapshot.remark):
-        return STAGES
+        return tour.NEXT_BOX
     # That command takes the leader's snapshot, which a follower's picture would not show.
     is_leaders_write = "apply" in verbs and "forward" not in verbs
     needs_snapshot = snapshot.if_empty is NO_SNAPSHOT

@@ -24,6 +24,7 @@ from learnetcd_tui.painters.state import StageState
 from learnetcd_tui.painters.timing import duration_s, landing_s
 from learnetcd_tui.players.play_state import Play, PlayState
 from learnetcd_tui.players.race import ShownRace
+from learnetcd_tui.players.tour import Tour
 
 READING_S = 1.6
 """During play, a finished beat stays this long."""
@@ -34,6 +35,7 @@ NOTICE_S = 4.0
 SPEEDS = (0.25, 0.5, 1.0, 2.0, 4.0, 8.0)
 
 END_OF_RUN = "Paused at the end of the recorded run."
+MANY_BEATS = "Several things happened. Press ← to step back through them."
 
 
 class Player:
@@ -45,6 +47,7 @@ class Player:
     def __init__(self, run: Beats, *, animates: bool = True) -> None:
         self.run = run
         self.animates = animates
+        self.tour = Tour()
         self._play = Play()
         self.is_asking = False
         """Whether a prompt or a dialog is open."""
@@ -129,6 +132,7 @@ class Player:
             is_in_flight=self._is_in_flight,
             is_playing=self.is_playing,
             is_waiting=self._play.state is PlayState.WAITING,
+            is_touring=self.tour.is_on,
             speed=self._speed,
             racers=self._race.racers if self._race else (),
         )

@@ -11,7 +11,7 @@ from learnetcd.view_model.target import Target
 from learnetcd.views.controller import idle_time
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd_tui.painters.state import StageState
-from learnetcd_tui.players.player import Player
+from learnetcd_tui.players.player import MANY_BEATS, Player
 
 
 class RunPlayer(Player):
@@ -38,8 +38,18 @@ class RunPlayer(Player):
             self.selected = None
         return replace(super().state(), selected_member=self.controller.selected_member)
 
+    @property
+    def offer(self) -> str:
+        """The replay that Next would start, as an instruction."""
+        return ""
+
     def _view(self) -> StageView:
         return self.controller.walk.view()
+
+    def _begin_beat(self, view: StageView, old: StageView | None) -> None:
+        super()._begin_beat(view, old)
+        if self.tour.is_on and old and view.beat.last != old.beat.last and not self.selected:
+            self.controller.selected = None  # the tour's hints assume that keys act on the leader
 
     @property
     def _follows_script(self) -> bool:
@@ -59,7 +69,10 @@ class RunPlayer(Player):
     def perform(self, action: Action, answer: str = "") -> None:
         """Perform an action, after the end of any race. Play goes on."""
         self._finish_race()
+        number = self.run.view().number
         self.report_errors(lambda: self.controller.perform(action, answer))
+        if self.run.view().number > number + 1:
+            self.notice = MANY_BEATS
 
     def back(self) -> None:
         """Go to the previous call, or else to the previous beat."""

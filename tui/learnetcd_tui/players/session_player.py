@@ -34,7 +34,7 @@ from learnetcd.views.controller.keys import Key
 from learnetcd_tui.painters.state import StageState
 from learnetcd_tui.painters.timing import duration_s
 from learnetcd_tui.players import hints
-from learnetcd_tui.players.player import Player
+from learnetcd_tui.players.player import MANY_BEATS, Player
 from learnetcd_tui.players.session_race import SessionRace
 
 HURRIED_S = 0.2
@@ -62,7 +62,7 @@ class SessionPlayer(Player):
         super().__init__(controller.stage, animates=animates)
         self.controller = controller
         controller.boxes.is_enabled = True
-        self.hints = hints.Hints()
+        self.hints = hints.Hints(self.tour)
         self.is_guided = False
         """Whether a lesson or a lecture gives the instructions, and may ask what comes next."""
         self.shows_races = True
@@ -143,9 +143,8 @@ class SessionPlayer(Player):
             goals=self.stage.goals(),
             aside=aside or controller.boxes.remark,
             hint="" if aside else hint,
-            has_instruction=bool(hint) and (self.hints.is_touring or self.shows_boxes),
+            has_instruction=bool(hint) and (self.tour.is_on or self.shows_boxes),
             can_play=not self._is_attached,
-            is_touring=self.hints.is_touring,
             card=controller.card,
         )
 
@@ -161,7 +160,7 @@ class SessionPlayer(Player):
         key_defaults.follow_move(self.controller, old.beat.after, view.beat.after)
         # Selecting a member in Inside redraws the same steps without their lit box.
         has_moved = (view.beat.first, view.beat.last) != (old.beat.first, old.beat.last)
-        if has_moved and self.hints.is_touring and not self.controller.follows_leader:
+        if has_moved and self.tour.is_on and not self.controller.follows_leader:
             self.controller.deselect()  # the tour's hints assume that keys act on the leader
 
     def _update_selection(self) -> None:
@@ -373,7 +372,7 @@ class SessionPlayer(Player):
         view = self.stage.view()
         earlier = [stop for stop in view.stops[: view.number] if stop.step > before.step]
         if earlier and not self.notice:
-            self.notice = hints.MANY_BEATS
+            self.notice = MANY_BEATS
 
     def _replay_since(self, before: ClusterView) -> None:
         """Queue the main beats of a command, if it has taken a while."""

@@ -38,6 +38,11 @@ class TinyPlayer(RunPlayer):
         """The title names the pictures."""
         return replace(super().state(), pictures=PICTURES)
 
+    @property
+    def offer(self) -> str:
+        """Inside may offer to replay a request."""
+        return self.controller.remark if self.controller.offer else ""
+
     def _view(self) -> StageView:
         return self.controller.view()
 

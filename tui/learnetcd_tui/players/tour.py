@@ -1,6 +1,6 @@
 """The first-run tour: an election, a write, a leader crash, a recovery, and a look inside.
 
-The tour has no state. Its next step follows from the frame, so keys can be pressed in any order.
+Both editions have it. Its next step follows from the frame, so keys can be pressed in any order.
 """
 
 from __future__ import annotations
@@ -8,12 +8,53 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from learnetcd.view_model.model import Frame, Member
+from learnetcd_tui.painters.state import StageState
 
+PREFERENCE = "has_seen_tour"
+
+COMPLETE = "Tour complete."
 FINISHED = (
-    "Tour complete. Press space to let it run, then Shift-K to crash the leader.\n"
+    f"{COMPLETE} Press space to let it run, then Shift-K to crash the leader.\n"
     "Or press / and type tiny to step the trio code, or s for lessons."
 )
+FINISHED_IN_TINY = (
+    f"{COMPLETE} Now press Shift-P and Enter, and then keep pressing e\n"
+    "to follow that write through the trio tasks, one call at a time."
+)
 SKIPPED = "The tour is closed. To take it later, press s and choose tour."
+NEXT_BOX = "Press → for the next box, or ? for the code behind this one."
+AFTER_CRASH = "Press Shift-U to restart it and watch it recover, or → to go on without it."
+
+
+class Tour:
+    """How far the user is, where the frame cannot tell."""
+
+    def __init__(self) -> None:
+        self.is_on = False
+        self.is_complete = False
+        """Whether the user has seen the last hint."""
+        self._has_followed_request = False
+        """Whether they have seen a request's last box in Inside."""
+
+    def hint(self, state: StageState, offer: str, *, ending: str, is_urgent: bool) -> str:
+        """What to do next. Inside may `offer` a replay, which comes first if it `is_urgent`."""
+        view = state.view
+        board = view.beat.board
+        if state.is_playing or state.is_racing:
+            return ""
+        if view.number == 0:  # the tour may be taken again
+            self._has_followed_request = False
+        if board and board.request and not offer:
+            has_response = "respond" in board.verbs
+            self._has_followed_request |= has_response
+            if board.is_replay or not has_response:
+                return AFTER_CRASH if view.beat.kind == "crash" else NEXT_BOX
+        if hint := next_tour_hint(view.beat.after):
+            return offer if is_urgent else hint
+        if self._has_followed_request:
+            self.is_complete = True
+            return ending
+        return _last_hint(is_inside=state.shows_map, offer=offer)
 
 
 class _Cluster(NamedTuple):
@@ -87,7 +128,7 @@ def _cause_next_event(cluster: _Cluster, leader: Member) -> str:
     return f"Tour 4/5: the cluster and its data survived. Press Shift-U to restart {name}."
 
 
-def last_tour_hint(*, is_inside: bool, offer: str) -> str:
+def _last_hint(*, is_inside: bool, offer: str) -> str:
     """How to follow a write through Inside, which may `offer` to go back to one."""
     if not is_inside:
         return "Tour 5/5: press Tab for Inside, to see what a write does within a member."

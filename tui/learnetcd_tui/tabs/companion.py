@@ -18,6 +18,8 @@ from learnetcd_tui.canvas import Line, prose
 from learnetcd_tui.drawing import Drawing
 from learnetcd_tui.tabs.layout import PageLayout, lay_out_most
 
+WHY_ROWS = 13
+"""Enough for most reasons, with the row above them. The code gets the rest."""
 IDLE_S = 0.5
 SCROLL_ROWS = 2
 
@@ -29,12 +31,10 @@ class Companion(Drawing):
     Companion {
         display: none;
         dock: bottom;
-        height: 58%;
         padding: 0 1;
         border-top: solid $frame;
         border-title-color: $foreground;
         border-title-style: bold;
-        &.-why { height: 40%; }
     }
     """
 
@@ -46,12 +46,13 @@ class Companion(Drawing):
         """The first row in sight; None until the page has been laid out."""
         self._is_prepared = False
 
-    def show_page(self, name: str, page: Page) -> None:
-        """Show the page of a tab."""
+    def show_page(self, name: str, page: Page, pane_rows: int) -> None:
+        """Show the page of a tab, in its share of the pane's rows."""
         if not self._is_prepared:  # or else the first write would wait for what repeats it
             self._is_prepared = True
             self.set_timer(IDLE_S, _import_for_repeats)
         self.set_class(name == "why", "-why")
+        self.styles.height = WHY_ROWS if name == "why" else max(0, pane_rows - WHY_ROWS)
         heading = printable(page.heading).removesuffix(f", {TINY}")
         title = " · ".join(filter(None, (SECTIONS[name].title, heading)))
         if title != self._title:  # a new title repaints every row

@@ -1,4 +1,5 @@
 """What a program uses: `learnetcd.TinyCluster`.
 
-Modules, in reading order: `cluster`, `handles`, `requests`, `hooks`, `alternatives`.
+Modules, in reading order: `cluster`, `handles`, `requests`, `hooks`, `explanations`,
+`alternatives`.
 """

@@ -18,8 +18,8 @@ FULL_EDITION = "learnetcd.Cluster, which runs the full edition"
 ALTERNATIVES = {
     ("act", "etcdctl", "client", "run_program"): "cluster.put, cluster.get and a member's methods",
     ("configure", "RULES"): "an edited copy of the folder, or a class of your own as raft=",
-    ("cut", "pause", "resume"): "cluster.isolate(member) and cluster.heal()",
-    ("show", "why"): "print(cluster), or `cluster` as the last line of a notebook's cell",
+    ("pause", "resume"): "cluster.isolate(member) and cluster.heal()",
+    ("show",): "print(cluster), or `cluster` as the last line of a notebook's cell",
     ("fork", "save", "load"): "cluster.back(), or the same seed and the same calls",
     ("is_linearizable",): "cluster.violations, or `learnetcd check tiny`",
     ("play",): "cluster.run(seconds=1) or cluster.run_until(...)",
@@ -35,6 +35,7 @@ ALTERNATIVES = {
 OPTION_ALTERNATIVES = {
     ("wait",): "the call without it, or member.store for a local read; put() has wait=False",
     ("serializable", "prefix"): "member.store, which has the keys that a member has applied",
+    ("one_way",): "cut() in both directions, or drop() on each of cluster.messages",
     ("to",): "back(steps)",
     ("since",): "where=, or a slice of the list",
     ("snapshot_entries",): "snapshot_count=",

@@ -29,13 +29,19 @@ class SentRequest:
         self._step = cluster._run.number + 1
         self._position = len(cluster._run.moment.responses)
 
+    def position_in(self, cluster: TinyCluster) -> int:
+        """Its place among a cluster's requests at the current step."""
+        run = cluster._run
+        if cluster is not self._cluster:
+            raise UserError(f"The request `{self}` was sent to another cluster.")
+        if run.number < self._step or run.moments[self._step].command is not self.command:
+            raise UserError(f"back() has undone the request `{self}`. Send it again.")
+        return self._position
+
     @property
     def latest(self) -> Response:
         """What its client knows at the cluster's current step."""
-        run = self._cluster._run
-        if run.number < self._step or run.moments[self._step].command is not self.command:
-            raise UserError(f"back() has undone the request `{self}`. Send it again.")
-        return run.moment.responses[self._position]
+        return self._cluster._run.moment.responses[self.position_in(self._cluster)]
 
     def response(self, *, wait: bool = True, limit_ms: int = LIMIT_MS) -> Response:
         """Run until it arrives. Raise any error but that of a condition that was false."""
@@ -55,11 +61,34 @@ class SentRequest:
         return f"{self.command.verb} {self.command.key}"
 
 
-class TinyWatch:
-    """A watch for one change to a key."""
-
+class _Handle:
     def __init__(self, request: SentRequest) -> None:
         self._request = request
+
+    @property
+    def done(self) -> bool:
+        """Whether the client has stopped waiting, with a result or without one."""
+        return self._request.latest.state != "waiting"
+
+    def __repr__(self) -> str:
+        return f"<{self._request}>"
+
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            raise missing_attribute_error(self, Request, name)
+
+
+class TinyRequest(_Handle):
+    """A write that may still be waiting for its response."""
+
+    def result(self, *, limit_ms: int = LIMIT_MS) -> int | None:
+        """Run until the response arrives, and return the store's new index."""
+        return self._request.response(limit_ms=limit_ms).index
+
+
+class TinyWatch(_Handle):
+    """A watch for one change to a key."""
 
     @property
     def changes(self) -> list[Change]:
@@ -73,11 +102,3 @@ class TinyWatch:
         """Run until the watcher is notified, and return `changes`."""
         self._request.response(limit_ms=limit_ms)
         return self.changes
-
-    def __repr__(self) -> str:
-        return f"<{self._request}>"
-
-    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
-
-        def __getattr__(self, name: str) -> object:
-            raise missing_attribute_error(self, Request, name)

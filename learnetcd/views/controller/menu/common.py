@@ -57,6 +57,20 @@ ALL = "all"
 LIST_ALL = MenuItem(Group.VIEWS, ALL, "list all actions")
 """The last row, which types that search."""
 
+EVERYONE = "power all every everyone everything whole"
+POWER_ITEMS = {
+    "crash": MenuItem(
+        Group.MEMBER,
+        "power off",
+        "cause a power outage, to crash all members",
+        f"{EVERYONE} outage failure blackout kill",
+    ),
+    "restart": MenuItem(
+        Group.MEMBER, "power on", "restore the power, to restart all members", EVERYONE
+    ),
+}
+"""The items of both editions that act on all members, by what they do to each."""
+
 
 def common_items(items: Iterable[MenuItem]) -> list[MenuItem]:
     """Those of the items that are common, in their order."""

@@ -12,6 +12,7 @@ from learnetcd.stepping.simulator.machine import GATES, NORMAL_RATE
 from learnetcd.stepping.simulator.setup import FILES
 from learnetcd.stepping.simulator.world import World
 from learnetcd.views.controller.acts.power import restartable_ids
+from learnetcd.views.controller.menu.common import POWER_ITEMS
 from learnetcd.views.controller.menu.item import Group, MenuItem
 
 DISK_ACTIONS = {
@@ -78,13 +79,10 @@ def _stopped_items(world: World, member: int) -> Iterator[MenuItem]:
 
 def power_items(world: World) -> Iterator[MenuItem]:
     """Crash or restart several members at once."""
-    item = partial(MenuItem, Group.MEMBER)
-    everyone = "power all every everyone everything whole"
     if len(world.alive_ids) > 1:
-        keywords = f"{everyone} outage failure blackout kill"
-        yield item("power off", "cause a power outage, to crash all members", keywords)
+        yield POWER_ITEMS["crash"]
     if len(restartable_ids(world)) > 1:
-        yield item("power on", "restore the power, to restart all members", everyone)
+        yield POWER_ITEMS["restart"]
 
 
 def _disk_items(world: World, member: int) -> Iterator[MenuItem]:
