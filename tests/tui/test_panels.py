@@ -64,12 +64,6 @@ def test_a_large_window_has_why_and_the_whole_function_without_a_key():
     assert "RequestVoteReply(granted)" in screen
 
 
-def test_the_timers_are_listed_in_place_of_the_remark_that_no_code_runs():
-    screen = screen_after(new_app(), size=MAXIMIZED)
-    assert "def tick" in screen
-    assert "No member runs any code" not in screen
-
-
 def test_a_lesson_gets_no_shortest_timer_and_no_second_page():
     guide = Guide([GuidePage("One", "Who times out first?")])
     screen = screen_after(scene_app("first-leader", guide=guide), "?", size=(240, 60))

@@ -41,9 +41,9 @@ TOUR_ACTIONS = Counter({decisions.Submit: 2, decisions.Crash: 2, decisions.Resta
 ROUTINE = (
     *(decisions.Deliver, decisions.Dispatch, decisions.FireTimer, decisions.PassTime),
     *(decisions.Sync, decisions.ApplyCommitted, decisions.FinishBackendCommit),
-    *(decisions.Report, decisions.Expire),
+    *(decisions.Drop, decisions.Report, decisions.Expire),
 )
-"""What happens without an action of the user."""
+"""What also happens without an action of the user."""
 
 
 class Hints:
