@@ -97,6 +97,11 @@ if os.environ.get("LEARNETCD_COMPILED") == "1":  # opts in to the native build o
 
     compiled.enable()
 
+if "LEARNETCD_ORIGINAL_TINY" in os.environ:  # the course has started this process
+    from learnetcd.util import edits
+
+    edits.import_original()
+
 
 def __getattr__(name: str) -> object:
     """Load a public name, or a module by its old name, such as `learnetcd.raft`."""

@@ -19,3 +19,7 @@ claims), `api_reference`, `frames` (recorded runs that a reader can step through
 `python_runtime`, `code_editor` and `notebook_lab`. The modules `in_page`, `storyboards`,
 `exercises_in_page`, `no_sockets`, `startup` and `precompile` run in Pyodide.
 """
+
+from learnetcd.util import edits
+
+edits.import_original()  # the user's edit of the tiny edition must not pass for our code

@@ -18,7 +18,7 @@ from argparse import Namespace
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.code_view.edits import require_original
+from learnetcd.util.edits import use_original
 from learnetcd.util.progress import show_elapsed
 from learnetcd_book.printed import command as printed
 from learnetcd_book.workspace import Workspace, build_version, workspace
@@ -27,7 +27,7 @@ from learnetcd_lessons.jupyter.lab import require_optional_dependencies
 
 def run(args: Namespace) -> int:
     """Build the book, and print its location."""
-    require_original("The book")
+    use_original()
     # A program that calls this function may omit the options of the printed book.
     if getattr(args, "pdf", False):
         return printed.run(args)

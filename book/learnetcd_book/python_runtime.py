@@ -27,6 +27,7 @@ from importlib.resources import as_file, files
 from pathlib import Path, PurePosixPath
 
 from learnetcd.errors import UserError
+from learnetcd.util.edits import is_replaced, read_original
 from learnetcd_book import no_sockets
 
 PYODIDE = "314.0.8"
@@ -148,8 +149,11 @@ def _add_package(archive: zipfile.ZipFile, package: str) -> None:
     """Add the source and data files of an installed package to an archive."""
     with as_file(files(package)) as root:
         for file in sorted(root.rglob("*")):
-            if file.is_file() and file.parent.name not in OMITTED_FOLDERS:
-                archive.write(file, Path(package) / file.relative_to(root))
+            name = Path(package) / file.relative_to(root)
+            if is_replaced(file):
+                archive.writestr(name.as_posix(), read_original(file))
+            elif file.is_file() and file.parent.name not in OMITTED_FOLDERS:
+                archive.write(file, name)
 
 
 def pyyaml_files() -> dict[str, bytes]:

@@ -15,7 +15,7 @@ from argparse import Namespace
 from functools import partial
 from pathlib import Path
 
-from learnetcd.stepping.code_view.edits import require_original
+from learnetcd.util.edits import use_original
 from learnetcd.util.platforms import shell_command
 from learnetcd_book import code_editor, command, notebook_lab, python_runtime, teach_page
 from learnetcd_book.workspace import Workspace, workspace
@@ -24,7 +24,7 @@ from learnetcd_lessons.jupyter.lab import require_optional_dependencies
 
 def run(args: Namespace) -> int:
     """Build the site, and print how to view it."""
-    require_original("The site")
+    use_original()
     out = Path(args.folder)
     require_optional_dependencies("site", "jupyterlite_core", "jupyterlite_pyodide_kernel")
     command.check_output_folder(out)

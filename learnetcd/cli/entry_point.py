@@ -149,7 +149,7 @@ def report_internal_error(error: Exception) -> int:
 
 
 def _blame_edit(error: Exception) -> str:
-    from learnetcd.stepping.code_view.edits import describe_mistake  # commands start without it
+    from learnetcd.util.edits import describe_mistake  # commands start without it
 
     return describe_mistake(error)
 

@@ -21,6 +21,7 @@ from types import ModuleType
 import learnetcd
 from learnetcd.errors import UserError
 from learnetcd.old_names.aliases import current_name
+from learnetcd.util.edits import read_original
 
 
 @cache
@@ -33,7 +34,7 @@ def source_of(symbol: str) -> tuple[str, int, tuple[str, ...]]:
             "'learnetcd.etcd.raft.log:RaftLog'."
         )
     try:
-        lines = find_module_file(module_name).read_text(encoding="utf-8").splitlines()
+        lines = read_original(find_module_file(module_name)).splitlines()
     except (ImportError, OSError):
         raise UserError(f"There is no {symbol!r} in learnetcd.") from None
     # Start with the whole module, and narrow it by each part of the name: `Class`, then `method`.

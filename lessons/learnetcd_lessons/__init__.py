@@ -27,4 +27,7 @@ explanation of Raft; the sentences that describe a run come from the rules that 
 Modules, in reading order: `certificate`, `book`.
 """
 
-import learnetcd  # noqa: F401  # installs the finder for this package's old module paths
+# This import also installs the finder for this package's old module paths.
+from learnetcd.util import edits
+
+edits.import_original()  # the user's edit of the tiny edition must not pass for our code

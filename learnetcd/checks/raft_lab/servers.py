@@ -18,9 +18,9 @@ from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.etcd.server.local.local_member import free_ports
 from learnetcd.tiny.member import SNAPSHOT_COUNT
+from learnetcd.util.edits import released_texts
 
 NAMES = ("m1", "m2", "m3")
 HOST = "127.0.0.1"
@@ -38,7 +38,9 @@ def check_servers(path: Path) -> tuple[bool, str]:
     """Return whether the servers passed, and a line for each step."""
     with TemporaryDirectory(prefix="learnetcd-lab-") as name:
         package = Path(name, "mine")
-        shutil.copytree(FOLDER, package, ignore=shutil.ignore_patterns("__pycache__"))
+        package.mkdir()
+        for file, text in released_texts().items():
+            (package / file).write_text(text, encoding="utf-8")
         shutil.copyfile(path, package / "raft.py")
         with closing(Servers(Path(name))) as servers:
             try:

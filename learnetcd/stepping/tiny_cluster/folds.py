@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from learnetcd.util.edits import read_original
 from learnetcd.util.source_lookup import find_module_file
 from learnetcd.view_model.code import CodeView
 
@@ -42,7 +43,7 @@ def read_folds(folder: Path, texts: Mapping[str, str]) -> tuple[Fold, ...]:
 def folds_in(file_name: str, text: str, notes: Mapping[str, str]) -> Iterator[Fold]:
     """Yield a fold for each of these methods, unless the student has changed its code."""
     path = find_module_file(f"learnetcd.tiny.{Path(file_name).stem}")
-    ours = _methods(path.read_text(encoding="utf-8"))
+    ours = _methods(read_original(path))
     for name, method in _methods(text).items():
         if name in notes and _statements(method) == _statements(ours[name]):
             yield Fold(file_name, method.lineno, str(notes[name]))

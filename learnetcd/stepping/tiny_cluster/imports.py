@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
 
-from learnetcd.stepping.code_view.edits import FOLDER, RELEASED
+from learnetcd.util.edits import FOLDER, RELEASED
 
 PACKAGE = "__init__"
 """The name of the folder's own module."""
@@ -39,10 +39,15 @@ def local_name(name: str, level: int, importer: Path, folder: Path) -> str | Non
         if level > len(parts) + 1:
             return None
         return ".".join(filter(None, [*parts[: len(parts) + 1 - level], name]))
-    package = "learnetcd.tiny" if folder.resolve() == FOLDER.resolve() else folder.name
+    package = "learnetcd.tiny" if is_own_folder(folder) else folder.name
     if name == package or name.startswith(f"{package}."):
         return name.removeprefix(package).removeprefix(".")
     return None
+
+
+def is_own_folder(folder: Path) -> bool:
+    """Whether a folder is `learnetcd/tiny/`, and not a copy."""
+    return folder.resolve() == FOLDER.resolve()
 
 
 def _imported_by(file: Path, folder: Path) -> Iterator[str]:

@@ -17,6 +17,7 @@ from pathlib import Path
 from types import CodeType, FrameType
 from typing import Any, NamedTuple, Protocol
 
+from learnetcd.util.edits import read_original
 from learnetcd.util.trace_function import set_trace
 from learnetcd.view_model.code.values import Reader, ValueNote, short
 
@@ -212,7 +213,7 @@ class _Recorder:
         if not self._is_selected(code) or not self._is_recorded(frame):
             return None
         if path not in self.texts:
-            self.texts[path] = Path(path).read_text(encoding="utf-8")
+            self.texts[path] = read_original(Path(path))
         source = parse_source(self.texts[path])
         definition = source.functions.get(code.co_firstlineno)
         if definition is None:  # the file has changed since it was imported

@@ -14,7 +14,6 @@ from pathlib import Path
 from rich.syntax import Syntax
 
 from learnetcd.errors import UserError, did_you_mean
-from learnetcd.stepping.code_view.edits import require_original
 from learnetcd.util.text import read_text
 from learnetcd_lectures.figures.chapter_figures import chapter_figures, find_figure
 from learnetcd_lectures.figures.image import Image, read_image
@@ -89,8 +88,6 @@ def _load_listing(source: FigureSource, folder: Path) -> Image:
         return draw_listing(source.code, source.language)
     if SYMBOL.fullmatch(source.name):
         try:
-            if source.name.startswith("learnetcd.tiny"):
-                require_original("This listing")
             return draw_listing(source_text(source.name), "python")
         except UserError as error:  # the symbol may have moved, or grown
             raise UnknownFigureError(f"{error} For now, the card shows no code.") from None

@@ -13,6 +13,7 @@ from importlib.metadata import requires
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
+from learnetcd.util.edits import is_replaced, read_original
 from learnetcd.util.text import read_text
 from learnetcd_lessons.assignments.assignment import Assignment
 from learnetcd_lessons.assignments.packages import package_folders
@@ -103,8 +104,11 @@ def write_autograder(assignment: Assignment, assignment_file: Path, out: Path) -
         _add_text(archive, "assignment.toml", settings, mode=0o600)
         for package in package_folders():
             for path in sorted(package.rglob("*")):
-                if path.is_file() and "__pycache__" not in path.parts:
-                    archive.write(path, f"packages/{path.relative_to(package.parent)}")
+                name = f"packages/{path.relative_to(package.parent).as_posix()}"
+                if is_replaced(path):
+                    _add_text(archive, name, read_original(path), mode=0o644)
+                elif path.is_file() and "__pycache__" not in path.parts:
+                    archive.write(path, name)
 
 
 def _settings_without_roster(assignment: Assignment, assignment_file: Path) -> str:

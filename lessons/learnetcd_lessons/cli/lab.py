@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from argparse import Namespace
 
-from learnetcd.stepping.code_view.edits import require_original
+from learnetcd.util.edits import use_original
 
 
 def run(args: Namespace) -> int:
     """Say what is happening, and then run the command."""
-    require_original("The course")
+    use_original()
     print("Preparing the notebooks.", flush=True)
     from learnetcd_lessons.jupyter import lab  # this can take seconds
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from learnetcd.cli.parser import HintingParser, OverviewParser, help_options
-from learnetcd.stepping.code_view.edits import require_original
+from learnetcd.util.edits import use_original
 from learnetcd.util.platforms import require_unix
 from learnetcd_lessons.belief_test.paper import FORMS
 from learnetcd_lessons.cli import (
@@ -58,7 +58,7 @@ examples:
 def run(argv: Sequence[str]) -> int:
     """Run the words after `learnetcd lesson`, and return the exit code."""
     if not {"-h", "--help"}.intersection(argv):
-        require_original("The course")
+        use_original()
     if not argv:
         return reading.show_overview()
     if argv[0].isdigit() or argv[0] in unnumbered.PAGES:

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from textwrap import dedent
 
 from learnetcd.errors import UserError
+from learnetcd.util.edits import read_original
 from learnetcd.util.source_lookup import find_module_file, source_of
 
 DIRECTIVE = re.compile(r"^# \{source\} (\w+) (.+)$", re.M)
@@ -23,7 +24,7 @@ DIRECTIVE = re.compile(r"^# \{source\} (\w+) (.+)$", re.M)
 
 def module_text(module: str) -> str:
     """Return one of the tiny edition's modules, such as `raft`."""
-    return find_module_file(f"learnetcd.tiny.{module}").read_text(encoding="utf-8")
+    return read_original(find_module_file(f"learnetcd.tiny.{module}"))
 
 
 def source_text(module: str, name: str) -> str:

@@ -23,6 +23,7 @@ from learnetcd.checks.raft_lab.runner import Failure, first_failure, replay
 from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.errors import UserError
 from learnetcd.tiny.raft import MAX_ENTRIES
+from learnetcd.util.edits import read_original
 from learnetcd.util.source_lookup import find_module_file
 from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.checks.breakpoints import muted
@@ -32,7 +33,7 @@ from learnetcd_lessons.content.editor import EDITS
 from learnetcd_lessons.grading import folder
 
 FILE = "edited_raft.py"
-ORIGINAL = find_module_file("learnetcd.tiny.raft").read_text("utf-8")
+ORIGINAL = read_original(find_module_file("learnetcd.tiny.raft"))
 TESTS = [test for tests in STAGES.values() for test in tests]
 ROUNDS = [[replace(test, seeds=min(test.seeds, 2)) for test in TESTS], *STAGES.values()]
 """Each takes a few seconds. The first, with two seeds of every test, catches most edits."""

@@ -9,9 +9,9 @@ from __future__ import annotations
 from functools import partial
 from pathlib import Path
 
-from learnetcd.stepping.code_view.edits import require_original
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.util.edits import use_original
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.programs import LAB_FOLDER, OWN_FOLDER
@@ -49,7 +49,7 @@ def open_chapter(chapter: Chapter | UnnumberedPage, heading: str = "") -> tuple[
 
     Answers are saved in the learner's folder, if there is one.
     """
-    require_original("The course")
+    use_original()
     return open_section(*find_section(chapter, heading), folder.find_current())
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from functools import cache
 from typing import TYPE_CHECKING
 
-from learnetcd.stepping.code_view.edits import released_texts
+from learnetcd.util.edits import released_texts
 from learnetcd_lessons.checks.exercise import Code, Method
 from learnetcd_lessons.content.chapter.catalog import chapters
 from learnetcd_lessons.content.merge_sources import PartSource, merge_parts

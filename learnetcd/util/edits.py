@@ -9,17 +9,19 @@ versions of Python.
 
 from __future__ import annotations
 
+import linecache
+import os
 import sys
 import traceback
 from contextlib import suppress
 from functools import cache
-from importlib import import_module
+from importlib.machinery import ModuleSpec, SourceFileLoader
+from importlib.util import spec_from_file_location
 from pathlib import Path
-from types import ModuleType
+from types import CodeType
 from zlib import crc32
 
 import learnetcd
-from learnetcd.errors import UserError
 from learnetcd.util.text import join_with_and
 
 FOLDER = Path(learnetcd.__file__).with_name("tiny")
@@ -36,6 +38,9 @@ RELEASED = {
 
 ARCHIVE = Path(__file__).with_name("released.zip")
 """The whole folder. It is zipped so that a search of the project finds no second Raft."""
+
+ORIGINAL_VARIABLE = "LEARNETCD_ORIGINAL_TINY"
+"""Set for the processes that the course starts while there is an edit."""
 
 UNDO = "Fix it, or undo your edit. In a clone, `git restore learnetcd/tiny` undoes all edits."
 
@@ -75,30 +80,71 @@ def released_texts() -> dict[str, str]:
         return {name: archive.read(name).decode() for name in archive.namelist()}
 
 
-def require_original(needer: str) -> None:
-    """Refuse to go on with an edit, which would be taken for our code."""
-    if edited := edited_files():
-        raise UserError(
-            f"{needer} needs the original tiny edition, but you have edited "
-            f"{join_with_and(edited)} in {FOLDER}.\nTo keep your edit, copy that folder. "
-            "Then undo it: in a clone, run `git restore learnetcd/tiny`."
+def read_original(file: Path) -> str:
+    """The text of one of our files, without the user's edit if it is in the tiny edition."""
+    if is_replaced(file):
+        return released_texts()[file.name]
+    return file.read_text(encoding="utf-8")
+
+
+def is_replaced(file: Path) -> bool:
+    """Whether the original must stand in for a file."""
+    return file.parent == FOLDER and bool(edited_files()) and file.name in released_texts()
+
+
+def use_original() -> None:
+    """Keep an edit out of this process and those that it starts, and tell the user once."""
+    import_original()
+    if is_edit_in_use():
+        os.environ[ORIGINAL_VARIABLE] = "1"
+        print(
+            f"You have edited {join_with_and(edited_files())} in {FOLDER}. The course uses the "
+            "original instead. To undo your edit in a clone, run `git restore learnetcd/tiny`.",
+            file=sys.stderr,
         )
 
 
+def is_edit_in_use() -> bool:
+    """Whether there is an edit, and `use_original` has not set it aside."""
+    return ORIGINAL_VARIABLE not in os.environ and bool(edited_files())
+
+
 def import_original() -> None:
-    """Import the released modules under the edited ones' names, unless that is too late.
+    """From now on, make an import of an edited tiny edition yield the released modules.
 
     The simulator imports the tiny edition's records for its own use. It runs an edit separately,
     where a mistake stops only a member.
     """
-    package = import_module("learnetcd.tiny")
-    for name in RELEASED:
-        path = FOLDER / name
-        module = ModuleType(f"{package.__name__}.{path.stem}")
-        if sys.modules.setdefault(module.__name__, module) is module:
-            vars(module).update(__file__=str(path), __package__=package.__name__)
-            exec(compile(released_texts()[name], path, "exec", dont_inherit=True), vars(module))
-            setattr(package, path.stem, module)
+    if not imports_original():
+        sys.meta_path.insert(0, _FINDER)
+
+
+def imports_original() -> bool:
+    """Whether `import_original` has been called."""
+    return _FINDER in sys.meta_path
+
+
+class _OriginalFinder:
+    """Looks for an edit at each import, since the user may save one at any time."""
+
+    def find_spec(self, name: str, *_: object) -> ModuleSpec | None:
+        package, _dot, module = name.rpartition(".")
+        if package != "learnetcd.tiny" or not is_replaced(file := FOLDER / f"{module}.py"):
+            return None
+        return spec_from_file_location(name, file, loader=_OriginalLoader(name, str(file)))
+
+
+class _OriginalLoader(SourceFileLoader):
+    """Bypasses the cached bytecode, which belongs to the file."""
+
+    def get_code(self, _name: str | None) -> CodeType:
+        text = released_texts()[Path(self.path).name]
+        # For tracebacks and `inspect`. An entry without a time is never read again from the file.
+        linecache.cache[self.path] = len(text), None, text.splitlines(keepends=True), self.path
+        return compile(text, self.path, "exec", dont_inherit=True)
+
+
+_FINDER = _OriginalFinder()
 
 
 def describe_mistake(error: BaseException) -> str:
