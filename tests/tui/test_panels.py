@@ -9,13 +9,13 @@ from learnetcd.stepping.session.opening import default_setup, new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.view_model.facts.quorum import slots_of, standing_meters
+from learnetcd.view_model.facts.timers import unled_members
 from learnetcd.views.pages.code import fold, unabridged
 from learnetcd.views.pages.editions import page_of_beat
 from learnetcd.views.pages.page import Code
 from learnetcd_tui.drawing import to_text
 from learnetcd_tui.guide import Guide, GuidePage
 from learnetcd_tui.painters.picture import draw_picture
-from learnetcd_tui.painters.timers import unled_members
 from learnetcd_tui.players.player import Player
 from learnetcd_tui.theme import to_ascii
 from tests.lectures.helpers import lecture_app, start_presentation
@@ -39,13 +39,14 @@ def remarks(stage):
 
 
 @pytest.mark.parametrize(
-    ("size", "keys"), [(LAPTOP, ()), (LAPTOP, ("?", "?")), (MAXIMIZED, ()), (SMALL, ("?", "?"))]
+    ("size", "keys"), [(SMALL, ()), (LAPTOP, ()), (LAPTOP, ("?", "?")), (MAXIMIZED, ()), (SMALL, ("?", "?"))]
 )
 def test_no_panel_moves_between_steps(size, keys):
     async def scenario(user):
-        await user.type(*ELECTION, *keys)
+        await user.type(*(ELECTION if keys else ()), *keys)
+        opening = [] if keys else [[], ["right"], ELECTION[1:]]
         places = set()
-        for step in (["P", "enter"], *[["right"]] * 3, ["K"], *[["right"]] * 3):
+        for step in (*opening, ["P", "enter"], *[["right"]] * 3, ["K"], *[["right"]] * 3):
             await user.type(*step)
             rows = enumerate(user.screen.splitlines())
             titles = r"╭ Logs|╭ Election timers|majority ┛|\? Why|─ Code"
@@ -132,10 +133,13 @@ def test_a_repair_shows_the_missing_entries_and_who_has_no_copy():
     assert remarks(stage) == {"S3": "no copy yet"}
 
 
-def test_the_boxes_of_a_quiet_cluster_stay_full():
+def test_a_count_stays_until_it_is_decided():
     stage = stage_right_after("elect S1", "settle", "put S1 x=1", "settle", "crash S3")
+    assert "counts" not in picture(stage)
+    assert "The next commit needs 2 of 3 copies" in picture(stage)
+    stage = stage_right_after("elect S1", "settle", "crash S2", "crash S3", "put S1 x=1")
     (meter,) = standing_meters(stage.view().beat.after)
-    assert (meter.heading, meter.text) == ("S1 counts copies of x=1", "3 of 3: committed")
+    assert (meter.heading, meter.text) == ("S1 counts copies of x=1", "1 of 3: needs 1 more")
 
 
 def test_a_timer_has_run_out_only_in_the_step_of_its_timeout():
@@ -147,7 +151,7 @@ def test_a_laptop_shows_a_whole_election_and_the_color_of_its_term():
     screen = screen_after(new_app(), *ELECTION, "K", *["right"] * 6, size=LAPTOP)
     assert "times out: term 2" in screen
     assert "learns ✓ no-op" in screen
-    assert "t2: term 2" in screen
+    assert "▆▆ term 2" in screen
 
 
 def test_a_one_way_cut_leaves_only_the_deaf_follower_unled():
@@ -155,9 +159,11 @@ def test_a_one_way_cut_leaves_only_the_deaf_follower_unled():
     assert [member.name for member in unled_members(frame)] == ["S2"]
 
 
-def test_timers_are_thin_while_a_leader_resets_them():
-    assert "█" not in picture(stage_right_after("elect S1", "settle"), hides_answers=True)
-    assert "█" in picture(stage_right_after("elect S1", "settle", "crash S1"), hides_answers=True)
+def test_a_timer_keeps_its_shape_with_and_without_a_leader():
+    for fault in ("crash S3", "crash S1"):
+        text = picture(stage_right_after("elect S1", "settle", fault), hides_answers=True)
+        assert len(re.findall(r"S2 +[\d.]+ s █", text)) == 1
+        assert "━" not in text
 
 
 def test_an_entry_reads_the_same_in_cluster_and_logs():
@@ -169,7 +175,7 @@ def test_an_entry_reads_the_same_in_cluster_and_logs():
 
     for screen in use(new_app(), scenario, LAPTOP):
         assert screen.count("x=1 ✓") == 3
-        assert "t1: term 1  ■ on disk  ■ committed ✓" in screen
+        assert "▆▆ term 1  ✓ committed" in screen
 
 
 def test_messages_above_the_code_leave_the_stores_alone():

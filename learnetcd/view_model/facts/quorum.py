@@ -109,10 +109,7 @@ def _holds_entry(voter: Member, meter: Meter, frame: Frame) -> bool:
 
 
 def standing_meters(frame: Frame) -> list[Meter]:
-    """For a caption that counts nothing: the leader's latest count, or what the next one needs.
-
-    A finished count remains, because empty boxes would say that nobody has a copy.
-    """
+    """For a caption that counts nothing: the leader's open count, or what the next one needs."""
     leaders = [
         member for member in frame.members if member.status == "leader" and not member.outdated
     ]
@@ -121,7 +118,9 @@ def standing_meters(frame: Frame) -> list[Meter]:
     owner = max(leaders, key=lambda leader: leader.term).id
     meters = with_commit_meters(replace(frame, meters=())).meters
     own = [meter for meter in meters if meter.owner == owner]
-    return own or _needs(frame, "A commit needs {needed} of {voters} copies")
+    if any(not meter.reached for meter in own):
+        return own
+    return _needs(frame, "The next commit needs {needed} of {voters} copies")
 
 
 def _needs(frame: Frame, template: str) -> list[Meter]:

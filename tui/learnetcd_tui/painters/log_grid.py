@@ -23,6 +23,7 @@ from learnetcd_tui.painters.grid import Grid, center_text, clip_text
 SIDE_WIDTH = 22
 MIN_SIDE_WIDTH = 18
 MIN_COMMAND_WIDTH = 3
+READABLE_COMMAND_WIDTH = 8
 TALL_TILE_ROWS = 4
 SPACIOUS_LOG_ROWS = (TALL_TILE_ROWS + 2, 4)
 """With this many rows for each log, its marks are below the feet of its tiles."""
@@ -86,8 +87,12 @@ def _lay_out(logs: LogGrid, width: int, height: int) -> _Layout:
     narrowest = max(2, digits, len(str(max(logs.indexes))))
     side_width = max(MIN_SIDE_WIDTH, *(width_of(row.status) + 1 for row in logs.rows))
     room = width - name_width - side_width
-    indexes = logs.columns(room // (narrowest + 1))
     longest = max(width_of(cell.text) for cell in cells)
+    rows_per_log = max(1, min(3 if longest else 2, (height - 2) // len(logs.rows)))
+    if longest and not logs.is_table:  # fewer tiles, rather than tiles without their keys
+        tag_width = len("t") + digits if rows_per_log < 3 else 0
+        narrowest = tag_width + min(longest, READABLE_COMMAND_WIDTH) + len("  ✓")
+    indexes = logs.columns(room // (narrowest + 1))
     wanted = max(ROOMY_CELL_WIDTH if height >= ROOMY_HEIGHT else 5, digits + longest + len("t  ✓"))
     cell_width = max(narrowest, min(wanted, room // len(indexes) - 1))
     if cell_width == digits + 3:  # too narrow for a command, and it would not center the term
@@ -96,7 +101,6 @@ def _lay_out(logs: LogGrid, width: int, height: int) -> _Layout:
     left = max(0, (width - name_width - logs_width - SIDE_WIDTH) // 2)
     first_x = left + name_width
     cells_x = {index: first_x + column * (cell_width + 1) for column, index in enumerate(indexes)}
-    rows_per_log = max(1, min(3 if longest else 2, (height - 2) // len(logs.rows)))
     has_tiles = longest > 0 and not logs.is_table and cell_width > digits + len("t ✓")
     if has_tiles:
         spacious = (rows for rows in SPACIOUS_LOG_ROWS if rows < _rows_for_each(logs, height))
@@ -136,25 +140,23 @@ def _draw_tile(
     target = Target("entry", member=row.member, index=cell.index)
     state = _state(cell)
     is_subject = cell.is_outlined or f"entry-{row.member}-{cell.index}" in subjects
-    tag_style, style = tiles.styles(cell.term, state, is_subject=is_subject)
-    mark = tiles.LOOKS["committed" if cell.is_underlined else state].mark
+    style = tiles.style_of(cell.term, is_subject=is_subject)
+    mark = tiles.MARKS["committed" if cell.is_underlined else state]
     tag = f"t{cell.term}"
     room = width if layout.rows_per_log > 2 else width - len(tag)
     text = mark
     if room > len("  ✓"):
         text = tiles.command_text(cell.text, state, mark, room, layout.labels)
-    rows = [(tag + text, style)]
-    if layout.rows_per_log > 2:
-        rows = [(tag, tag_style), (text.strip(), style)]
+    rows = [tag, text.strip()] if layout.rows_per_log > 2 else [tag + text]
     if layout.rows_per_log > TALL_TILE_ROWS:
-        rows = [("", style), *rows, ("", style)]
-    for offset, (words, look) in enumerate(rows):
-        grid.put(x, y + offset, center_text(words, width), look, target)
+        rows = ["", *rows, ""]
+    lines = [tiles.draw_tile(center_text(row, width), mark, width, style, target) for row in rows]
+    grid.paste(x, y, lines)
     marks = cell.marks.replace(CONFLICT, "")
     if layout.rows_per_log == 1:
         _draw_marks(grid, x + width, y, marks[:1])
         return
-    grid.put(x, y + len(rows), tiles.FOOT * width, tiles.LOOKS[state].foot, target)
+    grid.put(x, y + len(rows), tiles.FOOT * width, tiles.foot_style(cell.term, state), target)
     _draw_marks(grid, x + (width - len(marks)) // 2, y + layout.rows_per_log - 1, marks)
 
 
@@ -226,8 +228,8 @@ def _draw_legend(logs: LogGrid, width: int, layout: _Layout) -> Line:
     symbols = dict(logs.legend)
     if layout.has_tiles:
         states = {_state(cell) for row in logs.rows for cell in row.cells}
-        term = max((cell.term or 1 for row in logs.rows for cell in row.cells), default=1)
-        line.append(tiles.draw_legend(states, term)).add("   ")
+        terms = {cell.term for row in logs.rows for cell in row.cells if cell.term}
+        line.append(tiles.draw_legend(states, terms)).add("   ")
         for symbol in (TERM_LEGEND[0], UNDERLINE, CONFLICT):
             symbols.pop(symbol, None)
     for symbol, meaning in symbols.items():

@@ -32,7 +32,7 @@ from learnetcd.view_model.layout.diagram.order import lane_of
 from learnetcd.view_model.model import Frame, Member, Tile
 from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.view_model.target import Target
-from learnetcd_tui.canvas import Line, fit, width_of
+from learnetcd_tui.canvas import Line, width_of
 from learnetcd_tui.painters import stores, tiles
 from learnetcd_tui.painters.grid import Grid, center_text, clip_text
 from learnetcd_tui.painters.panel import Section, draw_panel, with_note
@@ -69,12 +69,17 @@ def draw_logs(state: StageState, width: int, *, has_feet: bool = False) -> list[
     if side and frame.stores:
         sections.append(Section(stores.draw_stores(frame, side), side))
         room -= side
-    if not has_feet:
-        return draw_panel([Section(lines, room), *sections])
-    *rows, lower = draw_panel([Section(lines, room), *map(_double_spaced, sections)])
-    states = {_state(tile) for member in frame.members for tile in member.log}
-    term = max((tile.term for member in frame.members for tile in member.log), default=1)
-    return [*rows, with_note(lower, tiles.draw_legend(states, term), 1) if states else lower]
+    if has_feet:
+        sections = list(map(_double_spaced, sections))
+    return draw_panel([Section(lines, room), *sections])
+
+
+def with_legend(logs: list[Line], frame: Frame) -> list[Line]:
+    """The same panel, with a legend in its lower border."""
+    copies = [tile for member in frame.members for tile in member.log]
+    terms = {tile.term for tile in copies} if frame.shows_terms else ()
+    legend = tiles.draw_legend({_state(tile) for tile in copies}, terms)
+    return [*logs[:-1], with_note(logs[-1], legend, 1)]
 
 
 def _double_spaced(section: Section) -> Section:
@@ -85,7 +90,7 @@ def _double_spaced(section: Section) -> Section:
 
 def _needs_indexes(state: StageState) -> bool:
     beat = state.view.beat
-    is_named = not state.view.is_own and names_index(beat.caption)
+    is_named = names_index(beat.written_caption)
     return bool(state.selected_member or is_named or lagging_member(beat))
 
 
@@ -227,9 +232,8 @@ def _draw_rows(
     has_feet: bool = False,
 ) -> list[Line]:
     lines = [_draw_header(frame, columns, _name_width(frame), width)]
-    for number, member in enumerate(frame.members):
-        is_shaded = number % 2 == 1 and not has_feet
-        line = _draw_log(member, frame, subjects, columns, is_shaded)
+    for member in frame.members:
+        line = _draw_log(member, frame, subjects, columns)
         loss = _loss_text(member)
         if loss and width - line.width >= min(MIN_LOSS_WIDTH, width_of(loss)):
             line.add(clip_text(loss, width - line.width, frame.labels), "cut")
@@ -240,11 +244,7 @@ def _draw_rows(
 
 
 def _draw_log(
-    member: Member,
-    frame: Frame,
-    subjects: Collection[str],
-    columns: Sequence[Column],
-    is_shaded: bool,
+    member: Member, frame: Frame, subjects: Collection[str], columns: Sequence[Column]
 ) -> Line:
     line = _draw_name(member, _name_width(frame))
     if not member.reports_log:
@@ -254,13 +254,13 @@ def _draw_log(
     if compacted := compacted_columns(member, frame, columns):
         span = sum(column.width for column in compacted) - 1
         is_subject = f"snapshot-{member.id}" in subjects
-        line.add(_snapshot_text(span), "entry-fill" if is_subject else "slot").add(" ")
+        line.add(_snapshot_text(span), "slot strong" if is_subject else "slot").add(" ")
     for column in columns[len(compacted) :]:
         if column.kind == "fold":
             line.append(_draw_fold(member, column))
         elif tile := member.tile_at(column.first):
             is_subject = f"entry-{member.id}-{tile.index}" in subjects
-            line.append(_draw_cell(tile, member, column, frame, is_subject, is_shaded))
+            line.append(_draw_cell(tile, member, column, frame, is_subject))
         else:
             line.append(_draw_gap(member, column, frame))
         line.add(" ")
@@ -272,7 +272,8 @@ def _draw_feet(member: Member, frame: Frame, columns: Sequence[Column]) -> Line:
     for column in columns:
         if column.kind != "fold" and (tile := member.tile_at(column.first)):
             target = Target("entry", member=member.id, index=tile.index)
-            line.add(tiles.FOOT * (column.width - 1), tiles.LOOKS[_state(tile)].foot, target)
+            style = tiles.foot_style(_term(tile, frame), _state(tile))
+            line.add(tiles.FOOT * (column.width - 1), style, target)
         else:
             line.add(" " * (column.width - 1))
         line.add(" ")
@@ -293,6 +294,10 @@ def _draw_fold(member: Member, fold: Column) -> Line:
     text = fold_text(member, fold)
     target = Target("entry", member=member.id, index=min(fold.last, member.last_index))
     return Line(center_text(text, fold.width - 1), "dim", target if text else None)
+
+
+def _term(tile: Tile, frame: Frame) -> int:
+    return tile.term if frame.shows_terms else 1
 
 
 def _tag(tile: Tile, frame: Frame) -> str:
@@ -435,24 +440,21 @@ def _state(tile: Tile) -> tiles.TileState:
     return "doomed" if tile.conflicts else tile.state
 
 
-def _draw_cell(
-    tile: Tile, member: Member, column: Column, frame: Frame, is_subject: bool, is_shaded: bool
-) -> Line:
+def _draw_cell(tile: Tile, member: Member, column: Column, frame: Frame, is_subject: bool) -> Line:
     """The tag, and then as much of the command and its mark as fits."""
     target = Target("entry", member=member.id, index=tile.index)
     state = _state(tile)
     is_committed = state == "memory" and tile.index <= member.commit_index
-    mark = tiles.LOOKS["committed" if is_committed else state].mark
+    mark = tiles.MARKS["committed" if is_committed else state]
     tag = _tag(tile, frame) if column.has_tag else ""
-    term = tile.term if frame.shows_terms else 1
-    tag_style, style = tiles.styles(term, state, is_subject=is_subject, is_shaded=is_shaded)
+    style = tiles.style_of(_term(tile, frame), is_subject=is_subject)
     width = column.width - 1
     if column.kind == "term":
         if state == "memory":
             mark = "?"
-        return Line(center_text(tag + mark or "·", width), style, target)
+        return tiles.draw_tile(center_text(tag + mark or "·", width), mark, width, style, target)
     room = width - len(tag)
     text = tiles.command_text(Label(tile.text).abbreviated, state, mark, room, frame.labels)
     if tag and width_of(text) + (not mark) < room:
         tag = f" {tag}"
-    return Line(tag, tag_style, target).add(fit(text, width - len(tag)), style, target)
+    return tiles.draw_tile(tag + text, mark, width, style, target)

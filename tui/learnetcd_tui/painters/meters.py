@@ -1,10 +1,9 @@
 """The tally, which counts toward a majority: a box for each voter, and a line after the majority.
 
-                             majority ┓
-    S2 counts copies of x=1   S2   S1 ┃ S3 (ack on the way)   2 of 3: committed
+    S2   S1  majority┃  S3 (ack on the way)   2 of 3: committed
 
 In a panel of its own, the same boxes are several rows high. Where a box has no room for the reason
-why it is empty, the reasons are listed beside the label of the line.
+why it is empty, the reasons are listed after the boxes.
 """
 
 from __future__ import annotations
@@ -31,7 +30,6 @@ SLABS = {
     "entry-fill": "entry",
     "commit-fill": "committed",
     "entry-quiet": "entry-slab",
-    "commit-quiet": "commit-slab",
 }
 """The color of the box around a name in each style."""
 
@@ -42,8 +40,6 @@ class MeterRow(NamedTuple):
     line: Line
     mark: int | None = None
     """The column of the majority line; None if there was no room for the boxes."""
-    unexplained: Sequence[Slot] = ()
-    """The empty boxes that had no room for their remarks."""
 
 
 def meters_of(frame: Frame) -> list[Meter]:
@@ -60,62 +56,78 @@ def result_style(meter: Meter) -> str:
 
 def draw_meter(meter: Meter, frame: Frame, width: int) -> MeterRow:
     """One row: what is counted, the boxes with as many words as fit, and the result."""
-    slots = slots_of(meter, frame)
     heading = meter.heading or meter.text
-    result = GAP + meter.text if meter.owner else ""
-    # Where there is no room for all remarks, those about what happens next come first.
-    brief = [slot if slot.state == "pending" else slot._replace(remarks=()) for slot in slots]
-    for shown, wording in (*product((slots, brief), WORDINGS), (slots, None)):
-        start = Line(f" {heading} ", "" if meter.owner else "dim")
-        row = _draw_slots(start, shown, meter, wording)
-        if row.line.add(result, result_style(meter)).width <= width:
-            return row._replace(unexplained=[_whole(slot, slots) for slot in row.unexplained])
-    heading = clip_text(heading, width - width_of(result) - 1, frame.labels)
-    return MeterRow(Line(f" {heading}").add(result, result_style(meter)))
+    result = Line(GAP + meter.text if meter.owner else "", result_style(meter))
+    start = Line(f" {heading} ", "" if meter.owner else "dim")
+    if row := _fit_slots(start, meter, frame, width - result.width):
+        return row._replace(line=row.line.append(result))
+    heading = clip_text(heading, width - result.width - 1, frame.labels)
+    return MeterRow(Line(f" {heading}").append(result))
 
 
-def _whole(brief: Slot, slots: Sequence[Slot]) -> Slot:
-    return next(slot for slot in slots if slot.name == brief.name)
+def draw_row(meters: Sequence[Meter], frame: Frame, width: int, is_quiet: bool = False) -> Line:
+    """Any number of counts in one row, below their heading."""
+    if len(meters) != 1:
+        line = Line()
+        for meter in meters:
+            name = Line(f" {meter.group or frame.name(meter.owner)}:", "strong")
+            share = width // len(meters)
+            line.append(_draw_rival(name, meter, frame, share).line.fit(share))
+        return line
+    (meter,) = meters
+    result = Line(f"{GAP} {meter.text}", "dim" if is_quiet else result_style(meter))
+    row = _fit_slots(Line(), meter, frame, width - result.width, _name_of_line(frame), is_quiet)
+    return (row.line if row else Line()).append(result)
 
 
-def draw_label(above: Line, row: MeterRow, frame: Frame) -> Line:
-    """Name the majority line of a count's row in the rule above it, and add what it left out."""
-    grid = Grid(above.width, 1)
-    grid.paste(0, 0, [above])
-    if row.mark is not None:
-        label = f" {_name_of_line(frame)} ┓"
-        x = grid.put(row.mark + 1 - len(label), 0, label, "dim")
-        notes = (f" {note} " for note in _notes(row.unexplained))
-        room = above.width - x - 1
-        grid.put(x, 0, next((note for note in notes if width_of(note) <= room), ""), "dim")
-    return grid.lines()[0]
+def _fit_slots(
+    start: Line, meter: Meter, frame: Frame, width: int, label: str = "", is_quiet: bool = False
+) -> MeterRow | None:
+    """Continue a line with the boxes, and with as many of their remarks as fit."""
+    slots = slots_of(meter, frame)
+
+    def draw(shown: Sequence[Slot], wording: int | None) -> MeterRow:
+        return _draw_slots(Line().append(start), shown, meter, wording, label, is_quiet)
+
+    def forms() -> Iterator[MeterRow]:
+        yield from (draw(slots, wording) for wording in WORDINGS)
+        for note in _notes(slots):
+            yield (row := draw(slots, None))._replace(line=row.line.add(f" {note}", "dim"))
+        # Where there is no room for all remarks, those about what happens next come first.
+        brief = [slot if slot.state == "pending" else slot._replace(remarks=()) for slot in slots]
+        yield from (draw(brief, wording) for wording in (*WORDINGS, None))
+
+    return next((row for row in forms() if row.line.width <= width), None)
 
 
 def _name_of_line(frame: Frame) -> str:
     return "quorum" if frame.quorum else "majority"
 
 
-def _draw_slots(line: Line, slots: Sequence[Slot], meter: Meter, wording: int | None) -> MeterRow:
-    """Continue a line with the boxes."""
+def _draw_slots(
+    line: Line,
+    slots: Sequence[Slot],
+    meter: Meter,
+    wording: int | None,
+    label: str = "",
+    is_quiet: bool = False,
+) -> MeterRow:
+    """Continue a line with the boxes. The `label` names the majority line."""
     mark = None
-    unexplained = []
-    for number, slot in enumerate(slots):
-        if number == meter.needed:
-            mark = line.width
-        line.add(MAJORITY if number == meter.needed else " ", "strong")
+    for number, slot in enumerate(slots, 1):
+        line.add("" if number == meter.needed + 1 and not label else " ")
         if slot.state == "counted":
-            line.add(f" {slot.name} ", _fill(meter))
+            line.add(f" {slot.name} ", _fill(meter, is_quiet=is_quiet))
         elif slot.state == "refused":
             line.add(f" {slot.name} ✗ ", "conflict")
         elif wording is not None and slot.remarks:
             line.add(f" {slot.name} ({_pick(slot.remarks, wording)}) ", "slot")
         else:
             line.add(f"({slot.name})", "slot")
-            unexplained.append(slot)
-    if meter.needed == len(slots):
-        mark = line.width
-        line.add(MAJORITY, "strong")
-    return MeterRow(line, mark, unexplained)
+        if number == meter.needed:
+            mark = line.add(label and f" {label} ", "dim").width
+            line.add(MAJORITY, "link" if is_quiet else "strong")
+    return MeterRow(line, mark)
 
 
 def _pick(remarks: Sequence[str], wording: int) -> str:
@@ -137,7 +149,7 @@ def _notes(slots: Sequence[Slot]) -> Iterator[str]:
 
 def _fill(meter: Meter, *, is_quiet: bool = False) -> str:
     if is_quiet:
-        return "commit-quiet" if meter.reached else "entry-quiet"
+        return "entry-quiet"
     if meter.kind == "votes":
         return "vote-fill"
     return "commit-fill" if meter.reached else "entry-fill"
@@ -220,12 +232,12 @@ def draw_rivals(meters: Sequence[Meter], frame: Frame, width: int, height: int) 
 
 
 def _draw_rival(name: Line, meter: Meter, frame: Frame, width: int) -> MeterRow:
-    """Its boxes and its result. The remarks are the first to go, and then the count."""
+    """Its boxes and its result. The remarks are the first to go, then the count, then the boxes."""
     slots = slots_of(meter, frame)
     results = (meter.text, meter.verdict or meter.text, "")
     for result, wording in product(results, (*WORDINGS, None)):
         row = _draw_slots(Line().append(name), slots, meter, wording)
         row.line.add(GAP + result, result_style(meter) if meter.owner else "dim")
-        if row.line.width <= width:
-            break
-    return row
+        if row.line.trim().width <= width:
+            return row
+    return MeterRow(Line().append(name).add(f" {len(meter.yes)} of {meter.slots}"))

@@ -13,20 +13,28 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.view_model.facts.quorum import standing_meters
+from learnetcd.view_model.facts.timers import unled_members
 from learnetcd.view_model.model import Frame, Meter
 from learnetcd_tui.canvas import Line
-from learnetcd_tui.painters.meters import draw_boxes, draw_rivals, meters_of, result_style
+from learnetcd_tui.painters.meters import (
+    draw_boxes,
+    draw_meter,
+    draw_rivals,
+    draw_row,
+    meters_of,
+    result_style,
+)
 from learnetcd_tui.painters.panel import BORDER_ROWS, PADDED_BORDER_COLUMNS, draw_frame
 from learnetcd_tui.painters.panel_layout import QUORUM_ROWS
 from learnetcd_tui.painters.state import StageState
-from learnetcd_tui.painters.timers import draw_timers, unled_members
+from learnetcd_tui.painters.timers import draw_timers
 
 TIMER_SHARES = 6
 QUORUM_SHARES = 5
 """Side by side, the panels divide the width like this, with one more share for each voter's box."""
-QUORUM_HEIGHT = 2 / 5
+QUORUM_HEIGHT = 1 / 2
 """Stacked, the quorum would like this much of the height."""
-SPACIOUS_ROWS = 12
+SPACIOUS_ROWS = 10
 
 
 def draw_side_by_side(state: StageState, width: int, height: int) -> list[Line]:
@@ -67,12 +75,8 @@ def draw_timer_panel(state: StageState, width: int, height: int) -> list[Line]:
 
 
 def draw_quorum_panel(state: StageState, width: int, height: int) -> list[Line]:
-    """The count that the caption is about, or else a quiet one that is still true."""
-    meters, frame = shown_tally(state)
-    is_quiet = bool(state.row_caption) or not meters
-    # What a leader or a commit needs, and who is there to give it, is what lessons ask about.
-    if not (meters or state.hides_answers):
-        meters = standing_meters(frame)
+    """The count that the caption is about, or else a quiet one that is still open."""
+    meters, frame, is_quiet = _quorum(state)
     size = width - PADDED_BORDER_COLUMNS, height - BORDER_ROWS
     result = Line()
     if len(meters) == 1:
@@ -88,6 +92,39 @@ def draw_quorum_panel(state: StageState, width: int, height: int) -> list[Line]:
         result = Line("no count in this step", "dim")
     title = Line(_title_of(meters), "dim" if is_quiet else "strong")
     return draw_frame(title, lines, result, width)
+
+
+def draw_quorum_strip(state: StageState, width: int, *, is_below_logs: bool) -> list[Line]:
+    """The same in two rows, the first of which closes the logs."""
+    meters, frame, is_quiet = _quorum(state)
+    left, side, right = "├│┤" if is_below_logs else "╭│╮"
+    title = Line(f" {_title_of(meters)} ", "dim" if is_quiet else "strong")
+    inner = width - len("││")
+    title.add("─" * (inner - title.width), "frame")
+    row = draw_row(meters, frame, inner, is_quiet)
+    return [
+        Line(left, "frame").append(title.fit(inner)).add(right, "frame"),
+        Line(side, "frame").append(row.fit(inner)).add(side, "frame"),
+    ]
+
+
+def draw_tally_row(state: StageState, width: int) -> Line:
+    """Only the count that the caption is about, in one row."""
+    meters, frame = shown_tally(state)
+    if state.row_caption:  # the tally belongs to the beat's own caption
+        return Line()
+    if len(meters) == 1:
+        return draw_meter(meters[0], frame, width).line
+    return draw_row(meters, frame, width)
+
+
+def _quorum(state: StageState) -> tuple[Sequence[Meter], Frame, bool]:
+    """The counts, their frame, and whether they are quiet."""
+    meters, frame = shown_tally(state)
+    # What a leader or a commit needs, and who is there to give it, is what lessons ask about.
+    if meters or state.hides_answers:
+        return meters, frame, bool(state.row_caption) or not meters
+    return standing_meters(frame), frame, True
 
 
 def _title_of(meters: Sequence[Meter]) -> str:

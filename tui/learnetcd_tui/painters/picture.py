@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
+from learnetcd.view_model.facts.timers import has_timers
 from learnetcd.view_model.layout.member_map.formats import heights_for
 from learnetcd.view_model.pictures import DATA, LOGS, TITLES
 from learnetcd_tui.canvas import Line, fill, side_by_side
@@ -14,10 +15,11 @@ from learnetcd_tui.painters.diagram.cards import CARD_ROWS, draw_cards
 from learnetcd_tui.painters.diagram.drawing import Viewport
 from learnetcd_tui.painters.diagram.lanes import Lanes
 from learnetcd_tui.painters.log_grid import draw_log_grid
-from learnetcd_tui.painters.logs import draw_logs, draw_logs_with_messages
-from learnetcd_tui.painters.meters import draw_label, draw_meter, meters_of
+from learnetcd_tui.painters.logs import draw_logs, draw_logs_with_messages, with_legend
+from learnetcd_tui.painters.meters import meters_of
 from learnetcd_tui.painters.panel import BORDER_ROWS, Section, draw_panel
 from learnetcd_tui.painters.state import StageState
+from learnetcd_tui.painters.timers import draw_countdowns
 from learnetcd_tui.painters.timing import duration_s
 
 MAX_BOARD_WIDTH = 130
@@ -38,7 +40,7 @@ MIN_DIAGRAM_ROWS = 3
 """With less room than this, the diagram takes the rows of the logs."""
 
 ROOMY_DIAGRAM_ROWS = 6
-"""With more room than this, the diagram gives up a row for the logs' lower border."""
+"""With more room than this, the diagram gives up a row for the heading of the tally."""
 
 SUMMARY_ROWS = 3
 """Above the code on a short screen, these rows have the logs, or an election's newest rows."""
@@ -60,14 +62,12 @@ MIN_ROWS_ABOVE_LOGS = 22
 
 
 class _Heights(NamedTuple):
-    """The rows of each part between the cards and the meters."""
+    """The rows of each part below the cards, in the compact drawing."""
 
     diagram: int
     logs: int = 0
-    has_rule: bool = False
-    """Whether a line is above the meters. With logs, it is their lower border."""
-    quorum: int = 0
-    """Until there are logs, the votes have a panel in their place."""
+    """Without their lower border."""
+    tally: int = 0
 
 
 def draw_picture(state: StageState, width: int, height: int, usual_height: int = 0) -> list[Line]:
@@ -79,7 +79,7 @@ def draw_picture(state: StageState, width: int, height: int, usual_height: int =
         return _draw_with_panels(state, plan, width, height)
     rows = height - CARD_ROWS - BORDER_ROWS
     if not _fits_below_cards(state, rows):
-        return _draw_bare(state, width, height)
+        return _draw_bare(state, width, height, usual_height)
     # Data has cards of its own for the clients.
     clients = [] if state.view.beat.board else state.history.clients_in(state.frame)
     cards = draw_cards(state.frame, clients, _lanes(state, width), state.selected_member)
@@ -94,9 +94,14 @@ def draw_picture(state: StageState, width: int, height: int, usual_height: int =
 def _plan(
     state: StageState, width: int, height: int, usual_height: int
 ) -> panel_layout.Plan | None:
-    if state.view.beat.board or state.frame.log_grid:
+    beat = state.view.beat
+    if beat.board or state.frame.log_grid or not has_timers(beat.after):
         return None
-    return panel_layout.plan_panels(state, width, min(usual_height, height + CAPTION_SLACK))
+    return panel_layout.plan_panels(len(beat.after.members), width, _planned(height, usual_height))
+
+
+def _planned(height: int, usual_height: int) -> int:
+    return min(usual_height, height + CAPTION_SLACK)
 
 
 def _draw_with_panels(
@@ -104,15 +109,12 @@ def _draw_with_panels(
 ) -> list[Line]:
     lanes = _lanes(state, width - plan.side_width)
     cards = _draw_cards(state, lanes, has_timers=False)
-    if plan.arrangement == "opening":
-        return [*cards, *panels.draw_stacked(state, width, height - len(cards))]
-    logs = draw_logs(state, width, has_feet=plan.rows_per_log > 1)
+    logs = with_legend(draw_logs(state, width, has_feet=plan.rows_per_log > 1), state.frame)
     rows = (
         panel_layout.diagram_rows(plan, len(state.frame.members), height) + CARD_ROWS - len(cards)
     )
-    viewport = Viewport(state, rows, is_roomy=plan.is_roomy)
-    upper = [*cards, *_behind_race(state, viewport.draw(lanes))]
-    if plan.arrangement == "stacked":
+    upper = [*cards, *_draw_diagram(state, lanes, rows, is_roomy=plan.is_stacked)]
+    if plan.is_stacked:
         return [*upper, *panels.draw_side_by_side(state, width, plan.panel_rows), *logs]
     side = panels.draw_stacked(state, plan.side_width, len(upper))
     return [*side_by_side(upper, side, lanes.width), *logs]
@@ -125,7 +127,7 @@ def _draw_logs_below_data(state: StageState, width: int, usual_height: int) -> l
     needed = max(MIN_ROWS_ABOVE_LOGS, CARD_ROWS + BORDER_ROWS + (ROWS_PER_ITEM + 1) * (items + 1))
     if not (beat.board and beat.after.last_index) or usual_height - rows < needed:
         return []
-    return draw_logs(state, width, has_feet=True)
+    return with_legend(draw_logs(state, width, has_feet=True), state.frame)
 
 
 def _fits_below_cards(state: StageState, rows: int) -> bool:
@@ -137,7 +139,7 @@ def _fits_below_cards(state: StageState, rows: int) -> bool:
     return rows >= min(ROOMY_PANEL_ROWS, ROWS_PER_ITEM * (items + 1))
 
 
-def _draw_bare(state: StageState, width: int, height: int) -> list[Line]:
+def _draw_bare(state: StageState, width: int, height: int, usual_height: int = 0) -> list[Line]:
     beat = state.view.beat
     if beat.board:
         return _draw_centered_board(state, width, height)
@@ -145,7 +147,7 @@ def _draw_bare(state: StageState, width: int, height: int) -> list[Line]:
         if state.shows_why and beat.verdicts:
             logs = beat.verdicts
         return draw_log_grid(logs, width, height, beat.subjects, state.selected_member)
-    return _draw_cluster(state, width, height)
+    return _draw_cluster(state, width, height, usual_height)
 
 
 def draw_panel_picture(state: StageState, width: int, height: int) -> list[Line]:
@@ -158,18 +160,18 @@ def draw_panel_picture(state: StageState, width: int, height: int) -> list[Line]
     if state.scrolled or _divide_height(state, height).logs:
         return lines
     *logs, _lower_border = draw_logs(state, width)
-    meters = _draw_tally(state, width)
-    if len(logs) + max(1, len(meters)) > room:
+    if len(logs) >= room:
         logs = draw_logs_with_messages(state, width)
-    return [*lines[:CARD_ROWS], *_behind_race(state, [*logs, *meters])][:height]
+    tally = panels.draw_tally_row(state, width)
+    return [*lines[:CARD_ROWS], *_behind_race(state, [*logs, tally])][:height]
 
 
 def scrolled_rows(state: StageState, width: int, height: int, usual_height: int) -> int:
     """By how many rows the diagram is scrolled back, in a picture of this size."""
     if plan := _plan(state, width, height, usual_height):
         rows = panel_layout.diagram_rows(plan, len(state.frame.members), height)
-        return Viewport(state, rows, is_roomy=plan.is_roomy).scrolled
-    return Viewport(state, _divide_height(state, height).diagram).scrolled
+        return Viewport(state, rows, is_roomy=plan.is_stacked).scrolled
+    return Viewport(state, _divide_height(state, height, usual_height).diagram).scrolled
 
 
 def brief_height(state: StageState, screen_height: int) -> int:
@@ -207,30 +209,40 @@ def _draw_centered_board(state: StageState, width: int, height: int) -> list[Lin
     return [Line(indent).append(line) for line in lines]
 
 
-def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
-    """The parts have the heights of the beat's end, so that nothing moves during its animation."""
+def _draw_cluster(state: StageState, width: int, height: int, usual_height: int) -> list[Line]:
+    """The compact drawing, in which the cards have the timers."""
     lanes = _lanes(state, width)
     cards = _draw_cards(state, lanes, has_timers=True)
-    heights = _divide_height(state, height)
-    if not heights.logs and state.shows_code and _prefers_logs(state, height - CARD_ROWS):
-        logs = draw_logs_with_messages(state, width)
-        lines = [*Viewport(state, height - CARD_ROWS - len(logs)).draw(lanes), *logs]
-        return [*cards, *_behind_race(state, lines)]
-    if heights.quorum:
-        lines = _behind_race(state, Viewport(state, heights.diagram).draw(lanes))
-        return [*cards, *lines, *panels.draw_quorum_panel(state, width, heights.quorum)][:height]
-    lines = Viewport(state, heights.diagram).draw(lanes)
+    heights = _divide_height(state, height, usual_height)
+    below = []
     if heights.logs:
-        lines += fill(draw_logs(state, width), heights.logs)
-    elif heights.has_rule:
-        lines.append(Line("─" * width, "frame"))
-    if not state.row_caption:  # the tally belongs to the beat's own caption
-        meters, frame = panels.shown_tally(state)
-        rows = [draw_meter(meter, frame, width) for meter in meters]
-        if rows and heights.has_rule:
-            lines[-1] = draw_label(lines[-1], rows[0], frame)
-        lines += (row.line for row in rows)
-    return [*cards, *_behind_race(state, lines)][:height]
+        below = fill(draw_logs(state, width), heights.logs)
+    if not below and state.shows_code and _prefers_logs(state, height - CARD_ROWS):
+        below = draw_logs_with_messages(state, width)
+    elif heights.tally > 1:
+        below += panels.draw_quorum_strip(state, width, is_below_logs=bool(below))
+    elif heights.tally:
+        below.append(panels.draw_tally_row(state, width))
+    diagram = _draw_diagram(state, lanes, max(0, height - len(cards) - len(below)))
+    return [*cards, *diagram, *below][:height]
+
+
+def _draw_diagram(
+    state: StageState, lanes: Lanes, height: int, *, is_roomy: bool = False
+) -> list[Line]:
+    if height >= ROOMY_DIAGRAM_ROWS and _is_opening(state):
+        return draw_countdowns(state, lanes, height)
+    return _behind_race(state, Viewport(state, height, is_roomy=is_roomy).draw(lanes))
+
+
+def _is_opening(state: StageState) -> bool:
+    beat = state.view.beat
+    if beat.after.last_index:
+        return False
+    is_first_timeout = beat.kind == "timeout" and state.view.number == 1
+    has_timed_out = any(member.status != "follower" for member in state.frame.members)
+    is_under_way = is_first_timeout and state.is_in_flight and not has_timed_out
+    return is_under_way or not state.history.diagram(1).rows
 
 
 def _draw_cards(state: StageState, lanes: Lanes, *, has_timers: bool) -> list[Line]:
@@ -247,11 +259,6 @@ def _draw_cards(state: StageState, lanes: Lanes, *, has_timers: bool) -> list[Li
 def _lanes(state: StageState, width: int) -> Lanes:
     names = tuple(client.name for client in state.history.clients) or ("client",)
     return Lanes(width, names, state.history.order)
-
-
-def _draw_tally(state: StageState, width: int) -> list[Line]:
-    meters, frame = panels.shown_tally(state)
-    return [draw_meter(meter, frame, width).line for meter in meters]
 
 
 def _behind_race(state: StageState, lines: list[Line]) -> list[Line]:
@@ -275,18 +282,13 @@ def _prefers_logs(state: StageState, room: int) -> bool:
     return len(beat.after.members) <= room and not is_election
 
 
-def _divide_height(state: StageState, height: int) -> _Heights:
-    beat = state.view.beat
-    room = height - CARD_ROWS
+def _divide_height(state: StageState, height: int, usual_height: int = 0) -> _Heights:
+    """The contents decide nothing, so that no part moves between steps."""
+    room = (_planned(height, usual_height) or height) - CARD_ROWS
     if state.row_caption and room < CHAIN_ROWS:
-        return _Heights(diagram=max(0, room))
-    quorum = panel_layout.MIN_QUORUM_ROWS + (len(beat.after.members) > 3)  # a row for notes
-    if beat.after.empty_meter and room - quorum > ROOMY_DIAGRAM_ROWS:
-        return _Heights(room - quorum, quorum=quorum)
-    room -= max(1, len(meters_of(beat.after)))
-    logs = 1 + len(beat.after.members) if beat.after.last_index else 0
-    if room - logs < (ROOMY_DIAGRAM_ROWS if state.shows_why else MIN_DIAGRAM_ROWS):
+        return _Heights(diagram=max(0, height - CARD_ROWS))
+    logs = 1 + len(state.view.beat.after.members)
+    if room - logs <= (ROOMY_DIAGRAM_ROWS if state.shows_why else MIN_DIAGRAM_ROWS):
         logs = 0
-    if room - logs <= ROOMY_DIAGRAM_ROWS:
-        return _Heights(max(0, room - logs), logs)
-    return _Heights(room - logs - 1, logs and logs + 1, has_rule=True)
+    tally = 2 if room - logs - 1 > ROOMY_DIAGRAM_ROWS else 1
+    return _Heights(max(0, height - CARD_ROWS - logs - tally), logs, tally)

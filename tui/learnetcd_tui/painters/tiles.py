@@ -1,19 +1,20 @@
 """How a log entry looks, wherever it is drawn: a tile in the color of its term.
 
     t1 (x=1)     t1 x=1      t1 x=1 ✓     t1 x=1 ✗
-    ▀▀▀▀▀▀▀▀     ▀▀▀▀▀▀▀▀    ▀▀▀▀▀▀▀▀     ▀▀▀▀▀▀▀▀
     in memory    on disk     committed    conflicts
 
-The command and the *foot*, if there is a row for one, have the color of the entry's state.
+The rest is in the marks and the weight, so an entry has one color on all members. Where there is a
+row for it, a tile has a *foot*, which repeats the color of its mark.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection
-from typing import Literal, NamedTuple
+from typing import Literal
 
 from learnetcd.view_model.model.palette import term_color
-from learnetcd_tui.canvas import Line
+from learnetcd.view_model.target import Target
+from learnetcd_tui.canvas import Line, fit
 from learnetcd_tui.painters.grid import center_text, clip_text
 
 TileState = Literal["memory", "disk", "committed", "doomed"]
@@ -22,34 +23,29 @@ FOOT = "▀"
 MISSING = " missing "
 
 
-class Look(NamedTuple):
-    """The styles of an entry in one state."""
-
-    text: str
-    subject: str
-    """For the entry that the caption is about."""
-    foot: str
-    mark: str = ""
+MARKS: dict[TileState, str] = {"memory": "", "disk": "", "committed": "✓", "doomed": "✗"}
+MARK_STYLES = {"✓": "tile-commit", "✗": "tile-fault"}
+MAX_LEGEND_TERMS = 4
 
 
-LOOKS: dict[TileState, Look] = {
-    "memory": Look("", "here", "frame"),
-    "disk": Look("tile-entry", "entry-fill", "past-entry"),
-    "committed": Look("tile-commit", "commit-fill", "past-committed", "✓"),
-    "doomed": Look("tile-fault", "bad", "cut", "✗"),
-}
+def style_of(term: int, *, is_subject: bool = False) -> str:
+    """The entry that the caption is about is bold."""
+    return term_color(term) + (" strong" if is_subject else "")
 
 
-def styles(
-    term: int, state: TileState, *, is_subject: bool, is_shaded: bool = False
-) -> tuple[str, str]:
-    """Those of a tile's tag and of its command. Shading keeps tiles that touch apart."""
-    look = LOOKS[state]
-    suffix = "-shaded" if is_shaded else ""
-    if is_subject:
-        return f"{look.subject}{suffix} plain", look.subject + suffix
-    fill = term_color(term) + suffix
-    return fill, f"{fill} {look.text}"
+def foot_style(term: int, state: TileState) -> str:
+    """Without a mark, the foot is just the lower part of its tile."""
+    return {"committed": "past-committed", "doomed": "cut"}.get(state, f"{term_color(term)}-foot")
+
+
+def draw_tile(text: str, mark: str, width: int, style: str, target: Target | None) -> Line:
+    """One row of a tile, whose text may end in a mark."""
+    text = fit(text, width)
+    if mark not in MARK_STYLES or mark not in text:
+        return Line(text, style, target)
+    before, _, after = text.rpartition(mark)
+    line = Line(before, style, target).add(mark, f"{style} {MARK_STYLES[mark]}", target)
+    return line.add(after, style, target)
 
 
 def command_text(
@@ -64,19 +60,19 @@ def command_text(
 
 def missing_text(width: int) -> str:
     """What is in the place of a committed entry that a lagging member lacks."""
-    return center_text(MISSING if width >= len(MISSING) else "", width, "╌")
+    word = next(word for word in (MISSING, MISSING.strip(), "") if len(word) <= width)
+    return center_text(word, width, "╌")
 
 
-def draw_legend(states: Collection[TileState], term: int) -> Line:
-    """What the feet mean, and the tags and colors, by the example of the latest term."""
-    line = Line(f"t{term}", term_color(term)).add(f": term {term}", "dim")
-    meanings: dict[TileState, str] = {
-        "memory": "(in memory)",
-        "disk": "on disk",
-        "committed": "committed ✓",
-        "doomed": "conflicts ✗",
-    }
-    for state, meaning in meanings.items():
-        if state in states or state in ("disk", "committed"):
-            line.add("  ■ ", LOOKS[state].foot).add(meaning, "dim")
-    return line
+def draw_legend(states: Collection[TileState], terms: Collection[int]) -> Line:
+    """What the colors of the latest terms mean, and the marks that are on the screen."""
+    line = Line()
+    for term in sorted(terms)[-MAX_LEGEND_TERMS:]:
+        line.add("▆▆", foot_style(term, "disk")).add(f" term {term}  ", "dim")
+    if "memory" in states:
+        line.add("(in memory)  ", "dim")
+    if "committed" in states:
+        line.add("✓", "committed").add(" committed  ", "dim")
+    if "doomed" in states:
+        line.add("✗", "wall").add(" conflicts", "dim")
+    return line.trim()

@@ -2,52 +2,32 @@
 
     S1 1.20 s ██████████████████░░░
     S2 1.00 s █ shortest timer █
-    S3 1.61 s ━━━━━━━━━━━━━━━━━━━━━━━━──
 
 A track is as long as its member's random timeout, and the bar on it is the time left. The bar is
-thin while a leader's heartbeats refill it.
+gray while a leader's heartbeats refill it.
 """
 
 from __future__ import annotations
 
 from math import ceil
 
+from learnetcd.view_model.facts.timers import unled_members
+from learnetcd.view_model.layout.diagram.backdrop import Backdrop
+from learnetcd.view_model.layout.diagram.model import DiagramRow
 from learnetcd.view_model.layout.diagram.order import lane_of
 from learnetcd.view_model.model import Frame, Member
 from learnetcd.view_model.target import Target
 from learnetcd_tui.canvas import Line, width_of
 from learnetcd_tui.painters.diagram.cards import SYMBOLS
+from learnetcd_tui.painters.diagram.lanes import Lanes
+from learnetcd_tui.painters.diagram.row import Emphasis, draw_row
 from learnetcd_tui.painters.grid import Box, Grid, clip_text
 from learnetcd_tui.painters.state import StageState
 
-SIZES = ((6, 5), (4, 3), (3, 3), (2, 1), (1, 1))
-"""The rows from one bar to the next, and the rows of a bar. The first that fit are used."""
+MAX_PITCH = 3
+"""The most rows from one bar to the next."""
 MAX_NAME_WIDTH = 8
 TIME_WIDTH = len("1000 ms ")
-
-
-def has_timers(frame: Frame) -> bool:
-    """Attached servers do not report theirs."""
-    followers = [member for member in frame.members if member.status.startswith("follower")]
-    return all(member.timer is not None for member in followers) and any(
-        member.reports_log for member in frame.members
-    )
-
-
-def unled_members(frame: Frame) -> list[Member]:
-    """Those whose timers run, and that no leader's heartbeats can reach."""
-    leaders = [member for member in frame.members if member.status == "leader"]
-    return [
-        member
-        for member in frame.members
-        if member.timer is not None
-        and member.status in ("follower", "candidate", "pre-vote")
-        and not any(_can_reset(leader, member, frame) for leader in leaders)
-    ]
-
-
-def _can_reset(leader: Member, member: Member, frame: Frame) -> bool:
-    return leader.term >= member.term and frame.is_linked(leader.id, member.id)
 
 
 def draw_timers(state: StageState, width: int, height: int, is_quiet: bool) -> list[Line]:
@@ -55,16 +35,16 @@ def draw_timers(state: StageState, width: int, height: int, is_quiet: bool) -> l
     frame = state.frame
     members = sorted(frame.members, key=lambda member: lane_of(member.id, state.history.order))
     gaps = len(members) - 1
-    pitch, thickness = _bar_size(gaps, height)
-    top = max(0, (height - pitch * gaps - thickness + (thickness > 1)) // 2)
+    pitch = max(1, min(MAX_PITCH, (height - 1) // max(1, gaps)))
+    top = max(0, (height - pitch * gaps) // 2)
     left = min(MAX_NAME_WIDTH, max(width_of(member.name) for member in members)) + 1
     racers = unled_members(frame)
     shortest = [] if is_quiet or state.hides_answers else _shortest(racers)
     scale_ms = _scale_ms(frame)
     grid = Grid(width, height)
     for number, member in enumerate(members):
-        room = Box(left + TIME_WIDTH, top + number * pitch, width - left - TIME_WIDTH, thickness)
-        y = room.y + (thickness - 1) // 2
+        y = top + number * pitch
+        room = Box(left + TIME_WIDTH, y, width - left - TIME_WIDTH, 1)
         style = "strong" if member in racers and not is_quiet else "dim"
         target = Target("member", member=member.id) if member.has_started else None
         grid.put(0, y, clip_text(member.name, left - 1), style, target)
@@ -74,22 +54,34 @@ def draw_timers(state: StageState, width: int, height: int, is_quiet: bool) -> l
         grid.put(left, y, _format_time(_left_ms(member), frame).rjust(TIME_WIDTH - 1), style)
         track = room._replace(width=_cells(member.timeout_ms, room.width, scale_ms))
         bar = room._replace(width=_cells(_left_ms(member), room.width, scale_ms))
-        if member not in racers:
-            grid.put(track.x, y, "─" * track.width, "rule")
-            grid.put(bar.x, y, "━" * bar.width, "link")
-        elif member in shortest:
-            _draw_bar(grid, track, bar, "vote", ("shortest timer", "shortest"), pitch)
-        else:
-            color = "calm" if is_quiet else "racing"
-            has_run_out = member.timer_note and state.view.beat.kind == "timeout"
-            notes = (member.timer_note, "ran out; reset", "reset") if has_run_out else ()
-            _draw_bar(grid, track, bar, color, notes, pitch)
+        notes: tuple[str, ...] = ()
+        if member in shortest:
+            notes = ("shortest timer", "shortest")
+        elif member.timer_note and member in racers and state.view.beat.kind == "timeout":
+            notes = (member.timer_note, "ran out; reset", "reset")
+        running = "timer-quiet" if is_quiet else "timer"
+        _draw_bar(grid, track, bar, running if member in racers else "calm", notes, pitch)
     return grid.lines()
 
 
-def _bar_size(gaps: int, height: int) -> tuple[int, int]:
-    fitting = ((pitch, rows) for pitch, rows in SIZES if pitch * gaps + rows <= height)
-    return next(fitting, SIZES[-1])
+def draw_countdowns(state: StageState, lanes: Lanes, height: int) -> list[Line]:
+    """Before the first timeout, the diagram has the time left on each lifeline."""
+    frame = state.frame
+    racers = unled_members(frame)
+    shortest = [] if state.hides_answers else _shortest(racers)
+    grid = Grid(lanes.width, height)
+    for y in range(height):
+        grid.paste(0, y, [draw_row(DiagramRow(Backdrop.of(frame)), lanes, Emphasis("now"))])
+    for member in racers:
+        x = lanes.x(member.id)
+        end = (height - 2) * _left_ms(member) // _scale_ms(frame)
+        for y in range(end):
+            grid.put(x, y, "┃", "timer")
+        time = _format_time(_left_ms(member), frame)
+        forms = (f" times out in {time} ", f" timeout in {time} ", f" {time} left ", time)
+        label = next((form for form in forms if len(form) <= lanes.pitch), "")
+        grid.put(x - len(label) // 2, end, label, "timer-fill" if member in shortest else "timer")
+    return grid.lines()
 
 
 def _shortest(racers: list[Member]) -> list[Member]:
@@ -114,7 +106,7 @@ def _draw_bar(
         x = bar.x + bar.width
         room, style = grid.width - x, color
     if note := next((note for note in notes if len(note) + 2 <= room), ""):
-        grid.put(x, bar.y + (bar.height - 1) // 2, f" {note} ", style)
+        grid.put(x, bar.y, f" {note} ", style)
 
 
 def _scale_ms(frame: Frame) -> int:

@@ -12,6 +12,7 @@ from collections.abc import Collection, Sequence
 from math import ceil
 
 from learnetcd.view_model.facts.messages import MAX_CLIENTS
+from learnetcd.view_model.facts.timers import unled_members
 from learnetcd.view_model.labels import wrap_label
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop
 from learnetcd.view_model.model import Client, Frame, Member, badges
@@ -37,12 +38,6 @@ ROLE_FILLS = {
 SYMBOLS = {"leader": "★ ", "crashed": "✕ ", "paused": "‖ "}
 SHORT_ROLES = {"follower": "foll.", "candidate": "cand.", "leader": "lead.", "crashed": "down"}
 CLIENT_STYLES = {"ok": "committed", "stale": "wall", "failed": "wall", "unknown": "wall"}
-
-URGENT = 0.2
-"""A timer changes color for this last fraction of its time."""
-
-EIGHTHS = "▏▎▍▌▋▊▉█"
-"""The end of a racing timer's bar, which drains smoothly."""
 
 
 def draw_cards(
@@ -76,12 +71,13 @@ def draw_cards(
         if client is None or client.state == "waiting":
             need = frame.need_of(client) if client else _shared_need(name, frame)
             _draw_need(grid, box, need, room)
+    unled = unled_members(frame) if has_timers else []
     for member in frame.members:
         box = Box(lanes.left(member.id), 0, lanes.pitch - 1, CARD_ROWS)
         _draw_outline(grid, box, member, frame, member.id in racers)
         inside = Box(box.x + 1, 1, box.width - 2, 2)
         if has_timers or box.width < MIN_FILLED_WIDTH:
-            has_term = _draw_role_and_timer(grid, inside, member, frame, member.id in racers)
+            has_term = _draw_role_and_timer(grid, inside, member, frame, member in unled)
         else:
             has_term = _draw_role_and_term(grid, inside, member, frame)
         _draw_name(grid, box, member, frame, is_selected=member.id == selected, has_term=has_term)
@@ -205,7 +201,7 @@ def _draw_role_and_term(grid: Grid, inside: Box, member: Member, frame: Frame) -
 
 
 def _draw_role_and_timer(
-    grid: Grid, inside: Box, member: Member, frame: Frame, is_racing: bool
+    grid: Grid, inside: Box, member: Member, frame: Frame, is_unled: bool
 ) -> bool:
     """The role shares its row with the term. Return whether that has fitted."""
     target = _target(member)
@@ -219,7 +215,7 @@ def _draw_role_and_timer(
     if member.outdated:
         grid.put(room.x, room.y, center_text("outdated", room.width), "bad", target)
     elif member.timer is not None:
-        _draw_timer(grid, room, member, frame, target, is_racing)
+        _draw_timer(grid, room, member, frame, target, is_unled)
     else:
         fitting = (form for form in _in_place_of_timer(member) if len(form) <= room.width)
         grid.put(room.x, room.y, next(fitting, ""), "dim", target)
@@ -260,7 +256,7 @@ def _draw_foot(grid: Grid, box: Box, member: Member, frame: Frame, edge: str) ->
 
 
 def _draw_timer(
-    grid: Grid, bar: Box, member: Member, frame: Frame, target: Target | None, is_racing: bool
+    grid: Grid, bar: Box, member: Member, frame: Frame, target: Target | None, is_unled: bool
 ) -> None:
     """The time left, and a bar whose whole length is proportional to the election timeout."""
     assert member.timer is not None
@@ -271,16 +267,9 @@ def _draw_timer(
         label = ""
     room = bar.width - len(label)
     length = max(1, round(room * member.timeout_ms / longest_ms)) if member.timeout_ms else room
-    if is_racing:
-        whole, part = divmod(ceil(member.timer * length * len(EIGHTHS)) - 1, len(EIGHTHS))
-        left = EIGHTHS[-1] * whole + EIGHTHS[part]
-        if left == EIGHTHS[-1]:  # in ASCII, a single block is the "a" of an applied entry
-            left = EIGHTHS[-2]
-        style = "changed" if member.timer < URGENT else "strong"
-    else:
-        cells = max(ceil(member.timer), round(member.timer * length))  # empty only at the timeout
-        left = "━" * cells
-        style = "vote" if member.timer < URGENT else "link"
+    halves = ceil(2 * member.timer * length)  # empty only at the timeout
+    left = "━" * (halves // 2) + "╸" * (halves % 2)
+    style = "timer" if is_unled else "link"
     x = grid.put(bar.x, bar.y, left[:room], style, target)
     grid.put(x, bar.y, "─" * (min(room, length) - len(left)), "rule", target)
-    grid.put(bar.x + room, bar.y, label, style if is_racing else "dim", target)
+    grid.put(bar.x + room, bar.y, label, style if is_unled else "dim", target)

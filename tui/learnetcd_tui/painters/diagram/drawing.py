@@ -24,7 +24,6 @@ from learnetcd_tui.painters.diagram.pending import compact
 from learnetcd_tui.painters.diagram.row import Emphasis, draw_row
 from learnetcd_tui.painters.state import StageState
 
-EARLIER = "↑ scroll for earlier steps"
 PENDING = "↓ sent, not yet delivered"
 DOOMED = "↓ sent, but cannot arrive"
 PARTLY_DOOMED = "↓ sent: ▷ on the way, ✕ cannot arrive"
@@ -44,8 +43,8 @@ or timeout. Older ones are faint, unless the user has scrolled back to read them
 AIRY_HEIGHT = 17
 """From this height on, the previous page stays in sight."""
 
-AIRY_ROWS_PER_MEMBER = 5
-"""With this much room, a blank row precedes each message."""
+AIRY_ROWS_PER_MEMBER = 9
+"""With this much room, a blank row precedes each message, and an election still fits."""
 
 SHORT_LABEL = 6
 """A label of this length is not shortened, so its row does not depend on the other labels."""
@@ -81,8 +80,7 @@ class Viewport:
         first = state.history.first_step_of_page
         if self._is_airy:  # the earlier page stays in sight, but loses its colors
             self._last_faint = first - 1
-        self._above_page = -1 if self._is_airy else _row_above_page(self._past, first)
-        """The position of the last row before the page, whose place says how to get there."""
+        self._page_top = 0 if self._is_airy else _first_row_of_page(self._past, first)
         self._top = self._resting_top(diagram)
         wanted = self._follow_selection() if state.scrolled is None else state.scrolled
         self.scrolled = max(0, min(wanted, self._top))
@@ -97,8 +95,6 @@ class Viewport:
             rows[self._height - 1 :] = [_line_with(later, rows[self._height - 1])]
         if any(self._lit & _ids(row) for row in self._past[:top]) and self._room > 2:
             rows[0] = _line_with("↑ earlier causes", rows[0])
-        elif top == self._above_page and rows and not self._lit & _ids(rows[0]):
-            rows[0] = _line_with(EARLIER, rows[0])
         labels = frozenset(_long_labels(rows))
         lines = [self._draw(row, lanes, labels) for row in rows]
         lines += [self._draw_blank(lanes)] * (self._height - len(lines))
@@ -131,7 +127,7 @@ class Viewport:
 
     def _resting_top(self, diagram: SequenceDiagram) -> int:
         """The first row in sight. It does not move back when the pending messages get fewer."""
-        tops = [0, self._above_page, len(self._past) - self._room]
+        tops = [self._page_top, len(self._past) - self._room]
         if self._height > RESERVED_ROWS:
             for beat, pending in diagram.earlier_pending:
                 drawn = sum(row.step <= beat.last for row in self._past)
@@ -227,9 +223,9 @@ class Viewport:
         return draw_row(DiagramRow(Backdrop.of(self._state.frame)), lanes, Emphasis("now"))
 
 
-def _row_above_page(rows: Sequence[DiagramRow], first_step: int) -> int:
+def _first_row_of_page(rows: Sequence[DiagramRow], first_step: int) -> int:
     starts = (y for y, row in enumerate(rows) if row.step >= first_step and row.marks)
-    return next(starts, len(rows)) - 1 if first_step else -1
+    return next(starts, len(rows)) if first_step else 0
 
 
 def _title_of_pending(rows: Sequence[DiagramRow]) -> str:
