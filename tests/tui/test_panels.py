@@ -39,7 +39,8 @@ def remarks(stage):
 
 
 @pytest.mark.parametrize(
-    ("size", "keys"), [(SMALL, ()), (LAPTOP, ()), (LAPTOP, ("?", "?")), (MAXIMIZED, ()), (SMALL, ("?", "?"))]
+    ("size", "keys"),
+    [(SMALL, ()), (LAPTOP, ()), (LAPTOP, ("?", "?")), (MAXIMIZED, ()), (SMALL, ("?", "?"))],
 )
 def test_no_panel_moves_between_steps(size, keys):
     async def scenario(user):
