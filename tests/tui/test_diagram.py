@@ -212,9 +212,9 @@ def test_a_one_way_cut_has_a_row_and_stays_in_the_title():
 def test_the_meter_shows_the_responses_that_are_on_their_way():
     text = "\n".join(rows_of(played(2)))
     assert "S2 counts votes in term 1" in text
-    assert text.count("vote on the way") == 2
+    assert text.count("vote coming") == 2
     assert "1 of 3: needs 1 more" in text
-    assert "on the way" not in "\n".join(rows_of(played(2, "cut 2|13")))
+    assert "coming" not in "\n".join(rows_of(played(2, "cut 2|13")))
 
 
 @pytest.mark.parametrize("members", range(1, 8))

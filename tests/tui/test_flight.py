@@ -90,7 +90,7 @@ def test_play_names_the_vote_that_was_not_needed():
     caption = caption_of(player, "elected")
     elected = [state for state in states if caption in words(state)]
     assert elected
-    assert all("S2   S1 ┃ S3 (late vote)   2 of 3" in picture(state) for state in elected)
+    assert all("S1  majority ┃  S3 (late vote)    2 of 3" in picture(state) for state in elected)
 
 
 def test_the_copies_stay_for_as_long_as_the_caption_of_the_commit():
@@ -99,7 +99,7 @@ def test_the_copies_stay_for_as_long_as_the_caption_of_the_commit():
     caption = caption_of(player, "commit")
     dimmed = [state for state in states if state.is_in_flight and caption in words(state)]
     assert dimmed
-    assert all("on the way)   2 of 3: committed" in picture(state) for state in dimmed)
+    assert all("on the way)    2 of 3: committed" in picture(state) for state in dimmed)
 
 
 def test_an_arrow_has_its_label_from_the_start():
@@ -118,7 +118,7 @@ def test_the_diagram_and_the_tally_keep_step_with_the_messages():
             assert "not yet delivered" not in drawn
             seen.add("votes")
         if "save the no-op" in words(state) and not state.is_in_flight:
-            assert "S1 S3: ack on the way" in drawn
+            assert drawn.count("(ack coming)") == 2
             assert "not yet delivered" in drawn
             seen.add("acknowledgments")
     assert seen == {"votes", "acknowledgments"}
@@ -187,7 +187,7 @@ def test_the_request_and_the_tally_stay_with_their_caption_while_requests_overla
 def test_a_racing_timer_is_a_bar_in_ascii():
     states = states_of_play(new_app(animates=True).player, 4)
     rows = [picture(state).splitlines()[2] for state in states if state.is_racing]
-    assert "####" in to_ascii(rows[0])
+    assert "====" in to_ascii(rows[0])
     assert not any("a" in to_ascii(row) for row in rows)
     assert to_ascii("x=1█") == "x=1a"
 
@@ -242,7 +242,7 @@ def test_the_racers_are_the_only_bright_part_of_the_picture():
     app.player.do("crash")
     state = next(state for state in states_of_play(app.player, 5) if state.is_racing)
     lines = draw_picture(state, 80, 18)
-    assert [span.style for span in lines[2].spans if "█" in span.text] == ["strong"] * 2
+    assert [span.style for span in lines[2].spans if "━" in span.text] == ["timer"] * 2
     styles = {span.style for line in lines[4:] for span in line.spans}
     assert styles <= {"faint", "faint-wall", *LINES}
     assert "T" in [key.name for key in app.screen_state().keys]

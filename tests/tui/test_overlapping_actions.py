@@ -18,7 +18,7 @@ from learnetcd.views.widgets.run_bridge import RunBridge
 from learnetcd.views.widgets.stage_script import build_script
 from learnetcd_tui.painters.caption import draw_caption
 from learnetcd_tui.painters.diagram.cards import CARD_ROWS
-from learnetcd_tui.painters.diagram.drawing import EARLIER, Viewport
+from learnetcd_tui.painters.diagram.drawing import Viewport
 from learnetcd_tui.painters.timeline import draw_timeline
 from learnetcd_tui.players.player import Player
 from tests.stepping.tiny_cluster.copies import play_until
@@ -134,9 +134,8 @@ def test_the_tiny_editions_player_has_the_same_context_and_opens_on_the_logs():
 
 def test_an_action_on_a_quiet_cluster_starts_a_page_below_the_earlier_rows():
     stage = played(6, "put S2 x=1")
-    first, second, *_ = rows_of(stage, (80, 40))[CARD_ROWS:]
-    assert EARLIER in first
-    assert "put x=1" in second
+    first, *_ = rows_of(stage, (80, 40))[CARD_ROWS:]
+    assert "put x=1" in first
     assert any("★ elected" in row for row in rows_of(stage, (80, 40), scrolled=100))
 
 

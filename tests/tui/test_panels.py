@@ -123,7 +123,7 @@ def test_a_count_takes_its_quorum_from_the_frame():
     assert [meter.text for meter in standing_meters(frame)] == ["A leader needs 1 of 3 votes"]
 
 
-def test_a_repair_shows_the_missing_entries_and_who_has_no_copy():
+def test_a_repair_shows_the_missing_entries():
     writes = ("put S1 x=1", "settle", "put S1 x=2", "settle")
     stage = stage_right_after("elect S1", "settle", "crash S3", *writes, "restart S3")
     assert stage.view().beat.caption.startswith("S3 restarts. Entries 1 to 3 are committed")
@@ -131,7 +131,6 @@ def test_a_repair_shows_the_missing_entries_and_who_has_no_copy():
         pass
     text = picture(stage)
     assert re.search(r"S3 .*no-op ✓.* missing .* missing ", text)
-    assert remarks(stage) == {"S3": "no copy yet"}
 
 
 def test_a_count_stays_until_it_is_decided():

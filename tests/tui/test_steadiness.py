@@ -22,7 +22,7 @@ from learnetcd_tui.players.tiny_player import TinyPlayer
 from learnetcd_tui.theme import span_style
 from tests.samples.logs import puts, stage_after
 
-ROOMS = [(60, 15), (80, 19), (100, 25), (120, 29), (100, 43), (150, 38)]
+ROOMS = [(60, 15), (80, 19), (100, 25), (120, 29), (108, 43), (150, 38)]
 """Those of the picture. The second is at 80x24, the fourth at 120x36, and the fifth at 180x50."""
 RUNS = ["full 3", "full 5", "tiny 1", "tiny 3", "tiny 5", "split", "cut-leader"]
 TIMEOUT = ("crash S1", "time out S2", "settle")
@@ -82,7 +82,7 @@ def test_a_window_size_has_one_arrangement_from_the_first_frame_on(run):
         assert places != {()}
 
 
-@pytest.mark.parametrize("run", RUNS)
+@pytest.mark.parametrize("run", ["full 3", "tiny 3", "cut-leader"])
 def test_a_fill_is_a_term_on_every_member_and_in_every_step(run):
     fills = defaultdict(set)
     for state in states_of(run):

@@ -97,6 +97,8 @@ def draw_quorum_panel(state: StageState, width: int, height: int) -> list[Line]:
 def draw_quorum_strip(state: StageState, width: int, *, is_below_logs: bool) -> list[Line]:
     """The same in two rows, the first of which closes the logs."""
     meters, frame, is_quiet = _quorum(state)
+    if state.row_caption:  # the tally belongs to the beat's own caption
+        meters = ()
     left, side, right = "├│┤" if is_below_logs else "╭│╮"
     title = Line(f" {_title_of(meters)} ", "dim" if is_quiet else "strong")
     inner = width - len("││")

@@ -224,7 +224,7 @@ def _draw_cluster(state: StageState, width: int, height: int, usual_height: int)
     elif heights.tally:
         below.append(panels.draw_tally_row(state, width))
     diagram = _draw_diagram(state, lanes, max(0, height - len(cards) - len(below)))
-    return [*cards, *diagram, *below][:height]
+    return [*cards, *diagram, *_behind_race(state, below)][:height]
 
 
 def _draw_diagram(

@@ -178,4 +178,4 @@ def test_a_snapshot_is_one_tile_and_stands_out_when_it_is_installed():
     lines = draw_logs(Player(stage).state(), 80)[1:-1]
     assert [line.text.count("[") for line in lines] == [1, 1, 1]
     assert "snapshot-3" in stage.view().beat.subjects
-    assert any(span.style == "entry-fill" for span in lines[2].spans if "[snap" in span.text)
+    assert any("strong" in span.style for span in lines[2].spans if "[snap" in span.text)
