@@ -41,11 +41,6 @@ function learn(news) {
 
 /** Show a script at the scale of its scene. @param {Script} script */
 function showProjected(script) {
-  // Another page may advance before a caption has appeared. It then gets the time of the next animation.
-  stage.element.classList.toggle(
-    "owes-caption",
-    stage.isInFlight && stage.beat?.last !== script.beats.at(-1)?.last,
-  );
   show({ ...script, scene_boards: sceneOf(script)?.boards });
 }
 

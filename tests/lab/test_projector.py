@@ -67,6 +67,15 @@ def test_the_code_is_large_and_gives_way_to_the_next_step(page: Page):
         expect(code.locator(".decisive").last).to_be_in_viewport()
         assert code.bounding_box()["width"] == 1280
         assert code.locator(".decisive").last.evaluate(FONT_SIZE) >= 23.9
+        presenter = page.context.browser.new_page(reduced_motion="reduce")
+        presenter.goto(app.window.address.replace("stage#", "presenter#"))
+        copy = presenter.get_by_role("complementary", name="Code")
+        expect(copy.locator(".decisive").last).to_be_visible()
+        assert (
+            copy.bounding_box()["width"] > 0.95 * presenter.locator("#now").bounding_box()["width"]
+        )
+        presenter.screenshot(path="/tmp/pj/pres.png")
+        presenter.close()
         page.keyboard.press("*")
         expect(code).to_contain_text("election.py")
         for _ in range(vote - action):
@@ -90,6 +99,11 @@ def test_a_vote_on_an_election_shows_the_votes_instead_of_the_timers(page: Page)
             page.keyboard.press("PageDown")
         expect(page.locator("body.asks .tag.own-vote")).to_be_visible()
         expect(page.locator(".milliseconds:visible")).to_have_count(0)
+        candidate = page.locator(".member.candidate")
+        term, name = (
+            candidate.locator(part).last.evaluate(FONT_SIZE) for part in ("tspan", ".name")
+        )
+        assert term > name
 
 
 def test_an_early_press_shows_the_caption_instead_of_skipping_it(page: Page):
@@ -105,6 +119,8 @@ def test_an_early_press_shows_the_caption_instead_of_skipping_it(page: Page):
         page.clock.pause_at(page.evaluate("Date.now()") / 1000 + 1)
         page.keyboard.press("PageDown")
         expect(caption).to_have_css("opacity", "0")
+        words = page.locator(".sentence").evaluate("row => getComputedStyle(row, ':after').content")
+        assert words == '"The election timers are running down…"'
         page.keyboard.press("PageDown")
         expect(caption).to_have_text(lecture.parts[2].caption)
         assert lecture.position == 2

@@ -57,6 +57,20 @@ def chapter(tmp_path: Path, page: Page):
         yield path
 
 
+def test_shift_enter_moves_on_from_a_widget_instead_of_discarding_it(chapter: Path, page: Page):
+    page.keyboard.press("Shift+Enter")
+    quiz = page.locator(".le-stage.quiz")
+    quiz.locator(".options button").first.click()
+    cells = page.locator(".jp-Cell")
+    expect(cells.first).to_contain_class("jp-mod-active")
+    page.keyboard.press("Shift+Enter")
+    expect(cells.nth(1)).to_contain_class("jp-mod-active")
+    page.keyboard.press("Shift+Enter")
+    page.keyboard.press("Shift+Enter")
+    expect(page.locator(".predicts")).to_be_visible()
+    expect(cells.first.locator(".jp-InputPrompt")).to_have_text("[1]:")
+
+
 def test_only_shift_enter_brings_an_output_into_view(chapter: Path, page: Page):
     def output(text):
         return page.locator(".jp-OutputArea").filter(has_text=text)

@@ -391,6 +391,20 @@ def test_the_end_of_a_scene_offers_to_repeat_it_break_it_or_go_on(still_page: Pa
     assert PAGE_ERRORS == []
 
 
+def test_next_stops_at_the_end_of_a_scene_until_the_reader_changes_the_run(still_page: Page):
+    view = StagePage(still_page, scene("first-leader"))
+    view.stage.press("End")
+    view.wait()
+    length = view.session.view().length
+    expect(view.button("The end. Read on.")).to_be_disabled()
+    view.type("ArrowRight", "ArrowRight")
+    assert view.session.view().length == length
+    view.press("Back", "Next")
+    expect(view.button("The end. Read on.")).to_be_visible()
+    view.type("P", "Enter")
+    expect(view.button("Next")).to_be_enabled()
+
+
 def test_the_stage_plays_without_the_kernel_and_shows_an_alert(still_page: Page):
     still_page.clock.install()
     view = StagePage(still_page, scene("first-leader"))

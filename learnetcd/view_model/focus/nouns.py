@@ -100,10 +100,7 @@ def colored(sentence: Sentence, looks: Mapping[str, Look]) -> Sentence:
         elements = tuple(element for element in part.elements if element in looks)
         if not elements:
             return part.text
-        own_looks = [looks[element] for element in elements]
-        # An entry is green as soon as one member knows that it is committed.
-        look = "committed" if "committed" in own_looks else own_looks[0]
-        return replace(part, look=look, elements=elements)
+        return replace(part, look=looks[elements[0]], elements=elements)
 
     return Sentence(*map(color, sentence.parts))
 
@@ -131,11 +128,10 @@ def _member_elements(frame: Frame) -> Iterator[Element]:
         member_look = STATUS_LOOKS.get(member.status, "member")
         yield Element(f"member-{member.id}", member_look, [member.name])
         if member.snapshot_index and compacted_indexes(member, known_indexes(frame)):
-            yield Element(f"snapshot-{member.id}", "entry", [])
+            yield Element(f"snapshot-{member.id}", "plain", [])
         for tile in member.log:
-            look: Look = "committed" if tile.state == "committed" and not tile.was else "entry"
             names = [tile.text, tile.was, f"{member.name}'s {tile.text}", f"{member.name}'s log"]
-            yield Element(f"entry-{member.id}-{tile.index}", look, names)
+            yield Element(f"entry-{member.id}-{tile.index}", "plain", names)
 
 
 def _message_elements(frame: Frame) -> Iterator[Element]:

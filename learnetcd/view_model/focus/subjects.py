@@ -157,12 +157,30 @@ def _applied_entries(frame: Frame, members: Collection[int]) -> list[Tile]:
 def _computed_subjects(beat: Beat, caption: Sentence, after: Frame) -> list[str]:
     """The subjects of a beat for which the author has listed none."""
     subjects = [*caption.elements, *beat.subjects]
+    if beat.written_caption:
+        unmeant = set(_unmeant_entries(beat, caption))
+        subjects = [subject for subject in subjects if subject not in unmeant]
     if beat.kind == "violation":
         subjects += _conflict(after)
     if beat.kind == "commit":  # the entry may be too far back for the frame, and so for its meter
         counting = {meter.id for meter in after.meters if not meter.reached}
         subjects = [subject for subject in subjects if subject not in counting]
     return subjects
+
+
+def _unmeant_entries(beat: Beat, caption: Sentence) -> Iterator[str]:
+    """The copies that an author's caption is not about, although its step may have changed them.
+
+    A caption that names no entry may still describe one, but seldom a new leader's no-op.
+    """
+    names_entry = any(element.startswith("entry-") for element in caption.elements)
+    describes_no_op = "empty entry" in beat.written_caption
+    for member in beat.after.members:
+        for tile in member.log:
+            element = f"entry-{member.id}-{tile.index}"
+            is_meant = describes_no_op if tile.is_no_op else not names_entry
+            if not is_meant and element not in caption.elements:
+                yield element
 
 
 def _conflict(frame: Frame) -> Iterator[str]:

@@ -1,7 +1,7 @@
 """The palette as SVG attributes, which any program can display, and how a shape recedes.
 
 An image is drawn in the light colors at full strength. Shapes that the caption is not about
-*recede*: they get paler colors, unless they are members. Receding and the dark theme both replace
+*recede*: they get paler colors, except members and entries. Receding and the dark theme both replace
 one value of `fill` or `stroke` with another.
 """
 
@@ -33,9 +33,6 @@ ON_LEADER = LIGHT["on-leader"].upper()
 
 TONES = {"plain": INK, "muted": DIM, "good": COMMITTED, "active": ENTRY, "bad": FAULT}
 """The colors of a board."""
-
-TERMS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
-"""The backgrounds that tell an entry's term from its neighbor's."""
 
 SIDES = ("#0e9aa7", "#a08a3c", WIRE)
 """The tints of the sides of a partition."""
@@ -90,6 +87,4 @@ def _receded_color(shape: str, attribute: str, color: str) -> str:
         return DIM
     is_area = attribute == "fill" and shape in ("rect", "circle")
     table = AREAS if is_area else OUTLINES
-    if color in table:
-        return table[color].light
-    return "none" if color in TERMS else color
+    return table[color].light if color in table else color

@@ -17,8 +17,9 @@ from learnetcd.view_model.facts.log_columns import (
 )
 from learnetcd.view_model.labels import fit_label, width_in_cells, wrap_label
 from learnetcd.view_model.model import Frame, Member, Tile
+from learnetcd.view_model.model.palette import term_color
 from learnetcd.views.figures.images import colors
-from learnetcd.views.figures.images.colors import DIM, RULE, WHITE, in_focus
+from learnetcd.views.figures.images.colors import DIM, INK, RULE, WHITE, WIRE
 from learnetcd.views.figures.images.stage_layout import (
     CHARACTER_WIDTH,
     PixelBox,
@@ -54,6 +55,7 @@ NARROW_GAP = 4
 ROW_GAP = 5
 
 REMOVED_OPACITY = 0.35
+SUBJECT_OUTLINE = 3
 TILE_PADDING = 2
 BADGE_CLEARANCE = 10
 TERM_BAND = 16
@@ -144,8 +146,13 @@ def column_sprites(
                 if words := fold_text(member, column):
                     yield Sprite(Layer.TILE, _draw_fold(words, box), box)
             elif entry := member.tile_at(column.first):
-                markup = _draw_tile(entry, column, box, layout.labels, shows_term=frame.shows_terms)
-                markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
+                is_subject = f"entry-{member.id}-{entry.index}" in subjects
+                term = entry.term if frame.shows_terms else 1
+                fill = WHITE if entry.state == "memory" else colors.LIGHT[term_color(term)]
+                markup = Markup(
+                    _draw_face(box, fill, is_subject=is_subject)
+                    + _draw_tile(entry, column, box, layout.labels, shows_term=frame.shows_terms)
+                )
                 if member.membership == "removed":
                     markup = element("g", markup, opacity=REMOVED_OPACITY)
                 yield Sprite(Layer.TILE, markup, box, member.id, entry.index)
@@ -180,8 +187,7 @@ def _across(first: PixelBox, last: PixelBox) -> PixelBox:
 
 
 def _draw_fold(words: str, box: PixelBox) -> Markup:
-    fill = colors.LIGHT["commit-receded" if words.endswith("✓") else "entry-receded"]
-    return Markup(draw_rectangle(box, CORNER_RADIUS, fill) + text(0, 0, words, DIM))
+    return Markup(draw_rectangle(box, CORNER_RADIUS, colors.BAND) + text(0, 0, words, DIM))
 
 
 def _snapshot_sprite(
@@ -191,46 +197,50 @@ def _snapshot_sprite(
     box = _across(first, last)
     fitting = (word for word in ("snapshot", "snap") if prose_width(word, is_bold=True) < box.width)
     label = text(0, 0, next(fitting, "…"), font_weight=BOLD)
-    markup = Markup(draw_rectangle(box, CORNER_RADIUS, colors.FOLLOWER, RULE) + label)
-    return Sprite(Layer.TILE, in_focus(markup, f"snapshot-{member.id}", subjects), box, member.id)
+    face = _draw_face(box, colors.FOLLOWER, is_subject=f"snapshot-{member.id}" in subjects)
+    return Sprite(Layer.TILE, Markup(face + label), box, member.id)
+
+
+def _draw_face(box: PixelBox, fill: str, *, is_subject: bool) -> Markup:
+    """A tile's background. A subject has a heavy outline, and never another color."""
+    if is_subject:
+        outlined = draw_rectangle(box, CORNER_RADIUS, fill, INK)
+        return element("g", outlined, stroke_width=SUBJECT_OUTLINE)
+    return draw_rectangle(box, CORNER_RADIUS, fill, WIRE)
 
 
 def _draw_tile(
     entry: Tile, column: Column, box: PixelBox, neighbors: Collection[str], *, shows_term: bool
 ) -> Markup:
-    """An entry: outlined in memory, filled on disk, and with a check mark once committed."""
-    color = colors.COMMITTED if entry.state == "committed" else colors.ENTRY
-    fill, ink = (WHITE, color) if entry.state == "memory" else (color, WHITE)
-    parts = [draw_rectangle(box, CORNER_RADIUS, fill, color)]
+    """What is written on an entry's tile, with a check mark once it is committed."""
+    parts = []
     if column.kind == "term":
         parts.append(element("title", entry.text))
-        parts += _draw_narrow_face(entry, box, ink, shows_term=shows_term)
+        parts += _draw_narrow_face(entry, box, shows_term=shows_term)
         return Markup("".join(parts))
     room = PixelBox(0, 0, box.width - 2 * TILE_PADDING)
     if shows_term:
         term_band, room = _draw_term_band(entry, box)
         parts.append(term_band)
-    parts.append(_draw_entry_text(entry, room, box.height, neighbors, ink))
+    parts.append(_draw_entry_text(entry, room, box.height, neighbors))
     if entry.conflicts or entry.state == "committed":
         parts.append(_draw_badge(entry, box))
     return Markup("".join(parts))
 
 
-def _draw_narrow_face(
-    entry: Tile, box: PixelBox, ink: str, *, shows_term: bool
-) -> Iterator[Markup]:
+def _draw_narrow_face(entry: Tile, box: PixelBox, *, shows_term: bool) -> Iterator[Markup]:
     """Only the state, above the term."""
     offset = min(ROW_HEIGHT / 2, box.height / 4) if shows_term else 0
     if shows_term:
-        yield text(0, offset, f"t{entry.term}", ink)
+        yield text(0, offset, f"t{entry.term}")
     if entry.conflicts:
-        yield text(0, -offset, "✗", ink)
+        yield text(0, -offset, "✗", colors.FAULT, font_weight=BOLD)
     elif entry.state == "committed":
-        yield text(0, -offset, "✓", ink)
+        yield text(0, -offset, "✓", colors.COMMITTED, font_weight=BOLD)
 
 
 def _draw_entry_text(
-    entry: Tile, room: PixelBox, height: float, neighbors: Collection[str], ink: str
+    entry: Tile, room: PixelBox, height: float, neighbors: Collection[str]
 ) -> Markup:
     """Draw an entry's text, on two lines if it needs them and the tile has them."""
     cells = cells_in(room.width)
@@ -242,9 +252,9 @@ def _draw_entry_text(
     max_lines = 2 if height >= TWO_LINE_HEIGHT and not was else 1
     rows = wrap_label(entry.text, cells, max_lines, neighbors)
     if len(rows) < 2:
-        return value(room, "".join(rows), was, ink)
-    upper = value(PixelBox(room.x, -ROW_HEIGHT / 2), rows[0], was="", ink=ink)
-    lower = value(PixelBox(room.x, ROW_HEIGHT / 2), rows[1], was="", ink=ink)
+        return value(room, "".join(rows), was, INK)
+    upper = value(PixelBox(room.x, -ROW_HEIGHT / 2), rows[0], was="", ink=INK)
+    lower = value(PixelBox(room.x, ROW_HEIGHT / 2), rows[1], was="", ink=INK)
     return Markup(upper + lower)
 
 
@@ -262,9 +272,7 @@ def _draw_term_band(entry: Tile, box: PixelBox) -> tuple[Markup, PixelBox]:
         # A bare number could be an index, but the band has room for only two characters.
         label = f"t{entry.term}" if entry.term < 10 else str(entry.term)
         room = PixelBox(TERM_BAND / 2, 0, inner_width - TERM_BAND)
-    fill = colors.TERMS[entry.term % len(colors.TERMS)]
-    background = draw_rectangle(band, rx=4, fill=fill, at=band)
-    return Markup(background + text(band.x, band.y, label, colors.ON_LEADER)), room
+    return text(band.x, band.y, label), room
 
 
 def _draw_badge(entry: Tile, box: PixelBox) -> Markup:
@@ -274,9 +282,11 @@ def _draw_badge(entry: Tile, box: PixelBox) -> Markup:
     radius = 7
     x = box.width / 2 - inset
     y = inset - box.height / 2
-    disc = element("circle", cx=x, cy=y, r=radius, fill=WHITE, stroke=color)
+    disc = element(
+        "circle", cx=x, cy=y, r=radius, fill=WHITE if entry.conflicts else color, stroke=color
+    )
     if entry.conflicts:
         return Markup(disc + cross(PixelBox(x, y), size=2.5))
     left = x - radius / 2
     path = f"M{left:.1f},{y:.1f}l2.5,3l4.5,-6"
-    return Markup(disc + element("path", d=path, fill="none", stroke=color, stroke_width=2))
+    return Markup(disc + element("path", d=path, fill="none", stroke=WHITE, stroke_width=2))

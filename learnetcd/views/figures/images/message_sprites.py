@@ -103,8 +103,10 @@ def measure_message(
     x, y = layout.positions[message.sender].center
     if not label:
         return label, PixelBox(x, y, DOT, DOT)
-    if message.position == AT_RECEIVER:  # `got vote?` would be a question itself
-        label = f"got “{label}”" if label.endswith("?") else f"got {label}"
+    if message.position == AT_RECEIVER:
+        # Without quotes, `got vote?` would be a question, and `got ✗ no vote` would not be English.
+        is_quoted = label.endswith("?") or label.startswith(("✓", "✗"))
+        label = f"got “{label}”" if is_quoted else f"got {label}"
     size = SMALL_FONT_SIZE if height == SMALL_HEIGHT else FONT_SIZE
     return label, PixelBox(x, y, prose_width(label, size, is_bold=True) + height * 0.6, height)
 

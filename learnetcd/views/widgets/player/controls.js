@@ -3,7 +3,7 @@
 import { button, div } from "./shapes.js";
 
 /** Where the stage is in its run.
- * @typedef {{isAtEnd: boolean, canGoBack: boolean, isPoster: boolean}} Position */
+ * @typedef {{isAtEnd: boolean, canGoBack: boolean, isPoster: boolean, readsOn: boolean}} Position */
 
 export class Controls {
   #back;
@@ -23,12 +23,13 @@ export class Controls {
   }
 
   /** @param {Script} script @param {Position} position @param {boolean} isPlaying */
-  show({ interactive, step_label = "One message" }, { isAtEnd, canGoBack, isPoster }, isPlaying) {
+  show({ interactive, step_label = "One message" }, { isAtEnd, canGoBack, isPoster, readsOn }, isPlaying) {
     const isOver = isAtEnd && !interactive;
     // Not `disabled`: a disabled button would lose the keyboard focus.
     this.#back.ariaDisabled = String(!canGoBack);
-    this.#next.ariaDisabled = String(isOver && !isPoster);
-    this.#next.textContent = isPoster ? "Step through" : "Next";
+    this.#next.ariaDisabled = String(readsOn || (isOver && !isPoster));
+    this.#next.textContent = isPoster ? "Step through" : readsOn ? "The end. Read on." : "Next";
+    this.#next.classList.toggle("ended", readsOn);
     this.#single.hidden = !interactive || isPoster;
     this.#single.textContent = step_label;
     let label = "Play";

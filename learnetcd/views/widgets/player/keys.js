@@ -1,7 +1,7 @@
 // The keyboard: a focused widget takes every character, and leaves shortcuts to the notebook or the page.
 
 /** Which keys each element hides from the notebook.
- * @type {WeakMap<EventTarget, (event: KeyboardEvent) => boolean>} */
+ * @type {WeakMap<EventTarget, ((event: KeyboardEvent) => boolean)[]>} */
 const suppressors = new WeakMap();
 const MARK = "data-lm-suppress-shortcuts";
 /** The target of the last key, if that was hidden. @type {Element | undefined} */
@@ -27,10 +27,28 @@ export function keepCharacters(element, onUnused) {
   /** @param {KeyboardEvent} event */
   const isCharacter = (event) => /^\S$/u.test(event.key) && !isShortcut(event);
   suppressShortcuts(element, isCharacter);
+  leaveOnShiftEnter(element);
   element.addEventListener("keydown", (event) => {
     if (!isCharacter(event)) return;
     event.stopPropagation();
     if (!(/** @type {Element} */ (event.target).matches(":read-write"))) onUnused?.(event.key);
+  });
+}
+
+/** Let Shift+Enter in a widget go to the next cell. A click has made the widget's own cell active, so the
+ * notebook would run that again, and discard the widget. @param {HTMLElement} element */
+function leaveOnShiftEnter(element) {
+  /** @param {KeyboardEvent} event */
+  const leaves = ({ key, shiftKey, target }) =>
+    key === "Enter" &&
+    shiftKey &&
+    Boolean(element.closest(".jp-Cell")) &&
+    !(/** @type {Element} */ (target).matches(":read-write"));
+  suppressShortcuts(element, leaves);
+  element.addEventListener("keydown", (event) => {
+    if (!leaves(event)) return;
+    consume(event);
+    /** @type {HTMLElement | null | undefined} */ (element.closest(".jp-Cell")?.nextElementSibling)?.focus();
   });
 }
 
@@ -48,7 +66,7 @@ export function allowOnlySave(element) {
 /** Turn off some of the notebook's shortcuts in an element.
  * @param {HTMLElement} element @param {(event: KeyboardEvent) => boolean} isSuppressed */
 export function suppressShortcuts(element, isSuppressed) {
-  suppressors.set(element, isSuppressed);
+  suppressors.set(element, [...(suppressors.get(element) ?? []), isSuppressed]);
   // Notebook 7 captures keys on the document, so only a listener on the window comes first.
   element.addEventListener("focusin", () => addEventListener("keydown", markTarget, true));
   element.addEventListener("focusout", () => removeEventListener("keydown", markTarget, true));
@@ -58,7 +76,7 @@ export function suppressShortcuts(element, isSuppressed) {
  * @param {KeyboardEvent} event */
 function markTarget(event) {
   marked?.removeAttribute(MARK);
-  const isSuppressed = event.composedPath().some((node) => suppressors.get(node)?.(event));
+  const isSuppressed = event.composedPath().some((node) => suppressors.get(node)?.some((one) => one(event)));
   marked = isSuppressed ? /** @type {Element} */ (event.target) : undefined;
   marked?.setAttribute(MARK, "");
 }

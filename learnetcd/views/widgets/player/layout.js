@@ -29,6 +29,8 @@ const LOGS_BESIDE_STORES = 200;
 const LOGS_BESIDE_QUESTION = 126;
 /** On a projector, the ring keeps this much farther from the window's edge. */
 const EDGE = 14;
+/** How far a label reaches into its member's disc. On a projector, it keeps clear of the timer instead. */
+const DOCKED = 4;
 /** The room for logs with one wide column and four narrow ones. */
 const FIVE_ENTRIES = 246;
 /** The corner that a client with a long request can fill. */
@@ -50,8 +52,8 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth, store
   const tallest = isNarrow ? NARROW_ROW : 56;
   const wantsStores = hasLogs && stores > 0;
   const forRows = height - HEADER - METER - MARGIN - 8;
-  // The line of indexes takes no room that the rows need for two lines.
-  const footer = wantsStores && forRows - FOOTER >= ROOMY_ROW * ids.length ? FOOTER : 0;
+  // The legend, or the line of indexes, takes no room that the rows need for two lines.
+  const footer = hasLogs && forRows - FOOTER >= ROOMY_ROW * ids.length ? FOOTER : 0;
   const row = isNarrow ? tallest : Math.min(tallest, (forRows - footer) / ids.length);
   const logsHeight = hasLogs ? HEADER + row * ids.length + footer + 6 : 0;
   const wantedWidth = row < NARROW_ROW ? STORES : stores; // a narrow store needs two lines
@@ -72,7 +74,7 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth, store
   const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;
   const radius = ids.length > 5 && cluster.width < 420 ? 28 : isCrowded ? 37 : 45;
   const edge = steadyWidth ? EDGE : 0;
-  const corners = ring(ids.length, cluster.width - edge, cluster.height, radius + 20);
+  const corners = ring(ids.length, cluster.width - edge, cluster.height - edge, radius + 20);
   const inset = corners.map(({ x, y }) => ({ x: x + edge, y }));
   const centers = belowClient(inset, radius, cluster);
   // A projector's ring cannot widen, so its client narrows. In the middle, it would look like a hub.
@@ -94,6 +96,8 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth, store
     radius,
     /** The radius of a member with its timer. */
     reach: radius + 12,
+    /** How near a label comes to its member's center. */
+    rim: steadyWidth ? radius + 11 : radius - DOCKED,
     client,
     /** The client is drawn only with a request, as in a still. @type {(frame: Frame) => boolean} */
     showsClient: (frame) => layers.includes("client") && frame.shows_client && frame.clients.length > 0,

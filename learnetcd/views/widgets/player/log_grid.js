@@ -21,6 +21,8 @@ const MARKS_HEIGHT = 15;
 const TWO_LINE_HEIGHT = 36;
 /** As in `model/palette.py`. */
 const TERM_COLORS = 8;
+/** @param {number} term */
+export const termColor = (term) => `var(--term-${term % TERM_COLORS})`;
 /** @type {Record<string, string>} */
 const MARK_LOOKS = { "━": "good", "✗": "bad" };
 
@@ -170,7 +172,7 @@ function cell(one, row, layout, button) {
   const label = [`entry ${index} at ${row.name}: term ${term} ${one.text}`.trim(), ...meanings].join(", ");
   const attributes = {
     class: `log-cell ${one.state}${one.is_outlined ? " outlined" : ""}`,
-    color: `var(--term-${term % TERM_COLORS})`,
+    color: termColor(term),
     "data-element": `entry-${row.member}-${index}`,
     ...(term > 0 && button(`entry ${row.member} ${index}`, label)),
   };

@@ -1,9 +1,10 @@
-// The logs: one row of tiles for each member. An outlined tile is in memory, a filled one is on disk,
+// The logs: one row of tiles for each member. A tile's color is its entry's term. A hollow tile is in memory,
 // and one with a check mark is committed. A new tile grows in its slot.
-// Entries for which there is no room share one pale tile, a fold.
+// Entries for which there is no room share one gray tile, a fold.
 
 import { mix } from "./geometry.js";
 import { foldText, headingOf, lastCompacted } from "./log_columns.js";
+import { termColor } from "./log_grid.js";
 import { roleOf } from "./members.js";
 import { CHANGE_MS, find, frameOf, LAND_MS, nameOf, progress } from "./schedule.js";
 import { cross, fitted, group, place, rectangle, shape, text } from "./shapes.js";
@@ -47,20 +48,38 @@ export function logs(moment, allColumns) {
   ];
 }
 
-/** The border of the logs and the stores, with a member's commit, match and next indexes at its foot.
+/** The border of the logs and the stores, with a legend at its foot, or a member's commit, match and next indexes.
  * @type {(moment: Moment, id: number, indexes?: string) => Shape[]} */
 export function logsPanel(moment, id, indexes) {
   const { layout } = moment;
   const { left, top, row } = layout.logs;
   const width = layout.logs.width + layout.storesWidth;
   const rows = row * layout.ids.length;
-  const footer = indexes ? layout.footer : 0;
+  const { footer } = layout;
   const box = { x: left - 6, y: top - 24, width: width + 11, height: rows + footer + 27 };
   const border = shape("rect", { class: "logs-panel", rx: 9, ...box });
   if (!footer) return [border];
-  const words = `${nameOf(frameOf(moment), id)}: ${indexes}`;
-  return [border, text(left + width / 2, top + rows + footer / 2, words, "indexes")];
+  const frame = frameOf(moment);
+  const y = top + rows + footer / 2;
+  if (!indexes) return [border, text(left, y, legend(frame, width), "legend dim")];
+  return [border, text(left + width / 2, y, `${nameOf(frame, id)}: ${indexes}`, "indexes")];
 }
+
+/** As much as fits of what the tiles on the screen mean. @type {(frame: Frame, width: number) => string} */
+function legend({ members, shows_terms }, width) {
+  const states = members.flatMap(({ log }) => log.map(({ state }) => state));
+  const parts = [
+    states.includes("committed") && "✓ committed",
+    states.includes("memory") && "hollow: not on disk",
+    states.length > 0 && (shows_terms === false ? "filled: on disk" : "color: term"),
+  ].filter(Boolean);
+  while (widthOf(parts.join(" · ")) > width) parts.pop();
+  return parts.join(" · ");
+}
+
+/** The style that gives a tile its color. @type {(entry: Tile, frame: Frame) => string} */
+export const tileStyle = ({ term }, { shows_terms }) =>
+  `color: ${termColor(shows_terms === false ? 1 : term)}`;
 
 /** One member's log. @type {(moment: Moment, id: number, columns: Column[], y: number) => Shape[]} */
 function entries(moment, id, columns, y) {
@@ -113,7 +132,7 @@ function fold(member, box) {
   const lines = member.log
     .filter(({ index }) => box.first <= index && index <= box.last)
     .map((entry) => `${entry.index}: ${entry.text}, term ${entry.term}`);
-  return shape("g", { ...attributes, class: words.endsWith("✓") ? "log-fold settled" : "log-fold" }, [
+  return shape("g", { ...attributes, class: "log-fold" }, [
     outline,
     text(0, 0, words),
     shape("title", {}, [`folded: ${headingOf(box)}`, ...lines].join("\n")),
@@ -171,7 +190,8 @@ function cell(moment, id, index, box) {
 function tile(moment, id, entry, box, scale, opacity) {
   const look = `tile ${entry.state}${entry.conflicts ? " conflicts" : ""}`;
   const face = box.kind === "term" ? narrowFace : wideFace;
-  return entryButton(moment, id, entry, { class: look, transform: place(box, scale), opacity }, [
+  const style = tileStyle(entry, moment.beat.after);
+  return entryButton(moment, id, entry, { class: look, style, transform: place(box, scale), opacity }, [
     rectangle(box.width, box.height, 6, "face"),
     ...face(entry, box, moment.beat),
   ]);
@@ -213,9 +233,7 @@ function wideFace(entry, { width, height }, beat) {
   const rows = showsLoss
     ? [fitted(entry.was ?? "", room - lossMargin), fitted(entry.text, room)]
     : fitLines(entry.text, "code bold", room, hasTwoLines ? 2 : 1);
-  const band = isBandBelow
-    ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
-    : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
+  const band = isBandBelow ? { x: 0, y: height / 2 - 10 } : { x: 10 - width / 2, y: 0 };
   const x = hasBand && !isBandBelow ? 8 : 0;
   const term = width < TIGHT_TILE ? `t${entry.term}` : `term ${entry.term}`;
   const inset = width < TIGHT_TILE ? 1 : 4; // there, the text reaches the corner
@@ -227,7 +245,7 @@ function wideFace(entry, { width, height }, beat) {
       const isShort = hasTwoLines && widthOf(words, "code bold") < 0.5 * room; // a projector enlarges it
       return text(x, y, words, isShort && !isLong ? `${look} short` : look);
     }),
-    hasBand && termBand(entry, band, isBandBelow ? term : briefTerm(entry)),
+    hasBand && group(band, "band", [text(0, 0, isBandBelow ? term : briefTerm(entry))]),
     // On a flat tile, a badge of the usual size would cover the value.
     hasTwoLines
       ? badge(entry, corner)
@@ -240,12 +258,8 @@ function wideFace(entry, { width, height }, beat) {
 /** A bare number could be an index, but a narrow band has room for only two characters. @param {Tile} entry */
 const briefTerm = ({ term }) => (term < 10 ? `t${term}` : String(term));
 
-/** @type {(entry: Tile, box: Box, words: string) => Shape} */
-const termBand = ({ term }, box, words) =>
-  group(box, `band band-${term % 4}`, [rectangle(box.width, box.height, 4), text(0, 0, words)]);
-
 /** @type {(entry: Tile, at: Point, look?: string) => Shape | false} */
-function badge({ state, conflicts }, at, look = "") {
+export function badge({ state, conflicts }, at, look = "") {
   const disc = shape("circle", { r: 8 });
   if (conflicts) return group(at, "badge", [disc, cross({ x: 0, y: 0 }, 3)]);
   const check = shape("path", { class: "check", d: "M-4,0L-1,3L4,-3" });

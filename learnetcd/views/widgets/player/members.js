@@ -62,10 +62,14 @@ function disc(moment, member) {
     shape("circle", { class: "halo", r: radius + 13 }),
     timer(moment, member),
     shape("circle", { class: "disc", r: radius }),
-    text(0, isTiny ? -8 : isCentered ? -spacing : -9, fitted(member.name, radius * 1.1), "name"),
-    (!isTiny || !showsTerm) && text(0, isCentered ? 3 : isTiny ? 9 : 14, member.status, "role"),
-    showsTerm &&
-      group({ x: 0, y: isTiny ? 9 : spacing + 3 }, "term", [text(0, 0, term, isNewTerm ? "now" : "")]),
+    ...(showsTerm && layout.isProjected && !isTiny
+      ? aroundTerm(member, term, radius)
+      : [
+          text(0, isTiny ? -8 : isCentered ? -spacing : -9, fitted(member.name, radius * 1.1), "name"),
+          (!isTiny || !showsTerm) && text(0, isCentered ? 3 : isTiny ? 9 : 14, member.status, "role"),
+          showsTerm &&
+            group({ x: 0, y: isTiny ? 9 : spacing + 3 }, "term", [text(0, 0, term, isNewTerm ? "now" : "")]),
+        ]),
     (member.was_leader || (member.up && member.role === "leader")) &&
       shape("path", { class: "crown", d: CROWN, transform: place(top, isNew && !trace ? change : 1) }),
     role === "crashed" &&
@@ -73,9 +77,24 @@ function disc(moment, member) {
         shape("circle", { r: 13 }),
         cross({ x: 0, y: 0 }, 5),
       ]),
-    own && tag(own.words, radius + 8, own.kind),
-    !showsVote && milliseconds !== false && tag(timerWords(milliseconds, layout), radius + 8, "milliseconds"),
+    own && tag(own.words, layout.rim + 12, own.kind),
+    !showsVote &&
+      milliseconds !== false &&
+      tag(timerWords(milliseconds, layout), layout.rim + 12, "milliseconds"),
   ]);
+}
+
+/** A member's text on a projector, where the back row must be able to compare the terms.
+ * @type {(member: Member, term: string, radius: number) => Shape[]} */
+function aroundTerm({ name, status, term: number }, term, radius) {
+  const size = radius * (term.length > "term 99".length ? 0.53 : 0.7);
+  const before = term.slice(0, -String(number).length);
+  const parts = [shape("tspan", {}, before), shape("tspan", { "font-size": size }, String(number))];
+  return [
+    text(0, -0.58 * radius, fitted(name, radius * 0.9), "name above"),
+    group({ x: 0, y: 0.16 * radius }, "term large", [shape("text", {}, term ? parts : [])]),
+    text(0, 0.47 * radius, status, "role"),
+  ];
 }
 
 /** In a small picture, a longer tag would push messages off their links.
@@ -104,7 +123,7 @@ export const obstacles = (frame, layout, hasTimers = true) => [
     const { x, y } = layout.at(id);
     const timerTag = hasTimers && timer != null && timerWords("0,000 ms", layout);
     const words = tagOf(frame, id, layout)?.words ?? timerTag;
-    return words ? [{ x, y: y + layout.radius + 8, width: tagWidth(words), height: 22 }] : [];
+    return words ? [{ x, y: y + layout.rim + 12, width: tagWidth(words), height: 22 }] : [];
   }),
 ];
 
@@ -147,7 +166,7 @@ function timer(moment, member) {
   if (member.timer == null) return undefined; // JupyterLite sends None as undefined
   const left = timerLeft(moment, member);
   const r = moment.layout.radius + 7;
-  return shape("g", { key: "timer", class: left < 0.2 ? "timer low" : "timer" }, [
+  return shape("g", { key: "timer", class: "timer" }, [
     shape("circle", { class: "track", r }),
     left > 0.002 && shape("circle", { class: "arc", r, ...arc(left.toFixed(4)) }),
   ]);

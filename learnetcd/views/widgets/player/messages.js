@@ -23,8 +23,7 @@ const ARROW = 16;
 const MAX_RIM = 0.45;
 /** How many places along a link are tried. */
 const ALONG = 13;
-/** How far an arrived message overlaps its receiver's disc. */
-const DOCKED = 4;
+const HEART = "M0,8L-7,0A4.2,4.2 0 0 1 0,-4.5A4.2,4.2 0 0 1 7,0Z";
 /** The angles from its link at which a message may touch its receiver, in radians. */
 const TURNS = [
   0,
@@ -101,8 +100,8 @@ const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived,
 function withText(message, frame) {
   const named = { ...message, ...frame.message_texts?.find(({ id }) => id === message.id) };
   if (!frame.arrived?.includes(message)) return named;
-  // `got vote?` would be a question itself.
-  return { ...named, label: named.label.endsWith("?") ? `got “${named.label}”` : `got ${named.label}` };
+  // Without quotes, `got vote?` would be a question itself, and `got ✗ no vote` would not be English.
+  return { ...named, label: /^[✓✗]|\?$/.test(named.label) ? `got “${named.label}”` : `got ${named.label}` };
 }
 
 /** @type {(message: Message & {copies?: number}, isBrief: boolean, most?: number) => string} */
@@ -147,6 +146,7 @@ function token({ beat, layout, button }, message, box, opacity, state) {
     !hasArrived && arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
     rectangle(box.width, box.height, message.kind === "entry" ? 5 : box.height / 2),
     box.height > DOT && text(0, 0, label),
+    box.height === DOT && message.kind.startsWith("heartbeat") && shape("path", { class: "heart", d: HEART }),
     state === "lost" && cross(origin, 14),
     state === "stopped" && cross(toward(origin, heading, edge + 27), 8),
   ]);
@@ -184,7 +184,7 @@ function againstReceiver(message, size, layout) {
     /** @param {number} length */
     const at = (length) => ({ ...size, ...toward(receiver, outside, length) });
     let length = layout.radius;
-    while (touches(at(length), receiver, layout.radius - DOCKED)) length += 2;
+    while (touches(at(length), receiver, layout.rim)) length += 2;
     return at(length);
   });
   // Along a short link, a label would reach its middle, and seem to travel on it.

@@ -1,5 +1,6 @@
 // The picture: draws one instant of a beat, and animates a beat forward or backward.
 
+import { activityAt } from "./activity.js";
 import { boardSchedule, boardShapes } from "./board.js";
 import { layOutBoard } from "./board_layout.js";
 import { projectMap } from "./board_map.js";
@@ -50,10 +51,10 @@ const COLUMN_WITH_LOGS = 380;
 /** On a projector, the cluster's share of the window. It leaves room for the logs and for a question. */
 const STEADY_SHARE = 0.42;
 
-/** These never recede. A member's color shows its role and its health, whatever the caption is about.
- * On a projector, a pale meter, entry, response or message cannot be read from the back row. */
+/** These never recede. A member's color is its role and an entry's is its term, whatever the caption is about.
+ * On a projector, a pale meter, response or message cannot be read from the back row. */
 const STEADY =
-  ".member, .owner, .flying, .lost, :has(> .is-lost), .log-grid *, .steady :is(.meter, .tile, .client, .message)";
+  ".member, .owner, .tile, .slot, .flying, .lost, :has(> .is-lost), .log-grid *, .steady :is(.meter, .client, .message)";
 
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -106,6 +107,8 @@ export class Picture {
   title = "";
   /** Called when a board does not fit beside the pane. */
   onCramped = () => {};
+  /** Receives the words for what is moving. @type {(words: string) => void} */
+  onActivity = () => {};
   /** @type {{key: string, height: number, boards: Board[], zoom: number, needed: number} | undefined} */
   #fitted;
   /** @type {WeakMap<Board, {key: string, layout: BoardLayout}>} */
@@ -188,6 +191,7 @@ export class Picture {
       this.#shown = { beat, schedule: planned, time: backward ? planned.end - elapsed : elapsed, earlier };
       this.element.ariaBusy = String(elapsed < planned.end);
       this.draw();
+      this.onActivity(activityAt(beat, planned, elapsed));
       if (elapsed >= planned.effect) {
         onEffect?.();
         onEffect = undefined;
@@ -372,10 +376,11 @@ export class Picture {
   highlight(pointed = this.#pointed) {
     this.#pointed = pointed;
     const current = this.#shown?.beat;
+    const isUncaptioned = this.#earlier && this.#steadyWidth && !this.isPlayed; // a projector has hidden it
     // A new request stands out at once, because the user has just sent it.
     const beat = current && sentRequest(current) ? current : (this.#earlier ?? current);
-    const named = this.selectedTile ? [this.selectedTile] : (beat?.subjects ?? []);
-    const subjects = named.length ? named : (beat?.own_elements ?? []);
+    const named = this.selectedTile ? [this.selectedTile] : isUncaptioned ? [] : (beat?.subjects ?? []);
+    const subjects = named.length || isUncaptioned ? named : (beat?.own_elements ?? []);
     for (const element of this.#canvas.querySelectorAll("[data-element]")) {
       const id = element.getAttribute("data-element") ?? "";
       const isPointed = element.toggleAttribute("data-pointed", pointed.includes(id));

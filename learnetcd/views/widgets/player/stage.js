@@ -119,6 +119,7 @@ export class Stage {
   #caption = new Caption();
   #reason = html("p", { className: "reason", ariaLive: "polite" });
   #tabButtons = new TabButtons((name, isClick) => this.#goToTab(name, isClick));
+  #sentence = div("sentence", this.#caption.element, this.#reason, this.#tabButtons.element);
   #scrubber = new Scrubber((number) => this.#press(() => this.seek(number)));
   #controls = new Controls(this.#scrubber.element, {
     back: () => this.#press(() => this.back()),
@@ -148,7 +149,7 @@ export class Stage {
     { className: "le-stage", tabIndex: 0, role: "group" },
     this.#header.element,
     this.#scene,
-    div("sentence", this.#caption.element, this.#reason, this.#tabButtons.element),
+    this.#sentence,
     this.#controls.element,
     this.#prompt.element,
   );
@@ -186,6 +187,7 @@ export class Stage {
     });
     this.#arrangement = new Arrangement(this.element, this.#scene, this.#pane, () => this.#caption.fit());
     this.#picture.onCramped = () => this.#arrangement.makeRoom();
+    this.#picture.onActivity = (words) => this.#sentence.setAttribute("data-activity", words);
     this.#picture.element.append(this.#badge.element);
     this.#listen();
   }
@@ -310,6 +312,8 @@ export class Stage {
     if (this.#beatAt(number + 1) && (isComplete || !script.interactive) && !script.walks_boxes) {
       this.#enter(number + 1, true);
       this.#report(number + 1);
+    } else if (this.#hasSceneEnded && !this.isPlaying) {
+      if (!this.#readsOn) this.#offerMore();
     } else if (script.interactive) this.#send?.({ do: "next", is_played: this.isPlaying });
     else if (number > 0) this.#offerMore();
   }
@@ -391,6 +395,18 @@ export class Stage {
 
   get #isAtEnd() {
     return this.#isAtLastBeat && !this.script?.has_boxes_ahead;
+  }
+
+  /** Whether the scene's story has been told. Only Play, a single step or an action goes beyond it. */
+  get #hasSceneEnded() {
+    const { script, beat } = this;
+    if (!script?.is_scene || !this.#isAtEnd || this.#poster || this.number === 0) return false;
+    return !script.interactive || beat?.last === script.scene_end;
+  }
+
+  /** Whether the text around the stage follows the scene, and not another scene. */
+  get #readsOn() {
+    return !this.#following && !this.script?.following && !this.element.matches(".fills");
   }
 
   get #canGoBack() {
@@ -577,6 +593,7 @@ export class Stage {
       isAtEnd: this.#isAtLastBeat,
       canGoBack: this.#canGoBack,
       isPoster: Boolean(this.#poster),
+      readsOn: this.#hasSceneEnded && this.#readsOn && !this.isInFlight,
     };
     this.#controls.show(this.script, position, this.isPlaying);
     this.element.classList.toggle("poster", Boolean(this.#poster));
@@ -595,6 +612,7 @@ export class Stage {
     const isUnseen = this.race || (this.isInFlight && this.#seen === this.number);
     const seen = isUnseen ? this.number - 1 : this.#seen;
     this.#scrubber.show(this.script, this.number, seen);
+    this.element.classList.toggle("running", this.#isRunning);
     this.element.classList.toggle("racing", Boolean(this.race));
     this.#paceRace();
   }

@@ -69,7 +69,7 @@ function bar(moment, member, width, row) {
   return [
     name,
     shape("rect", { ...box, width: length, class: "spent" }),
-    shape("rect", { ...box, width: (length * left).toFixed(1), class: left < 0.2 ? "left low" : "left" }),
+    shape("rect", { ...box, width: (length * left).toFixed(1), class: "left" }),
     text(width - 8, 0, timeLeft(moment, member), "remaining"),
     hasNote && text(NAME, BAR, note, "restarted"),
   ];

@@ -359,6 +359,8 @@ interface Script {
   is_guided?: boolean;
   /** Play keeps the author's pace, and shows no race of the timers. */
   is_scene?: boolean;
+  /** The step with which the scene's script ends, if the run has followed it that far. */
+  scene_end?: number | null;
   poster?: Poster | null;
   /** The name of the picture, such as `raft` or `store`. */
   picture?: string;

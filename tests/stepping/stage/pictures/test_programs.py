@@ -64,7 +64,7 @@ def test_a_paused_holder_stays_in_view_and_its_late_write_is_marked():
     cluster.run_program(main)
     board = stage_of(cluster).view().beat.board
     assert markers(board) == {("client Ann", "wrote, no lock")}
-    assert "expired" in [tile.text for tile in board.tiles]
+    assert "key expired" in [tile.text for tile in board.tiles]
 
 
 def test_a_skipped_revision_stays_marked_until_the_client_reads_again():

@@ -194,21 +194,20 @@ def test_compaction_hatches_old_revisions_but_spares_what_is_still_readable(play
 @pytest.mark.parametrize(
     ("ending", "text"),
     [
-        ("run 3 s", "expired"),
-        ("v3 lease S1 revoke 7", "deleted"),
-        ("v3 delete S1 lock; run 3 s", "deleted"),
+        ("run 3 s", "key expired"),
+        ("v3 lease S1 revoke 7", "key deleted"),
+        ("v3 delete S1 lock; run 3 s", "key deleted"),
     ],
 )
 def test_a_tombstone_says_why_the_key_is_gone(play, ending, text):
-    assert tiles(last_board(play(f"{ANN_LOCKS}; {ending}")), "lock")[-1] == ("3", text, "outline")
+    assert tiles(last_board(play(f"{ANN_LOCKS}; {ending}")), "lock")[-1] == ("3", text, "dashed")
 
 
 def test_lease_countdown_ring_shrinks_and_resets_on_renewal(play):
     def fraction(ending: str) -> float:
-        holder = row(last_board(play(f"{ANN_LOCKS}; {ending}")), "Ann").card
-        assert holder is not None
-        assert holder.ring is not None
-        return holder.ring.fraction
+        board = last_board(play(f"{ANN_LOCKS}; {ending}"))
+        assert row(board, "Ann").card.ring is None, "etcd keeps the time"
+        return row(board, "etcd").card.ring.fraction
 
     assert 0.4 < fraction("run 1 s") < 0.5
     assert fraction("run 1 s; Ann: v3 lease S1 keep-alive 7") > 0.9
@@ -408,4 +407,4 @@ def test_long_v2_events_get_fewer_columns():
 
 def test_a_recursive_v2_delete_also_deletes_the_keys_in_the_directory(play):
     board = last_board(play("put S1 team/lead=ann; delete S1 team recursive:on"))
-    assert [text for _, text, _ in tiles(board, "team/lead")] == ["deleted"]
+    assert [text for _, text, _ in tiles(board, "team/lead")] == ["key deleted"]

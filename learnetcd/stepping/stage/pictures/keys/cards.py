@@ -27,7 +27,7 @@ from learnetcd.stepping.stage.pictures.keys.versions import (
 )
 from learnetcd.util.text import count
 from learnetcd.view_model.labels import Label, join_labels, key_label, lease_label, width_in_cells
-from learnetcd.view_model.model.board import Card, Text
+from learnetcd.view_model.model.board import BoardRow, Card, Text
 
 LINE_WIDTH = 26
 MAX_KEYS = 4
@@ -43,7 +43,21 @@ def build_client_card(run: StoreRun, client: StoreClient) -> Card:
     for topic in TOPICS:
         if lines := topic(run, client):
             break
-    return build_card(*lines, ring=lease_countdown(run, client))
+    # Cards for the leases of several clients would not fit, so each ring is beside its holder.
+    return build_card(*lines, ring=lease_countdown(run, client) if len(run.clients) > 1 else None)
+
+
+def lease_rows(run: StoreRun) -> list[BoardRow]:
+    """A card for the lease of a run's only client. etcd counts it down, and the client does not."""
+    if len(run.clients) != 1 or not (ring := lease_countdown(run, run.clients[0])):
+        return []
+    lease = beliefs.assumed_lease_id(run.clients[0])
+    has_ended = lease not in run.store.member.v3.store.leases
+    lines = (
+        _code("lease ", key_label(lease_label(lease))),
+        Text("ended" if has_ended else "time left"),
+    )
+    return [BoardRow("lease", "etcd", Card(lines, ring=ring))]
 
 
 # --- topics ---------------------------------------------------------------------------------------

@@ -27,7 +27,7 @@ from learnetcd.stepping.stage.pictures.keys.versions import (
     value_text,
 )
 from learnetcd.util.text import count
-from learnetcd.view_model.labels import width_in_cells
+from learnetcd.view_model.labels import abbreviation, width_in_cells
 from learnetcd.view_model.model.board import (
     BoardRow,
     ColumnBand,
@@ -45,6 +45,9 @@ WIDE_COLUMNS = 4
 SHORT_EVENT_WIDTH = 12
 GONE = "gone"
 """The ID of the band over the discarded revisions."""
+EXPIRED = abbreviation("key expired", "expired")
+DELETED = abbreviation("key deleted", "deleted")
+"""Tombstones. One word alone would look like the key's value."""
 RESTORE = "restore"
 """The ID of the row of the revisions that were lost in a restore."""
 
@@ -133,7 +136,7 @@ def draw_key(
     predecessors = [None, *versions[:-1]]
     for previous, version, end in zip(predecessors, versions, ends, strict=True):
         if version.value is None:
-            text = "expired" if beliefs.has_expired(run, version, previous) else "deleted"
+            text = EXPIRED if beliefs.has_expired(run, version, previous) else DELETED
         else:
             text = value_text(version.value)
         first = axis.column(version.revision)
@@ -142,7 +145,7 @@ def draw_key(
         if run.store.is_discarded(version):
             yield Tile(*place, "muted", "dashed")
         elif version.value is None:
-            yield Tile(*place, "muted", was=was)
+            yield Tile(*place, "muted", "dashed", was)
         else:
             tone: Tone = "bad" if beliefs.find_overwriting_client(run, version) else "good"
             style: TileStyle = "filled" if version is current else "outline"

@@ -220,7 +220,7 @@ class ObjectGrid:
                 return Tile(f"lost {id_}", *place, "lost", "bad", "dashed")
             return Tile(id_, *place, text, "muted", "dashed")
         if record.is_tombstone:
-            return Tile(id_, *place, "deleted", "muted")
+            return Tile(id_, *place, "deleted", "muted", "dashed")
         if self.keys.get(key) == record.kv:
             return Tile(id_, *place, text, "good", "filled")
         if record.revision.main < self.keys.compact_revision:
