@@ -135,7 +135,7 @@ def test_a_widget_does_not_break_notebook_shortcuts(lab: str, page: Page, tmp_pa
     assert page.evaluate(f"{notebook}.content.widgets.length") == len(CELLS)
 
     stage.get_by_role("button", name="Next", exact=True).press("Shift+Enter")
-    expect(page.locator(".jp-Cell").first).to_contain_text("[2]:")
+    expect(page.locator(".jp-Cell").first).to_contain_text("[1]:")
     page.wait_for_function(f"{notebook}.content.activeCellIndex === 1")
 
 

@@ -74,7 +74,6 @@ def test_the_code_is_large_and_gives_way_to_the_next_step(page: Page):
         assert (
             copy.bounding_box()["width"] > 0.95 * presenter.locator("#now").bounding_box()["width"]
         )
-        presenter.screenshot(path="/tmp/pj/pres.png")
         presenter.close()
         page.keyboard.press("*")
         expect(code).to_contain_text("election.py")

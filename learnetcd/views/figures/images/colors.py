@@ -1,8 +1,8 @@
 """The palette as SVG attributes, which any program can display, and how a shape recedes.
 
 An image is drawn in the light colors at full strength. Shapes that the caption is not about
-*recede*: they get paler colors, except members and entries. Receding and the dark theme both replace
-one value of `fill` or `stroke` with another.
+*recede*: they get paler colors, except members and entries. Receding and the dark theme both
+replace one value of `fill` or `stroke` with another.
 """
 
 from __future__ import annotations
