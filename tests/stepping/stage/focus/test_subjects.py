@@ -30,6 +30,17 @@ def test_a_commit_points_at_its_entry_and_its_meter_which_then_disappears():
     assert [meter.kind for meter in beats["crash"].after.meters] == []
 
 
+@pytest.mark.parametrize(
+    ("caption", "indexes"),
+    [("S1 commits x=1.", {2}), ("S1 commits the write.", {2}), ("S1 commits its no-op.", {1})],
+)
+def test_a_written_caption_highlights_no_entry_that_it_is_not_about(caption, indexes):
+    text = f'setup: profile etcd-3.5; api v3\nelect S1\nput S1 x=1\nsettle\n" {caption}'
+    beat = Stage(played(parse("mine", text))).beats()[-1]
+    entries = [subject for subject in beat.subjects if subject.startswith("entry-")]
+    assert {int(entry.rpartition("-")[2]) for entry in entries} == indexes
+
+
 def test_a_lost_write_rests_on_its_link():
     beat = own_run("elect S1", "cut 2>1", "put S2 x=2", "run 100 ms")["lost"]
     (message,) = beat.after.lost
