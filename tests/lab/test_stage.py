@@ -93,7 +93,7 @@ def test_a_leader_keeps_its_color_and_is_marked_once_it_is_outdated(still_page: 
     for disc in discs.all():
         expect(disc).to_have_css("fill", "rgb(242, 177, 52)")
     expect(view.stage.locator(".member:has(.outdated) .name")).to_have_text(["S1"])
-    expect(view.stage.locator(".rules")).to_have_text("Rules: Raft paper")
+    expect(view.stage.locator(".rules")).to_have_text("Rules: mostly the Raft paper")
 
 
 def test_a_noun_and_its_object_highlight_each_other(browser: Browser):

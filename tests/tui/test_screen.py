@@ -72,7 +72,7 @@ def test_why_is_beside_the_picture_and_code_is_below_it():
     async def scenario(user):
         await user.type(*WRITE, "?")
         assert any("follower" in row and "Why" in row for row in user.screen.splitlines())
-        assert "Inside S2" in user.screen
+        assert "Raft §5.3" in user.screen
         await user.type("?")
         assert user.screen.index("✓ commits x=1") < user.screen.index("advance_commit")
         await user.type("left")

@@ -158,4 +158,8 @@ def _repeat(real: RealStep, function: str) -> Excerpts:
         raise CannotRepeatError("needs trio here, which a browser lacks")
     from learnetcd.stepping.repeat import member, wal  # lazy: they import trio
 
-    return (member.STEPS | wal.STEPS)[function](real)
+    steps = member.STEPS | wal.STEPS
+    excerpts = steps[function](real)
+    if real.box == "load" and real.after.raft.log.snapshot_index:
+        return *steps["recover"](real), *excerpts  # unlike etcd's, its snapshot is in its WAL
+    return excerpts

@@ -246,6 +246,8 @@ def _load_snapshot(real: RealStep) -> Excerpts:
     has_database = has_started and real.world.machine(real.after.id).loaded
     if has_database and not real.after.v3.store.consistent_index == index > 0:
         raise lacks("database")  # which holds something other than the snapshot
+    if not index:
+        return (_start(real),)
     log.snapshot = replace(log.snapshot, data=keys.snapshot())
     member.raft.commit_index = index
     member.applied_index = 0 if has_started else real.before.applied_index
@@ -253,14 +255,22 @@ def _load_snapshot(real: RealStep) -> Excerpts:
         member.apply_committed()
     if (member.applied_index, member.store.nodes) != (real.after.applied_index, keys.nodes):
         raise differs("store")
-    reason = f"its snapshot covers the entries up to {index}" if index else "it loads no snapshot"
+    reason = f"its snapshot covers the entries up to {index}"
     if has_database:
         reason = f"a snapshot stands in for etcd's database: both end at entry {index}"
-    check = Note("if self.applied_index <", reasons=[(index > 0, reason)])
+    check = Note("if self.applied_index <", reasons=[(True, reason)])
     restore = Note("self.store.restore(", store.describe_keys(member.store))
-    cause = f"{real.name} has just started" if has_started else ""
-    last = Note('self.trace(self, "applies", snapshot)') if index else check
+    cause = "at startup, with the snapshot from its WAL" if has_started else ""
+    last = Note('self.trace(self, "applies", snapshot)')
     return (excerpt(calls[0], real.name, check, restore, arguments=cause, until=last.start),)
+
+
+def _start(real: RealStep) -> CodeView:
+    """Without a snapshot, all that a starting member does for its store is to create it."""
+    with record(FILES, "__init__") as calls:
+        _member(real, Store())
+    empty = Note("self.store = Store(", "empty, because it has no snapshot")
+    return excerpt(calls[0], real.name, empty, until=empty.start)
 
 
 def _take_snapshot(real: RealStep) -> Excerpts:

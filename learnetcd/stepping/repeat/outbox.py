@@ -8,7 +8,7 @@ from a follower that has not answered the previous ones.
 from __future__ import annotations
 
 from learnetcd.etcd.raft import messages
-from learnetcd.stepping.repeat.excerpt import Note, not_run
+from learnetcd.stepping.repeat.excerpt import Note, difference
 from learnetcd.stepping.repeat.raft_copy import name_of
 from learnetcd.stepping.repeat.real_step import RealStep
 from learnetcd.util.text import join_with_and
@@ -52,7 +52,7 @@ def broadcast_note(real: RealStep, peers: list[str], what: str, *, is_decisive: 
     reached = [peer for peer in peers if appends_to(real, peer)]
     missed = [peer for peer in peers if peer not in reached]
     if missed and not reached:
-        return not_run("self.broadcast_append(", describe_holding(missed))
+        return difference("self.broadcast_append(", describe_holding(missed))
     value = f"sends {what} to {join_with_and(reached) or 'nobody'}"
     if missed:
         value += f", and to {join_with_and(missed)} after a reply"
@@ -61,4 +61,4 @@ def broadcast_note(real: RealStep, peers: list[str], what: str, *, is_decisive: 
 
 def describe_holding(peers: list[str]) -> str:
     """Say why a leader sends nothing to some followers."""
-    return f"not yet: etcd first awaits a reply from {join_with_and(peers)}"
+    return f"etcd first awaits a reply from {join_with_and(peers)}"

@@ -17,7 +17,7 @@ from learnetcd.etcd.raft.replication import (
 from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT
 from learnetcd.etcd.tracing import elections, replication
 from learnetcd.stepping.repeat import outbox, raft_copy
-from learnetcd.stepping.repeat.excerpt import Note, Reasons, excerpt, listed, not_run
+from learnetcd.stepping.repeat.excerpt import Note, Reasons, difference, excerpt, listed
 from learnetcd.stepping.repeat.raft_copy import name_of
 from learnetcd.stepping.repeat.real_step import (
     READS_BY_LOG,
@@ -100,7 +100,7 @@ def repeat(real: RealStep, function: str) -> CodeView:
             raft.outbox.clear()
             raft.send_append(name_of(real.event.member))
     if function == "propose" and not raft.peers:
-        # Alone, it commits in the method's last line, which the excerpt marks as not run.
+        # Alone, it commits in the method's last line, whereas etcd waits for its fsync.
         raft.commit_index = real.before.raft.log.commit_index
     raft_copy.compare(real, raft)
     sender, body = (message.sender, message.body) if message else ("", None)
@@ -124,7 +124,7 @@ def _start_election(step: TinyStep) -> CodeView:
         Note("self.send(", requests),
     ]
     if outbox.awaits_own_vote(real):
-        notes.append(not_run("self.count_vote(", "not yet: its own vote waits for the disk"))
+        notes.append(difference("self.count_vote(", "in etcd, its own vote waits for the disk"))
     reason = real.all(elections.ElectionStarted)[0].reason
     return step.show("start_election", *notes, arguments=reason)
 
@@ -166,7 +166,7 @@ def _count_vote(step: TinyStep) -> CodeView:
         votes += "; its own vote waits for the disk"
     no_op = Note("self.propose(", listed(step.new_entries[:1]), is_decisive=False)
     if _lacks_no_op(step.real):
-        no_op = not_run("self.propose(", "this scene leaves the no-op out")
+        no_op = difference("self.propose(", "this scene leaves the no-op out")
     return step.show(
         "count_vote",
         Note("self.votes.add(", votes, is_decisive=False),
@@ -247,7 +247,7 @@ def _propose(step: TinyStep) -> CodeView:
     appended = f"appends {listed(step.new_entries[-1:])}"
     commit = Note("self.advance_commit(", "nothing to commit yet", is_decisive=False)
     if not raft.peers:
-        commit = not_run("self.advance_commit(", "not yet: etcd commits it after the fsync")
+        commit = difference("self.advance_commit(", "etcd commits it only after the fsync")
     return step.show(
         "propose",
         Note("if self.role", f"{raft.name} is a {raft.role}", is_decisive=False),
@@ -274,7 +274,7 @@ def _send_append(step: TinyStep) -> CodeView:
                 "send_append",
                 Note("if index <", reasons=[(True, reason)]),
                 Note("self.send(peer, InstallSnapshot(", f"the snapshot up to entry {index}"),
-                not_run("self.send(peer, AppendEntries(", "etcd sends its heartbeats separately"),
+                difference("self.send(peer, AppendEntries(", "etcd's heartbeats are separate"),
                 arguments=f"peer = {peer!r}",
             )
         case replication.AppendSent() as sent, tiny.AppendEntries(index, _, entries) as body:
@@ -323,7 +323,7 @@ def _handle_success(step: TinyStep) -> CodeView:
     notes = [Note("self.match_index[peer] =", f"{match_index} {step.raft.match_index[peer]}")]
     has_sent = any(message.receiver == peer for message in step.raft.outbox)
     if has_sent and not sent:
-        notes.append(not_run("self.send_append(", outbox.describe_holding([peer])))
+        notes.append(difference("self.send_append(", outbox.describe_holding([peer])))
     elif sent and not has_sent:
         if any(getattr(message, "entries", True) for message in sent):
             raise CannotRepeatError(OTHER_ENTRIES)

@@ -20,6 +20,9 @@ ORDER: tuple[SlotState, ...] = ("counted", "pending", "open", "unavailable", "re
 
 NON_MEMBERS = ("removed", "not added", "outside")
 
+UNCOUNTED = ("not counted", "uncounted")
+"""The voter's reply may be lost, or may have arrived and be waiting in an inbox."""
+
 
 class Slot(NamedTuple):
     """A voter's place in a count."""
@@ -51,14 +54,16 @@ def _empty_slot(voter: Member, meter: Meter, frame: Frame) -> Slot:
         return Slot(voter.name, "unavailable", remarks)
     if not meter.owner:
         return Slot(voter.name, "open")
+    has_voted = (voter.term, voter.voted_for) == (meter.term, meter.owner)
     if meter.kind == "votes" and meter.reached:  # a leader counts no more votes
-        has_voted = (voter.term, voter.voted_for) == (meter.term, meter.owner)
         remarks = ("late vote", "late") if has_voted else ("not needed", "spare")
-        return Slot(voter.name, "open", remarks)
-    if meter.kind == "commit" and not _holds_entry(voter, meter, frame):
-        return Slot(voter.name, "open", ("no copy yet", "no copy"))
-    reply = "ack" if meter.kind == "commit" else "reply"
-    return Slot(voter.name, "open", (f"no {reply} yet", f"no {reply}"))
+    elif meter.kind == "commit":
+        remarks = UNCOUNTED if _holds_entry(voter, meter, frame) else ("no copy yet", "no copy")
+    elif meter.kind == "votes" and voter.term == meter.term > 0:  # it may have sent a rejection
+        remarks = UNCOUNTED if has_voted else ("has not voted", "no vote")
+    else:
+        remarks = ("no reply yet", "no reply")
+    return Slot(voter.name, "open", remarks)
 
 
 def _progress(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:
@@ -88,6 +93,8 @@ def _obstacle(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:
         return "replies cut off", "no link"
     if not meter.owner and (voter.id,) in frame.groups:
         return ("cut off",)
+    if 0 < meter.term < voter.term:  # it rejects whatever this count's owner sends
+        return f"in term {voter.term}", f"term {voter.term}"
     has_voted = meter.kind == "votes" and voter.term == meter.term and voter.voted_for
     if meter.term and has_voted and voter.voted_for != meter.owner:
         rival = frame.name(voter.voted_for)

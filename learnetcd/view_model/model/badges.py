@@ -141,8 +141,13 @@ def _repliers_in_flight(frame: Frame, meter: Meter) -> Iterator[int]:
         # Nor does a learner's vote (`learner-votes`), or one that will not arrive: `time out S1`, a
         # single step, `cut 2>1`.
         can_count = members[message.sender].role != "learner" and not frame.is_blocked(message)
-        if is_open and is_current and can_count:
+        if is_open and is_current and can_count and _is_of_same_round(message, meter):
             yield message.sender
+
+
+def _is_of_same_round(message: Message, meter: Meter) -> bool:
+    """A late pre-vote has the term of the election that follows, but does not count in it."""
+    return (message.purpose == "pre-vote") == (meter.kind == "votes" and not meter.term)
 
 
 def _uncounted_holders(frame: Frame, meter: Meter) -> list[int]:

@@ -65,7 +65,7 @@ class Message:
     entry_indexes: range = range(0)
     """The entries that it carries, if their indexes are known."""
     purpose: Purpose = ""
-    """Set if its label says that it rejects an old term, or what a heartbeat is for."""
+    """Set for a pre-vote, the rejection of an old term, or a heartbeat that has a label."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,8 +11,6 @@ from dataclasses import dataclass, replace
 
 from learnetcd.view_model.labels import Label
 
-UNSEEN = "We can see that, but the client sees only that no response has come."
-
 
 @dataclass(frozen=True, slots=True)
 class Need:
@@ -39,14 +37,18 @@ class Need:
     def explain(self, request: str) -> str:
         """The text for Why, given the request's label."""
         state = "cannot succeed" if self.is_lost else f"waits {self.wordings[0]}"
-        return f"The request {Label(request).without_options} {state}. {self.cause} {UNSEEN}"
+        return f"The request {Label(request).without_options} {state}. {self.cause}"
 
 
 LEADER = Need(("for a leader", "election"), "Only a leader can take it further.")
+NEW_LEADER = Need(
+    ("for a new leader", "for a leader", "election"),
+    "A majority has moved on from the leader's term, so only a new leader can take it further.",
+)
 UNKNOWN_LEADER = Need(
-    ("to reach {peer}", "for {peer}"),
-    "{peer} leads, but {member} holds it until it hears that.",
-    remark="is held until {member} hears from {peer}",
+    ("while {member} has no leader", "at leaderless {member}", "at {member}"),
+    "There is a leader, but {member} does not follow it, and so cannot pass the request on.",
+    remark="cannot go on while {member} knows of no leader",
 )
 MAJORITY = Need(
     ("for a majority", "for majority", "for acks"),
@@ -58,13 +60,13 @@ ACKS = Need(
 )
 OUTDATED_LEADER = Need(
     ("on outdated {peer}", "on {peer}"),
-    "{peer} has appended it, but a later term has another leader, which may not have it.",
+    "{peer} has appended it, but another member has won a later term, and may not have it.",
     remark="went to {peer}, which has been replaced as leader",
 )
 COMMIT = Need(
     ("for its commit", "commit"),
-    "The member that appended it no longer leads. Another will overwrite it, or commit it along "
-    "with an entry of its own term (Raft §5.4.2).",
+    "The term in which it was appended is over. The new leader will overwrite it, or commit it "
+    "along with an entry of its own term (Raft §5.4.2).",
     remark="is from an earlier term, and depends on the new leader",
 )
 FORWARD = Need(
@@ -90,7 +92,7 @@ BACKEND = Need(
 CONFIRMATION = replace(MAJORITY, cause="A majority must first confirm that the leader still leads.")
 OUTDATED_READ = replace(
     OUTDATED_LEADER,
-    cause="{peer} asks a majority to confirm that it leads, but a later term has another leader.",
+    cause="{peer} needs a majority to confirm that it leads, but another has won a later term.",
     remark="needs a majority to confirm that {peer} leads",
 )
 FIRST_COMMIT = Need(
@@ -101,6 +103,15 @@ FIRST_COMMIT = Need(
 READ_INDEX = Need(
     ("while {member} asks {peer}", "as {member} asks {peer}", "for {peer}"),
     "{member} has to hear from the leader what is committed.",
+)
+READ_REPLY = Need(
+    ("for {peer}'s reply", "for {peer}"),
+    "{peer} has sent the read index, which is on its way to {member}.",
+)
+RETRY = Need(
+    ("for {member} to retry", "for a retry", "retry"),
+    "No leader has {member}'s request for a read index, so {member} will ask again.",
+    remark="has no read index, so {member} will ask again",
 )
 INBOX = Need(
     ("for busy {member}", "for {member}"),
@@ -119,7 +130,7 @@ def _lost(remark: str, cause: str) -> Need:
 
 
 SENT_TO_CRASHED = _lost(
-    "was forwarded to {peer} while it was down",
+    "did not reach {peer}, which was down",
     "{member} forwarded it to {peer}, which was down, and nobody resends it.",
 )
 LOST_IN_TRANSIT = _lost(

@@ -8,21 +8,11 @@ from __future__ import annotations
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.explain.subjects import Explanation
-from learnetcd.view_model.model import Member
 from learnetcd.views.controller.explanations import explain_target
-from learnetcd.views.pages import attached, store
 from learnetcd.views.pages.page import Answer, Heading, Page
 from learnetcd.views.pages.stages import add_stages, code_of_stage
 from learnetcd.views.pages.subject import Subject
-from learnetcd.views.pages.why import (
-    PartTexts,
-    add_background,
-    add_explanation,
-    add_need,
-    describe_clients,
-    describe_wal,
-    explain_beat,
-)
+from learnetcd.views.pages.why import add_background, add_explanation, add_need, explain_beat
 
 LASTING_KINDS = ("entry", "client", "message", "lease")
 """The fate of such a selection unfolds as the run moves, so Why keeps explaining it."""
@@ -31,7 +21,7 @@ UNEXPLAINED_KINDS = ("row", "record", "step", "stage")
 
 
 def build(subject: Subject, page: Page) -> None:
-    """The reason, followed by a row's causes or the member's parts."""
+    """The reason, followed by a row's causes."""
     page.starts_over = True
     if subject.box and subject.answer is None:
         add_explanation(_explain_beat(subject), page)
@@ -44,22 +34,12 @@ def build(subject: Subject, page: Page) -> None:
     add_explanation(subject.answer or _explain_selection(subject) or _explain_beat(subject), page)
     if subject.answer is None and subject.selected is None:
         add_need(subject.beat, page)
-    add_background(
-        subject, page, None if attached.why_unknown("disk", subject) else _describe_parts
-    )
+    add_background(subject, page)
 
 
 def _explain_beat(subject: Subject) -> Answer:
     box = subject.box
     return explain_beat(subject.beat, lambda: code_of_stage(subject, box) if box else subject.code)
-
-
-def _describe_parts(subject: Subject, member: Member) -> PartTexts:
-    http = describe_clients(subject.beat, member)
-    if subject.cluster.is_part:
-        http = "see Clients, under More"  # the frame does not say which member each one asked
-    wal = describe_wal(subject.member_view.durable_index, subject.member_view.unsynced_records)
-    return PartTexts(http, wal, store.summary(subject) if member.up else "")
 
 
 def _explain_selection(subject: Subject) -> Explanation | None:

@@ -16,17 +16,14 @@ from learnetcd.stepping.session.views import KeyspaceView, KeyView
 from learnetcd.stepping.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.stepping.simulator.setup import V2, V3
 from learnetcd.util.text import count, describe_entries, format_lease_id
-from learnetcd.view_model.labels import fit_label, pair_label
 from learnetcd.view_model.target import Target
 from learnetcd.views.figures.canvas.symbols import no_keys_text
 from learnetcd.views.pages.attached import store_limits
 from learnetcd.views.pages.page import Clause, Heading, Page, Style, TableRow
 from learnetcd.views.pages.subject import Subject
-from learnetcd.views.pages.why import SUMMARY_KEYS
 
 MAX_KEYS = 200
 MAX_EVENTS = 10
-SUMMARY_VALUE_WIDTH = 24
 MAX_VALUE_LINES = 3
 """A longer value is cut off, unless it is selected."""
 
@@ -64,20 +61,6 @@ def _add_stores(subject: Subject, page: Page) -> None:
     if v2.keys or v2.watchers:
         page.add(Heading(v2_title))
         _add_v2(subject, v2, page)
-
-
-def summary(subject: Subject) -> str:
-    """The first few keys of both stores: `x=1 y=2`."""
-    member = subject.member_view
-    v3 = member.v3_store(MAX_KEYS)
-    present = [key for key in v3.keys if key.versions[0].version]
-    keys = [key.object_name or pair_label(key.key, key.versions[0].value) for key in present]
-    v2_keys = member.keyspace(MAX_KEYS).keys
-    keys += [pair_label(key.path.removeprefix("/"), key.value) for key in v2_keys if not key.is_dir]
-    if not keys:
-        return "no keys" if v3.revision and not member.store_note else "not visible from here"
-    shown = ", ".join(fit_label(key, SUMMARY_VALUE_WIDTH, keys) for key in keys[:SUMMARY_KEYS])
-    return f"{shown}, …" if len(keys) > SUMMARY_KEYS else shown
 
 
 def _describe_unapplied(subject: Subject) -> str:

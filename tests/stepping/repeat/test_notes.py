@@ -29,6 +29,7 @@ SHOWN = {
     "member._submit": [Member.submit],
     "member._execute": [Member.execute],
     "member._apply_committed": [Member.apply_committed],
+    "member._start": [Member.__init__],
     "member._load_snapshot": [Member.apply_committed],
     "member._take_snapshot": [Member.take_snapshot],
     "wal._write_and_sync": [tiny_wal.write_and_sync, tiny_wal.Wal.save],
@@ -52,7 +53,7 @@ def notes():
         for function in ast.parse(inspect.getsource(module)).body:
             name = f"{module.__name__.rpartition('.')[2]}.{getattr(function, 'name', '')}"
             methods = [getattr(Raft, method) for method in literal_arguments(function, "step.show")]
-            for start in literal_arguments(function, "Note", "not_run"):
+            for start in literal_arguments(function, "Note", "difference"):
                 yield name, start, SHOWN.get(name, methods)
 
 

@@ -56,10 +56,10 @@ def test_a_folded_method_keeps_only_its_signature_and_its_reasons():
     assert Clause(True, "both logs are empty") in page.blocks
 
 
-def test_a_no_op_that_the_scene_lacks_is_not_marked_as_run():
+def test_a_no_op_that_the_scene_lacks_has_a_note():
     line = line_with(first_page("first-leader", "elected"), 'self.propose("")')
-    assert line.value
-    assert not line.ran
+    assert line.value == "but this scene leaves the no-op out"
+    assert line.ran
 
 
 def test_a_commit_has_its_broadcast():
@@ -93,13 +93,15 @@ def test_a_rejection_that_skips_a_term_shows_the_full_edition():
     assert first_page("log-backtracking", "mismatch").method == "Raft.handle_append"
 
 
-@pytest.mark.parametrize(
-    ("scene", "method"),
-    [("snapshot-and-replay", "Raft.compact"), ("deleted-everywhere", "Member.apply_committed")],
-)
-def test_a_written_caption_about_a_snapshot_has_its_code(scene, method):
-    pages = pages_of(Stage(played(chapter_by_number(12).scene(scene))))
-    assert method in [page.method for page in pages]
+def test_a_written_caption_about_a_snapshot_has_its_code():
+    pages = pages_of(Stage(played(chapter_by_number(12).scene("snapshot-and-replay"))))
+    assert "Raft.compact" in [page.method for page in pages]
+
+
+def test_a_restart_reads_the_wal_before_it_loads_the_snapshot():
+    pages = pages_of(Stage(played(chapter_by_number(12).scene("deleted-everywhere"))))
+    calls = [[one.code.function for one in page.blocks if isinstance(one, Code)] for page in pages]
+    assert ["Wal.recover", "Member.apply_committed"] in calls
 
 
 def test_a_torn_record_is_cut_off():

@@ -6,6 +6,7 @@ from random import Random
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.facts.quorum import slots_of
 from tests.stepping.tiny_cluster.copies import play_until
 
 VERBS = ("put", "put", "put", "crash", "restart", "restart", "partition", "heal")
@@ -30,6 +31,16 @@ def random_run(seed):
     return run
 
 
+def check_slots(frame, states):
+    """A reply can wait in an inbox, and a rejection is never counted."""
+    for meter in frame.meters:
+        for slot in slots_of(meter, frame):
+            if slot.remarks[:1] == ("no reply yet",):
+                assert states[slot.name].term < meter.term
+            if slot.remarks[:1] == ("no copy yet",):
+                assert states[slot.name].term <= meter.term
+
+
 def check_run(seed):
     """Return how often each state of a store and each need occurred."""
     seen = Counter()
@@ -38,6 +49,7 @@ def check_run(seed):
     stores = {}
     for moment in random_run(seed).moments:
         frame = moment.beat.after
+        check_slots(frame, moment.states)
         stores |= {one.applied_index: one.store for one in moment.states.values() if one.is_up}
         for member in frame.members:
             assert not member.up or member.marked_index <= member.commit_index

@@ -22,6 +22,8 @@ WHY_ROWS = 13
 """Enough for most reasons, with the row above them. The code gets the rest."""
 IDLE_S = 0.5
 SCROLL_ROWS = 2
+REPEAT = "The tiny edition only repeats the full edition's step."
+"""The border has no room for this."""
 
 
 class Companion(Drawing):
@@ -64,7 +66,8 @@ class Companion(Drawing):
         self.show(self._draw_page)
 
     def _draw_page(self, width: int, height: int) -> list[Line]:
-        note = prose(self._page.note, width, "dim")
+        repeat = REPEAT if self._page.method else ""
+        note = prose(f"{self._page.note} {repeat}".strip(), width, "dim")
         room = height - len(note)
         layout = lay_out_most(self._page, width, room)
         return [*note, *(layout.lines if len(layout.lines) <= room else self._cut(layout, room))]

@@ -58,6 +58,10 @@ class Wait(NamedTuple):
 
     awaited: Awaited
     lines: list[Line]
+    holder: int = 0
+    """The member that holds the request, before it has an entry or a read index."""
+    message: Message | None = None
+    """The message in flight that carries the request, or its read index."""
 
 
 def explain_wait(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
@@ -81,7 +85,7 @@ def explain_wait(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
         return Wait(Awaited.APPLY, [("-", behind, READ_INDEX), *reasons])
     wait = _wait_for_entry(outcomes, record)
     rule = ("-", f"{name} responds only after it has applied the entry", "Raft §5.3")
-    return Wait(wait.awaited, [rule, *wait.lines])
+    return wait._replace(lines=[rule, *wait.lines])
 
 
 def explain_silence(truth: GroundTruth, member: int) -> list[Line]:
@@ -102,16 +106,6 @@ def explain_silence(truth: GroundTruth, member: int) -> list[Line]:
     return lines
 
 
-def forwarded_request(world: World, request_id: int) -> Message | None:
-    """A message that carries a request or its read index, whether in flight or not yet sent."""
-    messages = [packet.message for packet in world.packets()]
-    for member in world_queries.running_members(world):
-        # By etcd's rules, all of a follower's messages wait for its fsync.
-        messages += member.raft.outbox + member.raft.promises
-        messages += (message for batch in member.raft.batches for message in batch.promises)
-    return next((message for message in messages if _carries(message, request_id)), None)
-
-
 def _carries(message: Message, request_id: int) -> bool:
     if isinstance(message, ForwardProposal):
         return request_id in map(payload_request_id, message.payloads)
@@ -121,11 +115,19 @@ def _carries(message: Message, request_id: int) -> bool:
 def _wait_for_message(world: World, request_id: int) -> Wait | None:
     for packet in world.packets():
         if _carries(packet.message, request_id):
-            return Wait(Awaited.MESSAGE, [_describe_flight(world, packet)])
-    if message := forwarded_request(world, request_id):
-        sender = member_name(message.sender)
-        return Wait(Awaited.DISK, [("-", f"{sender} holds it until its fsync completes", "")])
+            return Wait(Awaited.MESSAGE, [_describe_flight(world, packet)], message=packet.message)
+    for member in world_queries.running_members(world):
+        # By etcd's rules, all of a follower's messages wait for its fsync.
+        unsent = member.raft.outbox + member.raft.promises
+        unsent += (message for batch in member.raft.batches for message in batch.promises)
+        if any(_carries(message, request_id) for message in unsent):
+            return _wait_for_fsync(member.id)
     return None
+
+
+def _wait_for_fsync(member: int) -> Wait:
+    holding = ("-", f"{member_name(member)} holds it until its fsync completes", "")
+    return Wait(Awaited.DISK, [holding], member)
 
 
 def _wait_for_entry(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
@@ -169,9 +171,9 @@ def _wait_for_append(truth: GroundTruth, record: ClientRecord) -> Wait | None:
             continue
         name = member_name(member.id)
         if member.unsaved and member.raft.leader:
-            return Wait(Awaited.DISK, [("-", f"{name} holds it until its fsync completes", "")])
+            return _wait_for_fsync(member.id)
         holding = ("-", f"{name} holds it until a leader can accept it", "etcd/raft node.go")
-        return Wait(Awaited.LEADER, [holding, *_leader_problems(truth, member.id)])
+        return Wait(Awaited.LEADER, [holding, *_leader_problems(truth, member.id)], member.id)
     return None
 
 
@@ -179,9 +181,10 @@ def _wait_for_read_index(truth: GroundTruth, record: ClientRecord) -> Wait:
     world = truth.world
     if wait := _wait_for_message(world, record.request_id):
         return wait
-    for member in world_queries.running_members(world):
-        if record.request_id in _queued_reads(member.raft):
-            return _wait_at_leader(truth, member.raft)
+    rafts = (member.raft for member in world_queries.running_members(world))
+    if holders := [raft for raft in rafts if record.request_id in _queued_reads(raft)]:
+        leader = max(holders, key=lambda raft: raft.term)  # a retry may have reached a new one
+        return _wait_at_leader(truth, leader)._replace(holder=leader.id)
     if world.setup.others_outside:
         return Wait(Awaited.MESSAGE, [("-", "it needs a read index from the leader", READ_INDEX)])
     name = member_name(record.member)

@@ -34,7 +34,7 @@ HELD_INPUTS = {
 
 
 def rules_of(setup: Setup) -> str:
-    """Whose rules a cluster follows: `etcd 3.5`, `Raft paper with PreVote`."""
+    """Whose rules a cluster follows: `etcd 3.5`, `etcd 3.3 with PreVote`."""
     profile = PROFILES[setup.profile]
     config = setup.config(setup.members[0])
     words = [PROFILE_NAMES[setup.profile]]

@@ -6,9 +6,10 @@ say that a request is lost.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
+from learnetcd.etcd.raft.messages import ForwardReadReply, Message
 from learnetcd.etcd.raft.quorum import majority
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.build_views.request_outcomes import (
@@ -16,7 +17,7 @@ from learnetcd.stepping.session.build_views.request_outcomes import (
     RequestEntry,
     RequestOutcomes,
 )
-from learnetcd.stepping.session.explain.waits import Awaited, explain_wait, forwarded_request
+from learnetcd.stepping.session.explain.waits import Awaited, explain_wait
 from learnetcd.stepping.session.ground_truth import EntryStatus
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
@@ -24,7 +25,8 @@ from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.clients import request_kind
 from learnetcd.stepping.stage.frames.meters import voters_in
-from learnetcd.stepping.stage.reasons.requests import describe_delay
+from learnetcd.stepping.stage.reasons import disks, faults
+from learnetcd.stepping.stage.reasons.requests import describe_obstacle
 from learnetcd.view_model.model import Frame, needs
 from learnetcd.view_model.model.needs import Need
 from learnetcd.view_model.model.reason import join_sentences
@@ -33,24 +35,23 @@ from learnetcd.view_model.model.reason import join_sentences
 def needs_in(frame: Frame, world: World, lost_writes: Sequence[Need]) -> tuple[Need, ...]:
     """The needs of a frame's requests. `lost_writes` are those that the network has dropped."""
     outcomes = RequestOutcomes(world)
+    outdated = {member.id for member in frame.members if member.outdated}
     found = []
     for client in frame.clients:
         if client.state != "waiting" or not world.alive(client.member):
             continue
-        record = world.clients[client.id]
-        need = _Request(record, outcomes).need(lost_writes)
-        if need is None:
-            continue
-        if not (need.is_lost or world.paused(record.member)):
-            need = replace(need, cause=join_sentences(need.cause, describe_delay(record, world)))
-        found.append(need)
+        if need := _Request(world.clients[client.id], outcomes, outdated).need(lost_writes):
+            found.append(need)
     return tuple(found)
 
 
 class _Request:
     """A request that waits at a running member."""
 
-    def __init__(self, record: ClientRecord, outcomes: RequestOutcomes) -> None:
+    def __init__(
+        self, record: ClientRecord, outcomes: RequestOutcomes, outdated: Collection[int]
+    ) -> None:
+        self._outdated = outdated
         self._record = record
         self._outcomes = outcomes
         self._world = outcomes.world
@@ -75,53 +76,56 @@ class _Request:
                 return None
 
     def _need_of_read(self) -> Need | None:
-        leader = self._member.raft.leader
-        match explain_wait(self._outcomes, self._record).awaited:
+        wait = explain_wait(self._outcomes, self._record)
+        if wait.holder in self._outdated and wait.awaited is not Awaited.DISK:
+            return self._at_leader(needs.OUTDATED_READ, wait.holder)
+        match wait.awaited:
+            case Awaited.MESSAGE if isinstance(wait.message, ForwardReadReply):
+                return self._fill(
+                    needs.READ_REPLY, wait.message.sender, self._barrier(wait.message)
+                )
+            case Awaited.MESSAGE if wait.message:
+                return self._fill(
+                    needs.READ_INDEX, wait.message.receiver, self._barrier(wait.message)
+                )
+            case Awaited.DISK:
+                return self._fill(
+                    needs.FSYNC, fact=disks.describe_slow_disks(self._world, [wait.holder])
+                )
             case Awaited.APPLY:
                 read_index = self._member.fresh_reads.get(self._record.request_id, 0)
-                return replace(self._fill(needs.CATCH_UP), read_index=read_index)
-            case Awaited.QUORUM:
-                return self._need_of_confirmation(leader)
-            case Awaited.FIRST_COMMIT:
-                return self._fill(needs.FIRST_COMMIT)
+                return replace(
+                    self._until_applied(needs.CATCH_UP, read_index), read_index=read_index
+                )
+            case Awaited.FIRST_COMMIT | Awaited.QUORUM | Awaited.LEADER if wait.holder:
+                raft = self._world.member(wait.holder).raft  # even a deposed leader goes on
+                has_committed = raft.log.term_at(raft.log.commit_index) == raft.term
+                template = needs.CONFIRMATION if has_committed else needs.FIRST_COMMIT
+                return self._at_leader(template, wait.holder)
+            case Awaited.LEADER:  # no leader has it
+                return self._need_of_leader(self._member.id) or self._at_member(needs.RETRY)
             case Awaited.TIMEOUT:
                 return self._fill(needs.READ_DROPPED)
-            case _ if not leader:
-                return self._need_of_leader()
-            case _ if leader != self._member.id:
-                if not (self._truth.leader or self._may_get_read_index(leader)):
-                    return self._fill(needs.LEADER)
-                return self._fill(needs.READ_INDEX, leader)
-            case _:  # a replaced leader still counts confirmations
-                is_deposed = self._truth.is_deposed(leader)
-                return self._need_of_confirmation(leader) if is_deposed else None
-
-    def _need_of_confirmation(self, leader: int) -> Need:
-        is_outdated = self._is_outdated(leader)
-        return self._fill(needs.OUTDATED_READ if is_outdated else needs.CONFIRMATION, leader)
-
-    def _is_outdated(self, member: int) -> bool:
-        """Whether a member still leads, although a later term has another leader."""
-        latest = world_queries.leader_of_latest_term(self._world)
-        is_leader = world_queries.role_name(self._world, member) == "leader"
-        return is_leader and bool(latest) and self._truth.has_later_term(latest, member)
-
-    def _may_get_read_index(self, leader: int) -> bool:
-        """Whether a former leader may have sent its reply in time."""
-        return any(packet.link == (leader, self._member.id) for packet in self._world.packets())
+            case _:
+                return None
 
     def _need_of_write(self, lost_writes: Sequence[Need]) -> Need | None:
         logged = self._outcomes.find_entry(self._record)
         if logged and logged.status is not EntryStatus.RULED_OUT:
             return self._need_of_entry(logged)
-        if message := forwarded_request(self._world, self._record.request_id):
-            role = world_queries.role_name(self._world, message.receiver)
-            return self._fill(needs.forward_to(role), message.receiver)
-        match explain_wait(self._outcomes, self._record).awaited:
+        wait = explain_wait(self._outcomes, self._record)
+        match wait.awaited:
+            case Awaited.MESSAGE if wait.message:
+                role = world_queries.role_name(self._world, wait.message.receiver)
+                return self._fill(
+                    needs.forward_to(role), wait.message.receiver, self._barrier(wait.message)
+                )
             case Awaited.DISK:
-                return self._fill(needs.FSYNC)
+                return self._fill(
+                    needs.FSYNC, fact=disks.describe_slow_disks(self._world, [wait.holder])
+                )
             case Awaited.LEADER:
-                return self._need_of_leader()
+                return self._need_of_leader(wait.holder or self._member.id)
             case Awaited.TIMEOUT if not self._truth.risk:
                 return self._fill(needs.RULED_OUT) if logged else self._loss(lost_writes)
             case _:
@@ -134,14 +138,19 @@ class _Request:
             if entry.index <= world_queries.last_compacted(self._world, self._member.id):
                 return None
             is_known = entry.index <= self._member.raft.log.commit_index
-            return self._fill(needs.APPLY if is_known else needs.UNKNOWN_COMMIT)
+            return self._until_applied(
+                needs.APPLY if is_known else needs.UNKNOWN_COMMIT, entry.index
+            )
         for member in world_queries.running_members(self._world):
             if (member.raft.role.name, member.raft.term) == ("leader", entry.term):
-                return self._fill(self._need_of_commit(member.id, logged), member.id)
-        return self._fill(needs.COMMIT if self._truth.leader else needs.LEADER)
+                return self._at_leader(self._need_of_commit(member.id, logged), member.id)
+        if not self._truth.leader:
+            return self._need_of_leader(self._member.id)
+        is_earlier = entry.term < world_queries.term(self._world, self._truth.leader)
+        return self._at_leader(needs.COMMIT, self._truth.leader) if is_earlier else None
 
     def _need_of_commit(self, leader: int, logged: RequestEntry) -> Need:
-        if self._is_outdated(leader):
+        if leader in self._outdated:
             return needs.OUTDATED_LEADER
         index = logged.entry.index
         holders = {
@@ -153,11 +162,15 @@ class _Request:
         is_stored = all(len(holders & {*voters}) >= majority(len(voters)) for voters in groups)
         return needs.ACKS if is_stored else needs.MAJORITY
 
-    def _need_of_leader(self) -> Need:
-        leader = self._truth.leader
-        if leader and not self._member.raft.leader:
-            return self._fill(needs.UNKNOWN_LEADER, leader)
-        return self._fill(needs.LEADER)
+    def _need_of_leader(self, holder: int) -> Need | None:
+        """The need of a request that a member cannot pass on; None if that member has a leader."""
+        if not self._truth.leader:
+            is_deposed = world_queries.leader_of_latest_term(self._world)
+            return self._at_member(needs.NEW_LEADER if is_deposed else needs.LEADER)
+        if self._world.member(holder).raft.leader:
+            return None
+        need = needs.UNKNOWN_LEADER.of(self._record.request_id, member_name(holder))
+        return _with_fact(need, faults.describe_reach(self._world, holder))
 
     def _loss(self, lost_writes: Sequence[Need]) -> Need | None:
         """The loss of a write of which nothing was found, if the search cannot have missed it."""
@@ -167,5 +180,28 @@ class _Request:
         is_searched = all(log.last_index <= SEARCH_LIMIT for log in self._truth.logs.values())
         return self._fill(needs.DROPPED) if is_searched else None
 
-    def _fill(self, template: Need, peer: int = 0) -> Need:
-        return template.of(self._record.request_id, member_name(self._member.id), member_name(peer))
+    # A fault is a cause only if it is in the way of what the request needs next.
+
+    def _at_member(self, template: Need) -> Need:
+        return self._fill(template, fact=describe_obstacle(self._world, self._member.id))
+
+    def _at_leader(self, template: Need, leader: int) -> Need:
+        pause = faults.describe_silence(self._world, leader, leader)
+        fact = pause or faults.describe_missing_majority(self._world, leader)
+        return self._fill(template, leader, fact)
+
+    def _until_applied(self, template: Need, index: int) -> Need:
+        is_known = index <= self._member.raft.log.commit_index
+        return self._fill(template) if is_known else self._at_member(template)
+
+    def _barrier(self, message: Message) -> str:
+        absence = faults.describe_silence(self._world, message.receiver, message.receiver)
+        return absence or faults.describe_cut(self._world, message.sender, message.receiver)
+
+    def _fill(self, template: Need, peer: int = 0, fact: str = "") -> Need:
+        need = template.of(self._record.request_id, member_name(self._member.id), member_name(peer))
+        return _with_fact(need, fact)
+
+
+def _with_fact(need: Need, fact: str) -> Need:
+    return replace(need, cause=join_sentences(need.cause, fact))

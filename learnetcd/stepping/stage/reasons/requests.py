@@ -163,7 +163,7 @@ def describe_delay(record: ClientRecord, world: World) -> str:
     """Say what keeps a response from its client; "" if nothing does."""
     if not world.clients.state_of(record.client).can_receive(record.member):
         return f"Responses from {member_name(record.member)} do not reach {record.client}."
-    obstacle = _describe_obstacle(world, record.member)
+    obstacle = describe_obstacle(world, record.member)
     match request_kind(record.request):
         case "read" | "lease":
             return join_sentences(_describe_missing_commit(world, record.member), obstacle)
@@ -175,7 +175,7 @@ def describe_delay(record: ClientRecord, world: World) -> str:
             return obstacle
 
 
-def _describe_obstacle(world: World, member: int) -> str:
+def describe_obstacle(world: World, member: int) -> str:
     """Say what keeps a member from a leader's help; "" if nothing does."""
     if not world.alive(member):
         return f"{member_name(member)} is down."
@@ -269,4 +269,4 @@ def _describe_early_promotion(record: ClientRecord, world: World) -> str:
 def _watch(record: ClientRecord, world: World) -> Reason:
     if record.notices:
         return notified(record)
-    return WATCH.given(_describe_obstacle(world, record.member))
+    return WATCH.given(describe_obstacle(world, record.member))

@@ -41,7 +41,7 @@ class Excerpt(NamedTuple):
     is_played: bool = False
     starts_at_table: bool = False
     rules: str = ""
-    """Whose rules the cluster follows, such as `Raft paper`. A player says that itself."""
+    """Whose rules the cluster follows, such as `etcd 3.5`. A player says that itself."""
 
 
 def opening_number(run: Beats) -> int:

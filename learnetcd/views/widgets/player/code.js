@@ -37,7 +37,7 @@ export function codeHeading({ blocks, method, note }) {
 
 /** @param {CodeView} view */
 function tinyTitle({ member, path, function: name }) {
-  const place = ` in ${path.replace("learnetcd/", "")}, the course's tiny etcd`;
+  const place = ` in ${path.replace("learnetcd/", "")}, repeated in the tiny edition`;
   const words = html("span", {}, html("strong", { title: path }, name), place);
   return html("p", { className: "code-title" }, html("b", {}, member), words);
 }

@@ -14,6 +14,7 @@ from learnetcd.stepping.stage.pictures.memory.drawing import DiskDrawing
 from learnetcd.view_model.model.sentence import Sentence
 from tests.stepping.stage.claims.advice import can_follow
 from tests.stepping.stage.claims.frames import check_animations, merged_beats
+from tests.stepping.stage.claims.labels import check_labels
 from tests.stepping.stage.claims.reasons import Words, check_reasons
 from tests.stepping.stage.claims.record import Record, is_answered, observed, written
 
@@ -77,6 +78,7 @@ class Audit:
             self.expect("advice", can_follow(self.record, advice), beat.caption)
         if self.record.is_sound:
             self.check_frame(beat.after)
+            check_labels(beat, self.record, self.expect)
             self.check_caption(beat)
             self.check_news(beat, before)
 

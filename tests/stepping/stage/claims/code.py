@@ -1,16 +1,15 @@
 """Checks Code against the run, and against the caption beside it.
 
-A statement of the tiny edition is drawn as run if, and only if, the real member has done the same.
-What its notes say about messages is true at the step in the picture.
+A statement of the tiny edition is drawn as run if the real member has done the same, or else with a
+note on the difference. What its notes say about messages is true at the step in the picture.
 
 `expect(kind, is_true, *details)` receives each claim, as in `Audit.expect`.
 """
 
 import re
 
-from learnetcd.views.pages import code
 from learnetcd.views.pages.page import Code, Page
-from learnetcd.views.pages.session_code import code_of
+from learnetcd.views.pages.session_code import build, code_of
 from tests.stepping.stage.claims.moment import moment_at
 from tests.support.paths import ROOT
 
@@ -33,7 +32,7 @@ FUNCTIONS = {
 
 def code_page(subject):
     page = Page()
-    code.build(subject, page)
+    build(subject, page)
     return page
 
 
@@ -155,13 +154,22 @@ def check_statements(view, member, expect, details):
             continue
         numbers = [n for n in range(first, end + 1) if source[n - 1].lstrip().startswith(start)]
         assert numbers, f"{function} has no statement that starts with {start}"
-        is_drawn = any(line.ran for line in view.lines if line.number in numbers)
+        lines = [line for line in view.lines if line.number in numbers]
+        expect("only a branch is gray", not any(is_skipped(one, view) for one in lines), *details)
+        is_drawn = any(line.ran and not line.value.startswith("but ") for line in lines)
         if has_effect(member):
             expect("an effect's line has run", is_drawn, start, *details)
         else:
             expect("a line that has run has its effect", not is_drawn, start, *details)
     if function == "put":
         check_put(view, member, expect, details)
+
+
+def is_skipped(line, view):
+    """Whether a line is gray, although nothing but a plain call that has run comes before it."""
+    previous = view.lines[view.lines.index(line) - 1]
+    indent = line.text.removesuffix(line.text.lstrip())
+    return previous.ran and not line.ran and previous.text.startswith(f"{indent}self.")
 
 
 def check_put(view, member, expect, details):

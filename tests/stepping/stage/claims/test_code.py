@@ -1,9 +1,11 @@
 """Picture, caption and code show one moment, and the check notices when they do not."""
 
+from dataclasses import replace
+
 import pytest
 
-from learnetcd.stepping.repeat import outbox
-from learnetcd.stepping.repeat.excerpt import not_run
+from learnetcd.stepping.repeat import excerpt, outbox
+from learnetcd.stepping.repeat.excerpt import difference
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.assembly import code
 from learnetcd.stepping.stage.reasons import disks, replication
@@ -26,8 +28,13 @@ def test_further_visits_are_clean(seed, tmp_path):
     assert audit_visit(seed, tmp_path).total() > 100
 
 
-def gray_broadcast(*arguments, **options):
-    return not_run("self.broadcast_append(", "")
+def no_broadcast(*arguments, **options):
+    return difference("self.broadcast_append(", "")
+
+
+def gray_differences(*arguments, annotated=excerpt._annotated):
+    line = annotated(*arguments)
+    return replace(line, ran=False) if line.value.startswith("but ") else line
 
 
 def always_sent(real, kind, deed, noun):
@@ -35,7 +42,8 @@ def always_sent(real, kind, deed, noun):
 
 
 FAULTS = {
-    "an effect's line has run": (0, outbox, "broadcast_note", gray_broadcast),
+    "an effect's line has run": (0, outbox, "broadcast_note", no_broadcast),
+    "only a branch is gray": (2, excerpt, "_annotated", gray_differences),
     "a line that has run has its effect": (2, outbox, "appends_to", lambda real, peer: [peer]),
     "a message has left": (0, outbox, "describe_sending", always_sent),
     "code of the caption's deed": (1, code, "_objections", lambda scope, candidate: 0),

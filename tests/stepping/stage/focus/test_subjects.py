@@ -90,9 +90,9 @@ def test_a_leader_is_outdated_once_a_later_term_has_one():
 @pytest.mark.parametrize(
     ("setup", "rules"),
     [
-        ("profile paper", "Raft paper"),
+        ("profile paper", "mostly the Raft paper"),
         ("profile etcd-3.5", "etcd 3.5"),
-        ("profile paper; knob pre_vote on", "Raft paper with PreVote"),
+        ("profile paper; knob pre_vote on", "mostly the Raft paper with PreVote"),
         ("profile etcd-3.5; knob pre_vote off", "etcd 3.5 without PreVote"),
     ],
 )
