@@ -99,10 +99,16 @@ def test_redo_restores_what_a_cell_has_done(cluster):
     assert cluster.leader.store == {"x": "2"}
 
 
-@pytest.mark.parametrize("groups", ["1>3", "1|2", "1|24", "x"])
-def test_a_partition_needs_groups_of_all_members(cluster, groups):
+@pytest.mark.parametrize("groups", ["1>3", "1|24", "x"])
+def test_a_partition_needs_groups_of_members(cluster, groups):
     with pytest.raises(UserError, match="such as 1"):
         command(RunBridge(cluster._run), "choose", target="C", words=groups, index=0)
+
+
+def test_two_members_can_lose_only_their_link(cluster):
+    command(RunBridge(cluster._run), "choose", target="C", words="1|2", index=0)
+    assert cluster._run.moment.cut_links == {frozenset(("S1", "S2"))}
+    assert "heal" in {action.verb for action in cluster._run.actions()}
 
 
 def test_the_keys_run_to_the_next_change_event_and_mark():
