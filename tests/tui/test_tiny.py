@@ -94,7 +94,9 @@ def test_only_a_wide_window_has_why_above_code_until_it_is_closed_there(is_tiny)
         assert "Why" not in user.screen
         await user.type("?", "escape")
         await resize(user, 160, 45)
-        assert user.screen.index("? Why") < user.screen.index("─ Code · ")
+        for keys in ([], ["k", "escape"]):
+            await user.type(*keys)
+            assert user.screen.index("? Why") < user.screen.index("─ Code · ")
         await user.type("escape")
         await resize(user, 180, 50)
         assert "Why" not in user.screen
