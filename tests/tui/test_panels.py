@@ -118,6 +118,15 @@ def test_an_empty_box_names_its_member_and_says_why(commands, expected):
         assert all(remark.split()[-2:][0] in text for remark in expected.values()), text
 
 
+def test_a_small_window_has_the_reasons_of_five_members():
+    session = Session(new_cluster(default_setup(5)))
+    for command in ("elect S1", "settle", "crash S5", "put S1 x=1"):
+        session.act(command)
+    text = picture(Stage(session), 80, 19)
+    assert "1 of 5: needs 2 more" in text
+    assert re.search("S2 S3 S4: no copy.*S5: down", text)
+
+
 def test_a_count_takes_its_quorum_from_the_frame():
     frame = replace(stage_right_after("elect S1", "settle", "crash S1").view().beat.after, quorum=1)
     assert [meter.text for meter in standing_meters(frame)] == ["A leader needs 1 of 3 votes"]

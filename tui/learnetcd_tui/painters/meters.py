@@ -54,6 +54,11 @@ def result_style(meter: Meter) -> str:
     return "strong" if meter.is_decided else ""
 
 
+def draw_result(meter: Meter, is_quiet: bool) -> Line:
+    """`2 of 3: committed`."""
+    return Line(meter.text, "dim" if is_quiet else result_style(meter))
+
+
 def draw_meter(meter: Meter, frame: Frame, width: int) -> MeterRow:
     """One row: what is counted, the boxes with as many words as fit, and the result."""
     heading = meter.heading or meter.text
@@ -65,7 +70,14 @@ def draw_meter(meter: Meter, frame: Frame, width: int) -> MeterRow:
     return MeterRow(Line(f" {heading}").append(result))
 
 
-def draw_row(meters: Sequence[Meter], frame: Frame, width: int, is_quiet: bool = False) -> Line:
+def draw_row(
+    meters: Sequence[Meter],
+    frame: Frame,
+    width: int,
+    *,
+    is_quiet: bool = False,
+    has_result: bool = True,
+) -> Line:
     """Any number of counts in one row, below their heading."""
     if len(meters) != 1:
         line = Line()
@@ -75,7 +87,7 @@ def draw_row(meters: Sequence[Meter], frame: Frame, width: int, is_quiet: bool =
             line.append(_draw_rival(name, meter, frame, share).line.fit(share))
         return line
     (meter,) = meters
-    result = Line(f"{GAP} {meter.text}", "dim" if is_quiet else result_style(meter))
+    result = Line(f"{GAP} ").append(draw_result(meter, is_quiet)) if has_result else Line()
     row = _fit_slots(Line(), meter, frame, width - result.width, _name_of_line(frame), is_quiet)
     return (row.line if row else Line()).append(result)
 

@@ -19,10 +19,10 @@ from learnetcd_tui.canvas import Line
 from learnetcd_tui.painters.meters import (
     draw_boxes,
     draw_meter,
+    draw_result,
     draw_rivals,
     draw_row,
     meters_of,
-    result_style,
 )
 from learnetcd_tui.painters.panel import BORDER_ROWS, PADDED_BORDER_COLUMNS, draw_frame
 from learnetcd_tui.painters.panel_layout import QUORUM_ROWS
@@ -35,6 +35,8 @@ QUORUM_SHARES = 5
 QUORUM_HEIGHT = 1 / 2
 """Stacked, the quorum would like this much of the height."""
 SPACIOUS_ROWS = 10
+MAX_SLOTS_BESIDE_RESULT = 3
+"""More boxes need their whole row for the reasons why they are empty."""
 
 
 def draw_side_by_side(state: StageState, width: int, height: int) -> list[Line]:
@@ -81,7 +83,7 @@ def draw_quorum_panel(state: StageState, width: int, height: int) -> list[Line]:
     result = Line()
     if len(meters) == 1:
         lines = draw_boxes(meters[0], frame, *size, is_quiet)
-        result = Line(meters[0].text, "dim" if is_quiet else result_style(meters[0]))
+        result = draw_result(meters[0], is_quiet)
         if height > SPACIOUS_ROWS:  # the border would be far from the boxes
             lines[-2] = Line().pad_to((size[0] - result.width) // 2).append(result)
             result = Line()
@@ -101,9 +103,12 @@ def draw_quorum_strip(state: StageState, width: int, *, is_below_logs: bool) -> 
         meters = ()
     left, side, right = "├│┤" if is_below_logs else "╭│╮"
     title = Line(f" {_title_of(meters)} ", "dim" if is_quiet else "strong")
+    is_crowded = len(meters) == 1 and meters[0].slots > MAX_SLOTS_BESIDE_RESULT
+    if is_crowded:
+        title.add("── ", "frame").append(draw_result(meters[0], is_quiet)).add(" ")
     inner = width - len("││")
     title.add("─" * (inner - title.width), "frame")
-    row = draw_row(meters, frame, inner, is_quiet)
+    row = draw_row(meters, frame, inner, is_quiet=is_quiet, has_result=not is_crowded)
     return [
         Line(left, "frame").append(title.fit(inner)).add(right, "frame"),
         Line(side, "frame").append(row.fit(inner)).add(side, "frame"),
