@@ -124,7 +124,8 @@ def test_a_small_window_has_the_reasons_of_five_members():
         session.act(command)
     text = picture(Stage(session), 80, 19)
     assert "1 of 5: needs 2 more" in text
-    assert re.search("S2 S3 S4: no copy.*S5: down", text)
+    assert text.count("(no copy)") == 3
+    assert "S5 (down)" in text
 
 
 def test_a_count_takes_its_quorum_from_the_frame():

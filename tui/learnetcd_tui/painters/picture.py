@@ -242,7 +242,8 @@ def _is_opening(state: StageState) -> bool:
     is_first_timeout = beat.kind == "timeout" and state.view.number == 1
     has_timed_out = any(member.status != "follower" for member in state.frame.members)
     is_under_way = is_first_timeout and state.is_in_flight and not has_timed_out
-    return is_under_way or not state.history.diagram(1).rows
+    diagram = state.history.diagram(1)
+    return is_under_way or not (diagram.rows or diagram.pending)
 
 
 def _draw_cards(state: StageState, lanes: Lanes, *, has_timers: bool) -> list[Line]:

@@ -66,13 +66,17 @@ def missing_text(width: int) -> str:
 
 def draw_legend(states: Collection[TileState], terms: Collection[int]) -> Line:
     """What the colors of the latest terms mean, and the marks that are on the screen."""
-    line = Line()
-    for term in sorted(terms)[-MAX_LEGEND_TERMS:]:
-        line.add("▆▆", foot_style(term, "disk")).add(f" term {term}  ", "dim")
+    keys = [
+        Line("▆▆", foot_style(term, "disk")).add(f" term {term}", "dim")
+        for term in sorted(terms)[-MAX_LEGEND_TERMS:]
+    ]
     if "memory" in states:
-        line.add("(in memory)  ", "dim")
+        keys.append(Line("(in memory)", "dim"))
     if "committed" in states:
-        line.add("✓", "committed").add(" committed  ", "dim")
+        keys.append(Line("✓", "committed").add(" committed", "dim"))
     if "doomed" in states:
-        line.add("✗", "wall").add(" conflicts", "dim")
-    return line.trim()
+        keys.append(Line("✗", "wall").add(" conflicts", "dim"))
+    line = Line()
+    for key in keys:
+        line.add("  " if line.width else "").append(key)
+    return line
