@@ -33,6 +33,13 @@ def test_a_run_renews_leases_in_time_and_too_late_and_all_of_them_end():
     assert find_unexpired(result.world) == ""
 
 
+def test_leases_end_after_a_late_election_of_a_leader_that_appends_no_no_op():
+    result = run(draw_plan(1313, SHIPPED))
+    assert not result.world.config(1).empty_entry
+    assert result.finding is None
+    assert find_unexpired(result.world) == ""
+
+
 def test_a_run_commits_backends_and_cancels_compacted_watchers():
     result = sound_run()
     assert any(isinstance(decision, CommitBackend) for decision in result.decisions)

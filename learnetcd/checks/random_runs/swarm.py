@@ -140,6 +140,7 @@ class SwarmRun:
                 raise CheckFailedError("missed expiry", sentence)
             # A membership change may have been in flight.
             self._execute_decisions(verdict.reconcile_members(world))
+            self._execute_decisions(verdict.submit_first_writes(world))
             self._run_for(2 * self.plan.election_ms)
 
     def _run_for(self, duration_ms: int) -> None:

@@ -154,6 +154,17 @@ def submit_final_writes(world: World, since: int) -> Iterator[Decision]:
             yield decisions.Submit(member, world.clients.last_id + 1, LAST_WRITE)
 
 
+def submit_first_writes(world: World) -> Iterator[Decision]:
+    """Send a write to each leader without an entry of its own term, since it times no lease.
+
+    Only a leader that appends no no-op, as in the paper's profile, stays in that state.
+    """
+    for member in leaders(world):
+        raft = world.member(member).raft
+        if not raft.config.empty_entry and raft.log.term_at(raft.log.last_index) != raft.term:
+            yield decisions.Submit(member, world.clients.last_id + 1, LAST_WRITE)
+
+
 def final_write_entries(world: World, since: int) -> list[int]:
     """The log indexes of the acknowledged `LAST_WRITE` requests after the request `since`."""
     return [

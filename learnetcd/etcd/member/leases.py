@@ -8,7 +8,8 @@
 Only the leader has a lease clock (`learnetcd.etcd.store_v3.lease_clock`). It creates the clock
 after applying an entry from its own term, since it then knows every lease that earlier leaders
 granted, and discards it on stepping down. Other members must not expire leases and cannot report
-their remaining time.
+their remaining time. Without a no-op, a new leader neither renews nor expires any lease until it
+has applied a write.
 
 The leader checks for expired leases every 500 ms, on the same timer as v2 key expiry. If a proposed
 revocation has not been applied after 7 s, it proposes it again.
