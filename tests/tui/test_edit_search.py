@@ -41,6 +41,23 @@ def test_a_run_with_the_users_own_action_stays_until_they_ask(without_fsync):
     use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
 
 
+def test_undoing_an_edit_ends_its_search(tmp_path, monkeypatch):
+    monkeypatch.setattr(folder_application, "SLICE_S", 0.01)
+    folder = copy_with(tmp_path, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = 63"})
+    watcher = Watcher(folder)
+
+    async def scenario(user):
+        while "searching" not in user.screen:
+            await user.wait()
+        save(folder, "raft.py", {"MAX_ENTRIES = 63": "MAX_ENTRIES = 64"})
+        while user.app._search:
+            await user.wait()
+        await user.wait()
+        assert "searching" not in user.screen
+
+    use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
+
+
 def test_a_save_that_stops_a_member_opens_its_line(tmp_path):
     folder = copy_with(tmp_path, "raft.py", {})
     watcher = Watcher(folder)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import product
 from textwrap import shorten
 
 from learnetcd.stepping.tiny_cluster.moment import Moment
@@ -20,7 +21,17 @@ MAX_WIDTH = 70
 
 def describe_other(version: str, other: Moment, moment: Moment) -> str:
     """A sentence about the `other` moment, which `version` names; "" if both look the same."""
+    for name, state in moment.states.items():
+        theirs = other.states[name].commit_index
+        if state.commit_index > max(theirs, state.log.last_index):  # no caption or picture shows it
+            return (
+                f"With {version}, {name}'s commit_index is {theirs}, not {state.commit_index}: "
+                f"its log ends at entry {state.log.last_index}."
+            )
     if other.beat.caption != moment.beat.caption:
+        # After the same first sentence, each caption would name another part of the same step.
+        if _opening(other) == _opening(moment) and (field := _changed_field(other, moment)):
+            return f"With {version}, {field}."
         return f"With {version}: {other.beat.caption}"
     if not (part := changed_part(other, moment)):
         return ""
@@ -49,7 +60,15 @@ def _contrast(part: str, name: str, other: Moment, moment: Moment) -> str:
             [f"“{line.strip()}”" for line in each.details[name][topic]] for each in (other, moment)
         )
         return _lists(part, "has", "has no extra", theirs, ours)
-    for field in FIELDS if name else ():
+    return _changed_field(other, moment)
+
+
+def _opening(moment: Moment) -> str:
+    return moment.beat.caption.partition(". ")[0]
+
+
+def _changed_field(other: Moment, moment: Moment) -> str:
+    for name, field in product(moment.states, FIELDS):
         old, new = (getattr(each.states[name], field) for each in (other, moment))
         if old != new:
             return f"{name}'s {field} is {old!r}, not {new!r}"

@@ -77,9 +77,15 @@ class Replay:
 def first_difference(old: Sequence[Moment], new: Sequence[Moment]) -> int | None:
     """The number of the first step that looks different in the new run."""
     for number, (before, after) in enumerate(zip(old, new, strict=False)):
-        if before.beat.caption != after.beat.caption or changed_part(before, after):
+        if not _says_the_same(before, after) or changed_part(before, after):
             return number
     return None if len(old) == len(new) else min(len(old), len(new) - 1)
+
+
+def _says_the_same(old: Moment, new: Moment) -> bool:
+    """Only the captions of unedited code go on to say which requests are lost."""
+    shorter, longer = sorted([old.beat.caption, new.beat.caption], key=len)
+    return longer == shorter or longer.startswith(f"{shorter} ")
 
 
 def changed_part(old: Moment, new: Moment) -> str:
@@ -96,7 +102,8 @@ def _parts(moment: Moment) -> dict[str, object]:
         parts[f"{member.name}'s timer"] = state.timer
         parts[f"{member.name}'s store"] = state.store
         parts[f"{member.name}'s disk"] = moment.details[member.name]["disk"]
-        parts[f"{member.name}'s state"] = member
+        # The picture has no mark for an index beyond the end of the log.
+        parts[f"{member.name}'s state"] = member, state.commit_index, state.applied_index
         parts[f"what {member.name} sends"] = [
             (message.receiver, message.detail)
             for message in frame.messages

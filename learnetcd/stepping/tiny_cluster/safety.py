@@ -30,6 +30,8 @@ class Safety:
         self.violations: list[Violation] = []
         """The first violation of each invariant."""
         self._leaders: dict[int, str] = {}
+        self._leading: set[str] = set()
+        """The members that were leaders at the last check."""
         self._logs: dict[str, Log] = {}
         self._committed: dict[int, tuple[Entry, int]] = {}
         """By index: the entry, and the term in which it was first seen to be committed."""
@@ -105,11 +107,19 @@ class Safety:
 
     def _check_leader(self, state: State) -> None:
         if state.role != "leader":
+            self._leading.discard(state.name)
             return
+        was_leading = state.name in self._leading
+        self._leading.add(state.name)
         first = self._leaders.setdefault(state.term, state.name)
         if first != state.name and not self._two_leaders:
             both = f"{first} and {state.name}"
             self._two_leaders = f"Two leaders were elected in term {state.term}: {both}."
+            if was_leading:
+                self._two_leaders = (
+                    f"Two leaders are in term {state.term}: {first} was elected, "
+                    f"and {state.name} did not step down."
+                )
             self._report(state.name, "election safety", self._two_leaders)
 
     def _check_vote(self, state: State) -> None:

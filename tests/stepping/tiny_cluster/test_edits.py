@@ -37,6 +37,36 @@ def test_a_failing_scenario_leads_to_the_edit_also_after_another_save(tmp_path):
     assert marked(watcher.run.beats()[watcher.difference])[1] == ("+", "granted = bool(can_vote)")
 
 
+def test_a_leader_that_does_not_step_down_is_the_cause_and_is_not_called_elected(tmp_path):
+    change = {'self.role, self.leader = "follower", ""': "pass"}
+    watcher = ScenarioWatcher(copy_with(tmp_path, "raft.py", change), find_scenarios("conflict"))
+    assert "S2 was elected, and S1 did not step down" in watcher.failure
+    assert watcher.difference == watcher.run.number
+    assert "steps down" in watcher.instead
+
+
+@pytest.mark.parametrize(
+    ("file", "change", "scenario", "contrast"),
+    [
+        (
+            "raft.py",
+            {"min(request.commit_index, index)": "request.commit_index"},
+            "missed-delete",
+            "S3's commit_index is 3, not 5: its log ends at entry 3.",
+        ),
+        (
+            "member.py",
+            {"entry.index > self.raft.commit_index": "False"},
+            "conflict",
+            "S1's applied_index is 0, not 1.",
+        ),
+    ],
+)
+def test_the_cause_names_an_index_that_is_too_high(file, change, scenario, contrast, tmp_path):
+    watcher = ScenarioWatcher(copy_with(tmp_path, file, change), find_scenarios(scenario))
+    assert watcher.instead == f"With the original code, {contrast}"
+
+
 def test_a_step_that_runs_an_edit_points_at_it_and_recites_no_rule(tmp_path):
     run = open_run(copy_with(tmp_path, "raft.py", ANY_LOG))
     play_until(run, "votes for")
