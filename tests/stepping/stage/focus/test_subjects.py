@@ -35,7 +35,8 @@ def test_a_commit_points_at_its_entry_and_its_meter_which_then_disappears():
     [("S1 commits x=1.", {2}), ("S1 commits the write.", {2}), ("S1 commits its no-op.", {1})],
 )
 def test_a_written_caption_highlights_no_entry_that_it_is_not_about(caption, indexes):
-    text = f'setup: profile etcd-3.5; api v3\nelect S1\nput S1 x=1\nsettle\n" {caption}'
+    header = "claim: A write commits.\nsetup: profile etcd-3.5; api v3\npicture: raft"
+    text = f'{header}\nelect S1\nput S1 x=1\nsettle\n! safe\n" {caption}'
     beat = Stage(played(parse("mine", text))).beats()[-1]
     entries = [subject for subject in beat.subjects if subject.startswith("entry-")]
     assert {int(entry.rpartition("-")[2]) for entry in entries} == indexes
