@@ -53,7 +53,8 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth, store
   const wantsStores = hasLogs && stores > 0;
   const forRows = height - HEADER - METER - MARGIN - 8;
   // The legend, or the line of indexes, takes no room that the rows need for two lines.
-  const footer = hasLogs && forRows - FOOTER >= ROOMY_ROW * ids.length ? FOOTER : 0;
+  const wantsFooter = wantsStores || (hasLogs && !isNarrow);
+  const footer = wantsFooter && forRows - FOOTER >= ROOMY_ROW * ids.length ? FOOTER : 0;
   const row = isNarrow ? tallest : Math.min(tallest, (forRows - footer) / ids.length);
   const logsHeight = hasLogs ? HEADER + row * ids.length + footer + 6 : 0;
   const wantedWidth = row < NARROW_ROW ? STORES : stores; // a narrow store needs two lines
