@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from learnetcd.util.text import member_name
-from learnetcd.view_model.model.board import Text
+from learnetcd.view_model.facts.boards import format_contents
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.board import COMMITTED_MARK, Summary, Text
 
 HTTP = "HTTP server"
 STORE = "store"
@@ -36,6 +40,10 @@ BRIEF_PURPOSES = {
     SNAPSHOT: ("the store on disk", "saves the store", "saved keys"),
 }
 
+KEYS_WIDTHS = (18, 13, 10, 5)
+"""The cells that a peer has for its keys, in each size of the map."""
+
+NOT_SYNCED = Text("not synced yet", "active")
 ERASED = Text("erased by the crash", "bad")
 NO_KEYS = Text("no keys", "muted")
 NO_SNAPSHOT = Text("none yet", "muted")
@@ -50,6 +58,40 @@ def stage_id(row: str, verb: str) -> str:
     return f"{row} {verb}"
 
 
-def describe_state(term: int, vote: int) -> str:
-    """A term and a vote, in the lower border of a box."""
-    return f"term {term}, vote {member_name(vote)}" if vote else f"term {term}, no vote"
+def describe_state(term: int, vote: int) -> tuple[str, ...]:
+    """A term and a vote, for the lower border of a box."""
+    voted = f"vote {member_name(vote)}" if vote else "no vote"
+    return f"term {term}, {voted}", f"term {term}"
+
+
+def summarize_log(last_index: int, commit_index: int, last_command: str) -> Summary:
+    """All of a peer's log, including what a snapshot has replaced: `1-2 ✓ 3: x=1`."""
+    if not last_index:
+        return Summary("log", ("empty",), "muted")
+    committed = _span(range(1, commit_index + 1)) + COMMITTED_MARK
+    pending = range(commit_index + 1, last_index + 1)
+    if not pending:
+        return Summary("log", (committed,))
+    brief = f"{committed} {_span(pending)}" if commit_index else _span(pending)
+    values = (brief, _span(range(1, last_index + 1)))
+    if len(pending) == 1:
+        return Summary("log", (Label(brief, ": ", last_command), *values))
+    return Summary("log", values)
+
+
+def summarize_keys(keys: Sequence[str]) -> Summary:
+    """As many of a peer's keys as fit."""
+    if not keys:
+        return Summary("keys", ("none",), "muted")
+    return Summary("keys", tuple(format_contents(keys, width) for width in KEYS_WIDTHS))
+
+
+def summarize_wal(indexes: range) -> Summary:
+    """The entries that are safely in a peer's WAL."""
+    if not indexes:
+        return Summary(WAL, ("empty" if indexes.start == 1 else "compacted",), "muted")
+    return Summary(WAL, (_span(indexes),))
+
+
+def _span(indexes: range) -> str:
+    return f"{indexes[0]}\N{EN DASH}{indexes[-1]}" if len(indexes) > 1 else str(indexes.start)

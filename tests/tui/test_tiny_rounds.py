@@ -1,10 +1,10 @@
 """The tiny edition in the terminal: whole rounds, Inside and Logs, without a screen."""
 
+import re
 from random import Random
 
 import pytest
 
-from learnetcd.stepping.tiny_cluster.inside.board import draw
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.view_model.layout.diagram.stories import in_context
 from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
@@ -151,9 +151,7 @@ def test_a_replay_has_the_roles_of_its_time_and_returns_to_the_present():
     present = controller.view().beat
     controller.show(INSIDE)
     assert (route(controller), roles(controller)[1]) == ({}, "crashed")
-    assert controller.view().beat.board == draw(
-        controller.run.moments, controller.run.moment.leader
-    )
+    assert roles(controller)[controller.view().beat.board.member] == "leader"
     assert "replay put x=1" in controller.remark
     captions_until(controller, "responds")
     assert controller.view().beat.board.is_replay
@@ -199,6 +197,7 @@ def test_inside_counts_copies_and_marks_an_overwritten_entry():
     act(controller.run, "Write to S1", "x=1")
 
     def notes():
+        controller.select(Target("member", member=1))
         return [note.text for row in controller.view().beat.board.rows for note in row.notes]
 
     captions_until(controller, "times out")
@@ -237,3 +236,20 @@ def test_inside_agrees_with_the_cluster_in_a_random_run(size):
         assert own.role == "leader" or not appends
         assert own.up or not beat.board.tiles
         controller.show(RAFT)
+
+
+def test_inside_follows_the_member_and_the_write_of_the_caption():
+    controller = idle()
+    controller.show(INSIDE)
+    act(controller.run, "Write to S1", "x=1")
+    act(controller.run, "Write to S1", "y=2")
+    members = set()
+    for _ in range(20):
+        controller.next()
+        beat = controller.view().beat
+        members.add(beat.board.member)
+        assert beat.board.member in beat.focus
+        writes = re.findall(r"\w=\d", beat.caption)
+        if len(writes) == 1 and beat.board.verbs - {"result"}:
+            assert beat.board.rows[0].texts[0].text == f"put {writes[0]}", beat.caption
+    assert members == {1, 2, 3}

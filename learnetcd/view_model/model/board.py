@@ -24,6 +24,7 @@ from dataclasses import replace
 from typing import Literal
 
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.view_model.labels import Label
 
 Tone = Literal["plain", "muted", "good", "active", "bad"]
 """The meaning of a color: `good` is committed, `active` is in progress, and `bad` is a fault or a
@@ -102,6 +103,8 @@ class Item:
     """`active` is not final yet: waiting, uncommitted or unsynced."""
     is_own: bool = False
     """Whether it belongs to the board's request."""
+    term: int = 0
+    """For an entry, its term."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -112,19 +115,27 @@ class Holding:
     if_empty: Text
     remark: Text | None = None
     """About the items. It takes the place of the purpose."""
-    name: str = ""
-    """What the items are: `log`."""
     has_earlier: bool = False
     """Whether items before these are left out."""
     purposes: tuple[str, ...] = ()
     """What the part is for, in its longest form first."""
-    state: str = ""
-    """What it holds besides the items: `term 1, vote S2`."""
+    states: tuple[str, ...] = ()
+    """What it holds besides the items, in its longest form first: `term 1, vote S2`."""
 
     @property
     def texts(self) -> list[str]:
         """Its items, or what is said in their place."""
         return [item.text for item in self.items] or [self.if_empty.text]
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Summary:
+    """One part of a peer in a line: `log  1-2 ✓`."""
+
+    name: str
+    values: tuple[str, ...]
+    """In its longest form first."""
+    tone: Tone = "plain"
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -150,15 +161,16 @@ class BoardRow:
     """The member that its card or its group stands for, if any."""
     role: str = ""
     """On a map, the role of that member."""
-    summary: tuple[Text, ...] = ()
-    """On a map, what a peer holds. A line is a name and then a value: `log  2: x=1`."""
+    summary: tuple[Summary, ...] = ()
+    """On a map, what a peer holds."""
 
     @property
     def texts(self) -> tuple[Text, ...]:
         """The lines of its summary and its card, and its notes."""
         if self.card is None:
             return self.notes
-        return (*self.summary, *self.card.lines, *self.notes)
+        summary = (Text(Label(line.name, " ", line.values[0]), line.tone) for line in self.summary)
+        return (*summary, *self.card.lines, *self.notes)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -287,6 +299,11 @@ class Board:
     def is_map(self) -> bool:
         """Whether its rows are a client, the five parts of a member, and that member's peers."""
         return any(row.holds for row in self.rows)
+
+    @property
+    def member(self) -> int:
+        """On a map, the member whose parts it shows."""
+        return next((row.member for row in self.rows if row.holds), 0)
 
     @property
     def verbs(self) -> set[StepVerb]:

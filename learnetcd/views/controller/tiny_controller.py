@@ -72,7 +72,7 @@ class TinyController(RunController):
             beat = map_frames(beat, with_log_grid)
         elif self.picture == INSIDE:
             outline = self.outline if self.walk.is_active else None
-            beat = inside.with_inside(beat, self._moments, self._shown_name, outline)
+            beat = inside.with_inside(beat, self._moments, self._selected_name, outline)
             assert beat.board
             beat = replace(beat, board=replace(beat.board, is_replay=self.replay is not None))
         return replace(view, beat=beat, picture=self.picture)
@@ -97,17 +97,6 @@ class TinyController(RunController):
     @property
     def _selected_name(self) -> str:
         return self.run.names[self.selected_member - 1] if self.selected_member else ""
-
-    @property
-    def _shown_name(self) -> str:
-        """The member for Inside; "" for that of the latest request, unless it has crashed."""
-        now = self.run.moment
-        request = inside.latest_request(now, "")
-        if self.selected_member or request is None or now.states[request.name].is_up:
-            return self._selected_name
-        if now.beat.kind == "crash" and not inside.is_answered(request):
-            return ""  # the picture shows what the crash has done to the request
-        return now.leader or next((name for name in now.states if now.states[name].is_up), "")
 
     # -- keys and clicks ---------------------------------------------------------------------------
 

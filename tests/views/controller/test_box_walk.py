@@ -42,6 +42,12 @@ def walking(action="put", text="x=1", *, member=2, before=(), size=3, **knobs):
     return controller
 
 
+def staying(controller, member=2):
+    """The user selects a member, so that Inside does not turn to the others."""
+    controller.select(Target("member", member=member))
+    return controller
+
+
 def press_next(controller, times=1):
     for _ in range(times):
         controller.boxes.next(lambda: controller.do("next_beat"))
@@ -70,7 +76,7 @@ def function(controller):
 
 
 def test_each_press_adds_one_box_with_its_data_its_part_and_its_function():
-    controller = walking(snapshot_entries=1, keep_entries=0)
+    controller = staying(walking(snapshot_entries=1, keep_entries=0))
     expected = [
         ("put x=1", "HTTP server", "handle_key"),
         ("entry 2: x=1", "Raft", "propose"),
@@ -87,7 +93,7 @@ def test_each_press_adds_one_box_with_its_data_its_part_and_its_function():
         seen.append(tile)
         beat = controller.boxes.view().beat
         drawn = {one.id for one in beat.board.tiles if one.style == "filled"}
-        assert drawn == set(seen)
+        assert drawn == ({tile} if tile == "snapshot save" else set(seen))
         assert tile in beat.subjects
         assert data in texts(controller)
         assert part in beat.caption
@@ -102,7 +108,7 @@ def held(controller, part):
 
 
 def test_a_part_changes_only_when_the_write_reaches_it():
-    controller = walking()
+    controller = staying(walking())
     for number, _ in enumerate(boxes(controller)):
         passed = WRITE[: number + 1]
         assert bool(held(controller, "HTTP server")) == ("HTTP server respond" not in passed)
@@ -215,6 +221,7 @@ def test_a_crashed_member_has_no_box(member):
     controller = walking()
     press_next(controller, 3)
     controller.do("more", f"crash {member}")
+    staying(controller)
     rows = {tile.row for tile in controller.boxes.view().beat.board.tiles}
     assert "S1" not in rows
     assert bool(rows) == (member == "S1")
@@ -254,6 +261,7 @@ def test_back_retraces_the_same_pictures():
 )
 def test_other_requests_have_boxes_with_code_and_reasons(action, text, member, verbs):
     controller = walking(action, text, member=member, before=("put S2 x=1", "settle"))
+    staying(controller, member)
     names = []
     seen = set()
     for tile in boxes(controller):
@@ -547,11 +555,11 @@ def board_of(controller):
 
 
 def test_a_peers_store_never_goes_backwards():
-    controller = walking(member=1)
+    controller = staying(walking(member=1), 1)
     assert "HTTP server respond" in boxes(controller)
     controller.do("get", "x")
     has_key = [
-        any(text.text == "keys x=1" for text in row_of(board_of(controller), "S3").summary)
+        any(text.text == "keys x=1" for text in row_of(board_of(controller), "S3").texts)
         for _ in boxes(controller)
     ]
     assert has_key[-1]
@@ -562,9 +570,12 @@ def test_an_overlapping_commit_has_the_route_of_the_write_in_its_caption():
     controller = walking(member=1)
     press_next(controller)
     controller.do("put", "x=2")
-    press_next(controller, 3)
-    assert controller.boxes.view().beat.caption == "A majority has x=2 on disk, so S2 commits it."
-    assert board_of(controller).tiles[-1].id == "S2 commit"
+    captions = []
+    while "A majority has x=2 on disk, so S2 commits it." not in captions:
+        assert len(captions) < 10
+        press_next(controller)
+        captions.append(controller.boxes.view().beat.caption)
+    assert (board_of(controller).member, board_of(controller).tiles[-1].id) == (2, "S2 commit")
     key_defaults.show_picture(controller, "logs")
     view = controller.stage.view()
     assert History(controller.stage, view).in_context(view.beat).caption.startswith("A majority")
@@ -580,7 +591,7 @@ def test_a_write_loses_its_route_to_a_later_one_at_another_member():
 
 
 def test_a_note_in_raft_names_its_entry_unless_that_is_the_last():
-    controller = walking(member=1)
+    controller = staying(walking(member=1), 1)
     assert "S2 append" in boxes(controller)
     assert "entry 2: not committed" in texts(controller)
     press_next(controller)
@@ -612,3 +623,28 @@ def test_a_confirmed_read_shows_the_answer_that_code_has_counted():
     controller = walking("get", "x")
     assert "S1 confirm" in boxes(controller)
     assert "S1 confirm" in {arrow.source for arrow in board_of(controller).arrows}
+
+
+def test_inside_turns_to_the_member_of_each_box_and_keeps_the_numbers():
+    controller = walking()
+    shown = []
+    for box in boxes(controller):
+        board = board_of(controller)
+        tile = next(tile for tile in board.tiles if tile.id == box)
+        assert Subject.of(controller).code.member == f"S{board.member}"
+        shown.append(f"S{board.member} {tile.row} {tile.first + 1}")
+    assert shown[1:6] == ["S2 Raft 2", "S2 WAL 3", "S1 WAL 3", "S3 WAL 3", "S2 Raft 4"]
+
+
+def test_the_steps_of_a_request_leave_the_map_after_its_response():
+    controller = staying(walking())
+    press_next(controller, len(WRITE))
+    assert (board_of(controller).verbs, board_of(controller).arrows) == ({"result"}, ())
+
+
+def test_two_writes_are_saved_in_presses_of_their_own():
+    controller = walking()
+    controller.do("put", "y=2")
+    press_next(controller)
+    assert "save x=1" in controller.boxes.view().beat.caption
+    assert board_of(controller).rows[0].texts[0].text == "put x=1"

@@ -59,10 +59,10 @@ def test_a_restart_stays_in_inside_and_shows_the_term_and_the_vote():
         view = controller.boxes.view()
         assert view.picture == "member"
         states.append(
-            [row.holds.state for row in view.beat.board.rows if row.id in ("Raft", "WAL")]
+            [row.holds.states for row in view.beat.board.rows if row.id in ("Raft", "WAL")]
         )
-    saved = "term 1, vote S2"
-    assert states[:2] == [["", saved], [saved, saved]]
+    saved = ("term 1, vote S2", "term 1")
+    assert states[:2] == [[(), saved], [saved, saved]]
 
 
 def test_back_retraces_the_same_pictures():
@@ -150,7 +150,7 @@ def test_a_restart_says_why_it_ignores_a_snapshot(writes, text, sources, picture
     assert text in caption(controller)
     assert "does not mark committed" in caption(controller)
     board = controller.boxes.view().beat.board
-    states = [row.holds.state for row in board.rows if row.holds]
+    states = [state for row in board.rows if row.holds for state in row.holds.states]
     assert "unused" in [*states, *(tile.text for tile in board.tiles)]
     assert [arrow.source.split()[0] for arrow in board.arrows] == sources
 

@@ -13,12 +13,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
-from learnetcd.view_model.inside import RAFT
+from learnetcd.view_model.inside import RAFT, WAL
+from learnetcd.view_model.labels import width_in_cells
 from learnetcd.view_model.layout.member_map.formats import MAX_COLUMNS, MIN_COLUMNS
 from learnetcd.view_model.layout.member_map.plan import MapFrame, MapTile, Plan, plan_map
 from learnetcd.view_model.layout.member_map.wires import Point
 from learnetcd.view_model.layout.member_map.words import ROAD, Word
-from learnetcd.view_model.model.board import Board, BoardArrow, Tile
+from learnetcd.view_model.model.board import COMMITTED_MARK, Board, BoardArrow, Tile
+from learnetcd.view_model.model.palette import term_color
 from learnetcd.view_model.target import Target
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.painters.board_arrows import (
@@ -30,21 +32,23 @@ from learnetcd_tui.painters.board_arrows import (
     draw_arrows,
     path_cells,
 )
-from learnetcd_tui.painters.board_styles import BORDERS, FILLS, TONES
+from learnetcd_tui.painters.board_styles import BORDERS, TONES
 from learnetcd_tui.painters.grid import Box, Grid, center_text
 
-ITEMS = {"plain": "held", "muted": "dim", "good": "is-committed", "active": "on-disk"}
-JOINTS = {RIGHT: {"│": "├"}, LEFT: {"│": "┤"}, DOWN: {"─": "┬"}, UP: {"─": "┴"}}
+ITEMS = {"plain": "held", "muted": "dim", "good": "held good", "active": "held durable"}
+JOINTS = {
+    RIGHT: {"│": "├", "╮": "┬", "╯": "┴"},
+    LEFT: {"│": "┤", "╭": "┬", "╰": "┴"},
+    DOWN: {"─": "┬"},
+    UP: {"─": "┴"},
+}
 """What a border becomes where a wire leaves it, by the wire's direction."""
-IN_FLIGHT = {"─": "╌", "│": "╎", "▶": "▷", "◀": "◁"}
+IN_FLIGHT = {"─": "╌", "│": "╎", "▶": "▷", "◀": "◁", "▲": "△", "▼": "▽"}
 """What the cells of a wire become while its message has not arrived."""
-GAP = {"─": " ", "╌": " "}
+GAP = {"─": " ", "━": " ", "╌": " "}
 """What a line becomes on either side of a word that interrupts it."""
-PASSED = {"active": "passed-entry", "good": "passed-commit"}
-"""The tiles before the lit one keep their colors, so that the path can be traced."""
-UNFILLED = {"active": "durable", "good": "good"}
-CROWDED_LINES = 13
-"""In so few lines, tiles touch each other, so only the lit one is filled."""
+STEPS = {"active": "passed-entry", "good": "passed-commit", "bad": "bad"}
+"""A step keeps its color. The lit one is bold and in brackets, and its part has a heavy border."""
 
 
 def draw_map(
@@ -60,16 +64,17 @@ def draw_map(
     plan = plan_map(shown, columns, height)
     grid = Grid(columns, plan.height)
     lit = _lit_parts(board, subjects)
-    edges = _edges(shown, lit)
+    leaders = {row.id if row.card else "member" for row in shown.rows if row.role == "leader"}
+    steps = (tile for tile in shown.tiles if tile.id in lit and tile.style == "filled")
+    lit_rows = lit | {tile.row for tile in steps}
     for frame in plan.frames:
-        _draw_frame(grid, frame, edges.get(frame.id, "faint"))
+        _draw_frame(grid, frame, leads=frame.id in leaders, is_lit=frame.id in lit_rows)
     progress = {arrow.id: part for arrow, part in traveled.items()}
     _draw_wires(grid, plan_map(board, columns, height), progress, lit)
     _draw_words(grid, plan, lit)
-    passed = PASSED if plan.height > CROWDED_LINES else UNFILLED
-    tiles = {tile.id: tile for tile in shown.tiles_in_focus(subjects)}
+    tiles = {tile.id: tile for tile in shown.tiles}
     for place in plan.tiles:
-        _draw_tile(grid, tiles[place.id], place, FILLS if place.id in lit else passed)
+        _draw_tile(grid, tiles[place.id], place, is_lit=place.id in lit)
     indent = " " * ((width - columns) // 2)
     above = [Line()] * ((height - plan.height) // 2)
     return [*above, *(Line(indent).append(line) for line in grid.lines())][:height]
@@ -87,23 +92,18 @@ def _lit_parts(board: Board, subjects: Collection[str]) -> set[str]:
     return lit | sent | {arrow.id for arrow in board.arrows if arrow.target in lit}
 
 
-def _edges(board: Board, lit: set[str]) -> dict[str, str]:
-    """The styles of the frames that stand out: the leader's, and that of the lit step."""
-    leaders = (row.id if row.card else "member" for row in board.rows if row.role == "leader")
-    steps = (tile for tile in board.tiles if tile.id in lit and tile.style != "dashed")
-    edges = dict.fromkeys(leaders, "leader-line")
-    if RAFT in lit:
-        edges[RAFT] = TONES["active"]
-    return edges | {tile.row: TONES[tile.tone] or "strong" for tile in steps}
-
-
-def _draw_frame(grid: Grid, frame: MapFrame, edge: str) -> None:
+def _draw_frame(grid: Grid, frame: MapFrame, *, leads: bool, is_lit: bool) -> None:
     left, top, right, bottom = frame.area
     if frame.kind == "disk":
         grid.put(left + 1, top, "╌" * (right - left - 1), "faint")
         return
-    edge = {"bad": "cut", "muted": "faint"}.get(frame.tone, edge)
-    border = BORDERS["outline" if frame.tone == "plain" else "dashed"]
+    edge, border = "faint", BORDERS["outline"]
+    if is_lit:
+        edge, border = "strong", BORDERS["filled"]
+    if leads:
+        edge = "leader-line"
+    if frame.tone != "plain":
+        edge, border = "cut" if frame.tone == "bad" else "faint", BORDERS["dashed"]
     grid.box(Box(left, top, right - left + 1, bottom - top + 1), border, edge, "")
 
 
@@ -154,15 +154,11 @@ def _draw_words(grid: Grid, plan: Plan, lit: set[str]) -> None:
 def _draw_word(grid: Grid, word: Word, *, is_on_line: bool) -> None:
     style = "strong" if word.font in ("title", "heading") else TONES[word.tone]
     if word.font == "item":
-        grid.put(word.x, word.y, " " * word.width, ITEMS[word.tone])
-        grid.put(word.x + 1, word.y, word.text, ITEMS[word.tone])
+        _draw_item(grid, word)
     elif word.font == "badge":
         grid.put(word.x - 1, word.y, f" {word.text} ", "focus")
     elif word.font == "rule":
         grid.put(word.x, word.y, word.text, "faint")
-    elif word.font == "pair":
-        grid.put(word.x, word.y, word.text, "durable" if word.tone == "active" else style)
-        grid.put(word.x, word.y, word.text.split()[0], "dim")
     elif is_on_line:
         grid.put(word.x, word.y, word.text, style)
         grid.translate(word.x - 1, word.y, GAP)
@@ -171,13 +167,27 @@ def _draw_word(grid: Grid, word: Word, *, is_on_line: bool) -> None:
         grid.put(word.x, word.y, word.text, style)
 
 
-def _draw_tile(grid: Grid, tile: Tile, place: MapTile, fills: Mapping[str, str]) -> None:
-    text = place.text
-    style = fills.get(tile.tone, "here")
+def _draw_item(grid: Grid, word: Word) -> None:
+    """As in Logs, an entry has the color of its term, and is in parentheses until it is synced."""
+    is_entry = bool(word.term) and word.tone != "muted"
+    style = term_color(word.term) if is_entry else ITEMS[word.tone]
+    is_unsynced = (word.owner, word.tone) == (WAL, "active")
+    grid.put(word.x, word.y, " " * word.width, style)
+    end = grid.put(word.x, word.y, f"({word.text})" if is_unsynced else f" {word.text}", style)
+    if is_entry and word.tone == "good":
+        grid.put(end - len(COMMITTED_MARK), word.y, COMMITTED_MARK, f"{style} committed")
+
+
+def _draw_tile(grid: Grid, tile: Tile, place: MapTile, *, is_lit: bool) -> None:
+    text, brackets = place.text, "[]" if is_lit else ""
+    style = STEPS.get(tile.tone, "here")
     if tile.style == "dashed":
-        style = (TONES if fills is FILLS else TONES | {"active": "trail"})[tile.tone]
+        style = TONES[tile.tone]
     elif tile.style == "outline" and tile.tone == "active":  # it is under way
-        style = "entry"
-        text = f"({text})" if len(text) + 2 <= place.area.width else text
+        style, brackets = "durable", "()"
+    if brackets and width_in_cells(text) + len(brackets) <= place.area.width:
+        text = f"{brackets[0]}{text}{brackets[1]}"
+    if is_lit:
+        style += " subject"
     text = center_text(text, place.area.width)
     grid.put(place.area.left, place.area.top, text, style, Target("stage", name=tile.id))

@@ -45,7 +45,7 @@ class Tour:
         if view.number == 0:  # the tour may be taken again
             self._has_followed_request = False
         if board and board.request and not offer:
-            has_response = "respond" in board.verbs
+            has_response = "result" in board.verbs
             self._has_followed_request |= has_response
             if board.is_replay or not has_response:
                 return AFTER_CRASH if view.beat.kind == "crash" else NEXT_BOX

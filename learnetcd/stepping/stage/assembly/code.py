@@ -301,6 +301,7 @@ def _objections(scope: _Scope, candidate: _Emitted) -> tuple[int, ...]:
         not event.work,
         RANKS.get(type(event), len(RANKS)),
         member not in beat.focus,
+        scope.pictured not in (0, member),
         # The picture shows the last of several commits.
         -event.last if isinstance(event, replication.EntryCommitted) else 0,
     )

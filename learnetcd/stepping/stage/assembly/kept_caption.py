@@ -33,6 +33,7 @@ class KeptCaption(NamedTuple):
             # The words cover earlier steps too, so the whole route is their subject.
             route = [tile.id for tile in board.tiles] + [arrow.id for arrow in board.arrows]
             beat = replace(beat, subjects=tuple(route))
+        beat = replace(beat, named_members=kept.named_members)
         return replace(
             beat, caption=kept.caption, why=kept.why, citation=kept.citation, focus=kept.focus
         )

@@ -201,6 +201,9 @@ class Passage:
             return named
         if text.kind == "violation":  # its words are those of an invariant, which has no nouns
             return text.focus
+        is_map = self.board is not None and self.board.is_map
+        if is_map and any(text.caption == raft.caption for raft in self._raft_texts):
+            return text.focus  # the words of an action have none either
         # Nor have those of Inside and Memory, which are about the member that they show.
         rows = self.board.rows if self.board else ()
         return tuple({row.member for row in rows if row.member and row.group})

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from learnetcd.stepping.tiny_cluster.client import Request
@@ -17,10 +18,14 @@ from learnetcd.stepping.tiny_cluster.inside.route import (
 from learnetcd.stepping.tiny_cluster.moment import Moment
 from learnetcd.view_model.code.task_outline import TaskOutline
 from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.facts.routes import turned, without_past_steps
 from learnetcd.view_model.focus.boards import with_context
 from learnetcd.view_model.inside import COLUMNS
 from learnetcd.view_model.model import Beat
 from learnetcd.view_model.model.board import Board
+
+MAX_FOLLOWED = 3
+"""Finding a request's route takes time, so only the latest ones are compared."""
 
 
 def with_inside(
@@ -28,31 +33,63 @@ def with_inside(
 ) -> Beat:
     """Give a beat the board of the last of these moments, and light the boxes that are new.
 
-    With an outline, the board goes only as far as its selected call.
+    Without a `member`, it shows the one that the caption is about. With an outline, the board
+    goes only as far as its selected call.
     """
-    before = draw(moments[: beat.first] or moments, member)
+    request = _current_request(moments, member, beat.first)
+    draw = partial(_draw, member=member, request_id=request.id if request else 0)
+    before = draw(moments[: beat.first] or moments)
     board = before
     if outline is None:
-        board = draw(moments, member)
+        board = draw(moments)
     elif outline.selected.has_changed:
-        board = draw(_until_call(moments, outline), member)
+        board = draw(_until_call(moments, outline))
         if _is_in_store(outline, outline.position):  # the commit has been lit by an earlier call
-            before = draw(_before_applying(moments, outline.member), member)
+            before = draw(_before_applying(moments, outline.member))
     new = [tile.id for tile in board.tiles if tile not in before.tiles]
     arrows = [arrow.id for arrow in board.arrows if arrow.target in new]
     subjects = (*with_context(board, new), *arrows)
-    return replace(beat, board=board, board_before=before, subjects=subjects)
+    beat = replace(beat, board=board, board_before=before, subjects=subjects)
+    if request and request.response.state != "waiting":
+        is_over = steps_of(request, moments)[-1] < beat.first
+        beat = without_past_steps(beat) if is_over else beat
+    if member or not beat.focus or board.member in beat.focus:
+        return beat
+    name = list(moments[-1].states)[beat.focus[0] - 1]
+    has_effect = outline is None or outline.selected.has_changed
+    shown = moments if has_effect else moments[: beat.first] or moments
+    own = _current_request(moments, name, beat.first)
+    is_waiting = own is not None and own.response.state == "waiting"
+    return turned(beat, _draw(shown, name, own.id if own and is_waiting else 0))
 
 
-def draw(moments: Sequence[Moment], member: str = "") -> Board:
-    """Draw a member, by default the one with the latest request, or else the leader."""
+def _current_request(moments: Sequence[Moment], member: str, since: int) -> Request | None:
+    """Of the requests that are open at a step or later, the one that has moved last."""
     now = moments[-1]
-    request = latest_request(now, member)
+    earlier = moments[since - 1].requests if since else ()
+    ended = {sent.id for sent in earlier if sent.response.state != "waiting"}
+    sent = (sent for sent in now.requests if member in ("", sent.name) and sent.id not in ended)
+    requests = [request for request in sent if request.verb != "watch"][-MAX_FOLLOWED:]
+    if len(requests) < 2:
+        return requests[0] if requests else latest_request(now, member)
+
+    def last_move(request: Request) -> int:
+        route = _route_of(request, moments)
+        steps = route.changed_in.values() if route else ()
+        return max([steps_of(request, moments).start, *steps])
+
+    return max(requests, key=last_move)
+
+
+def _draw(moments: Sequence[Moment], member: str, request_id: int) -> Board:
+    """Draw a member, by default the request's, or else the leader."""
+    now = moments[-1]
+    request = next((sent for sent in now.requests if sent.id == request_id), None)
     route = _route_of(request, moments) if request else None
     if route is None:
         request = None
         route = Route(member or now.leader or next(iter(now.states)), now)
-    columns = ("",) * max(len(COLUMNS), len(route.tiles))
+    columns = ("",) * max(len(COLUMNS), len(route.tiles) + 1)
     board = build_board(
         "", columns, [*rows(now, route, request), *route.tiles.values(), *route.arrows]
     )
@@ -70,6 +107,7 @@ def _route_of(request: Request, moments: Sequence[Moment]) -> Route | None:
         return route if is_lost else None
     route.follow(request, since)
     if route.has_roles_of(now):
+        route.add_messages(now)
         route.omit_crashed_peers(now)
         return route
     if is_answered(request) and steps[-1] < len(moments) - 1:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.stepping.tiny_cluster.client import Request
@@ -12,7 +11,6 @@ from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_frames.drawing import command_text
 from learnetcd.tiny.raft import Entry
 from learnetcd.util.text import count
-from learnetcd.view_model.facts.boards import TILE_LENGTH, format_contents
 from learnetcd.view_model.facts.meters import majority
 from learnetcd.view_model.inside import (
     BRIEF_PURPOSES,
@@ -22,12 +20,16 @@ from learnetcd.view_model.inside import (
     MAX_ENTRIES,
     NO_KEYS,
     NO_SNAPSHOT,
+    NOT_SYNCED,
     PARTS,
     RAFT,
     SNAPSHOT,
     STORE,
     WAL,
     describe_state,
+    summarize_keys,
+    summarize_log,
+    summarize_wal,
 )
 from learnetcd.view_model.labels import Label, pair_label
 from learnetcd.view_model.model.board import (
@@ -37,6 +39,7 @@ from learnetcd.view_model.model.board import (
     FaultText,
     Holding,
     Item,
+    Summary,
     Text,
     Tone,
 )
@@ -71,7 +74,7 @@ def _part_rows(now: Moment, route: Route, request: Request | None) -> list[Board
     if not state.is_up:
         holdings |= dict.fromkeys((HTTP, STORE, RAFT), Holding((), ERASED))
         vote = now.id_of(state.voted_for) if state.voted_for in now.states else 0
-        holdings[WAL] = replace(holdings[WAL], state=describe_state(state.term, vote))
+        holdings[WAL] = replace(holdings[WAL], states=describe_state(state.term, vote))
     role = _role(state)
     row = BoardRow("", "", group=f"inside {state.name} ({role})", member=now.id_of(state.name))
     notes = {RAFT: _fate(now, route)}
@@ -94,7 +97,7 @@ def _waiting(now: Moment, name: str, request: Request | None) -> Holding:
         for sent in now.requests
         if sent.name == name and sent.response.state == "waiting"
     )
-    return Holding(tuple(items), Text("none waiting", "muted"), name="waiting:")
+    return Holding(tuple(items), Text("none waiting", "muted"))
 
 
 def _keys(state: State) -> list[str]:
@@ -108,7 +111,7 @@ def _log(state: State, own: Entry | None) -> Holding:
         for entry in entries
     )
     if_empty = Text("log: compacted" if state.log.snapshot.index else "log: empty", "muted")
-    return Holding(tuple(items), if_empty, name="log:", has_earlier=entries != state.log.entries)
+    return Holding(tuple(items), if_empty, has_earlier=entries != state.log.entries)
 
 
 def _wal(state: State, own: Entry | None) -> Holding:
@@ -120,7 +123,7 @@ def _wal(state: State, own: Entry | None) -> Holding:
     return Holding(
         tuple(items[-MAX_ENTRIES:]),
         Text("no entries", "muted"),
-        Text("not synced yet", "active") if unsynced else None,
+        NOT_SYNCED if unsynced else None,
         has_earlier=len(items) > MAX_ENTRIES,
     )
 
@@ -136,7 +139,7 @@ def _snapshot(state: State) -> Holding:
 def _item(entry: Entry, tone: Tone, own: Entry | None) -> Item:
     mark = COMMITTED_MARK if tone == "good" else ""
     text = Label(f"{entry.index}: ", command_text(entry.command), mark)
-    return Item(text, tone, is_own=entry == own)
+    return Item(text, tone, is_own=entry == own, term=entry.term)
 
 
 def _fate(now: Moment, route: Route) -> tuple[Text, ...]:
@@ -166,20 +169,15 @@ def _peer_row(now: Moment, route: Route, name: str) -> BoardRow:
     return BoardRow(name, label, card, member=member, role=_role(state), summary=_summary(state))
 
 
-def _summary(state: State) -> tuple[Text, ...]:
-    """A peer in brief: its last entry, its keys, and the last entry on its disk."""
-    parts: dict[str, Sequence[Item]] = {}
-    if state.is_up:
-        keys = _keys(state)
-        parts["log"] = _log(state, None).items
-        text = format_contents(keys, TILE_LENGTH)
-        parts["keys"] = [Item(text) if keys else Item("none", "muted")]
-    parts["WAL"] = [item for item in _wal(state, None).items if item.tone != "active"]
-    none = Item("compacted" if state.durable.snapshot.index else "none", "muted")
-    last = {part: items[-1] if items else none for part, items in parts.items()}
-    return tuple(
-        Text(Label(f"{part:5}", item.text), item.tone, "code") for part, item in last.items()
-    )
+def _summary(state: State) -> tuple[Summary, ...]:
+    """A peer in brief: its log, its keys, and the entries on its disk."""
+    saved = summarize_wal(range(state.durable.snapshot.index + 1, state.durable.last_index + 1))
+    if not state.is_up:
+        return (saved,)
+    log = state.log
+    last = command_text(log.entries[-1].command) if log.entries else ""
+    commit_index = min(state.commit_index, log.last_index)  # edited code may commit beyond its log
+    return summarize_log(log.last_index, commit_index, last), summarize_keys(_keys(state)), saved
 
 
 def _role(state: State) -> str:

@@ -64,12 +64,17 @@ class Route:
         """The member that has appended the entry."""
         self.tiles: dict[str, Tile] = {}
         self.arrows: list[BoardArrow] = []
+        self.changed_in: dict[str, int] = {}
+        """For each box, the step that has added or finished it."""
         self._head = CLIENT
+        self._step = 0
 
     def follow(self, request: Request, moments: Sequence[Moment]) -> None:
         """Look at each moment since the request was sent, as long as the roles stay the same."""
+        self._step = moments[0].beat.last
         self._head = self._add(HTTP, "receive")
         for moment in moments:
+            self._step = moment.beat.last
             request = moment.requests[request.id - 1]
             if request.command and self.entry is None:
                 self._find_entry(moment, request.command)
@@ -78,6 +83,32 @@ class Route:
                 self._follow_commit(moment, self.entry)
             if is_answered(request):
                 self._respond(request)
+
+    def add_messages(self, now: Moment) -> None:
+        """Add the copies of the entry that are in flight, and their acknowledgments."""
+        if self.entry is None:
+            return
+        names = dict(enumerate(now.states, start=1))
+        append = stage_id(self._row(self.leader, RAFT), "append")
+        for message in now.beat.after.messages:
+            sender, receiver = names.get(message.sender, ""), names.get(message.receiver, "")
+            if {sender, receiver} in now.cut_links:
+                continue
+            if sender == self.leader and self.entry.index in message.entry_indexes:
+                state = now.states[receiver]
+                if state.is_up and not state.log.holds(self.entry):
+                    row = self._row(receiver, RAFT)
+                    self.arrows.append(BoardArrow(f"{append} to {row}", append, row))
+            elif receiver == self.leader and message.match_index >= self.entry.index:
+                self._add_ack(sender, self._counted_fsyncs(now.states[receiver], self.entry))
+
+    def _add_ack(self, sender: str, counted: Sequence[str]) -> None:
+        fsync = self.tiles.get(stage_id(self._row(sender, WAL), "fsync"))
+        if fsync and fsync.id not in counted:  # a later reply only repeats the ack
+            id_ = stage_id(fsync.row, "ack")
+            column = fsync.first + 1
+            ack = Tile(id_, fsync.row, column, column, "ack", "active", "dashed", verb="ack")
+            self.tiles[id_] = ack
 
     def has_roles_of(self, now: Moment) -> bool:
         """Whether the entry's leader still leads. Otherwise, a follower would seem to append."""
@@ -133,8 +164,7 @@ class Route:
         leader, own = moment.states[self.leader], moment.states[self.name]
         if _has_committed(leader, entry):
             row = self._row(self.leader, RAFT)
-            sources = self._counted_fsyncs(leader, entry) or [stage_id(row, "append")]
-            self._head = self._add(row, "commit", sources)
+            self._head = self._add(row, "commit", self._counted_fsyncs(leader, entry))
         if not _has_committed(own, entry):
             return
         self._head = self._add(RAFT, "commit")
@@ -172,9 +202,13 @@ class Route:
             column = self._column(verb)
             tone: Tone = "good" if verb in ("commit", "apply", "save") else "active"
             self.tiles[id_] = Tile(id_, row, column, column, verb, tone, verb=verb)
-            for source in sources or [self._head]:
-                self.arrows.append(BoardArrow(f"{source} to {id_}", source, id_))
-        if is_done:
+            self.changed_in[id_] = self._step
+            sources = sources or [self._head]
+        for source in sources:  # a commit also counts the acks that come after it
+            if (arrow := BoardArrow(f"{source} to {id_}", source, id_)) not in self.arrows:
+                self.arrows.append(arrow)
+        if is_done and self.tiles[id_].style != "filled":
+            self.changed_in[id_] = self._step
             self.tiles[id_] = replace(self.tiles[id_], style="filled")
         return id_
 

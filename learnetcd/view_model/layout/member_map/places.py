@@ -2,7 +2,7 @@
 
     | put x=1 |-[1 receive]>|  HTTP server  |      on the wire that leads to its part
     |   Raft [4 commit]     |                      inside its part, because nothing travels
-    | [3b S1 saves] |--ack-->                      inside a peer, with a message beside it
+    '- [3 S1 saves] -'--ack-->                     below a peer's contents, with a message beside it
 
 No two steps share a cell. Each has a list of places, best first, and takes the first that is free.
 The latest step chooses first, so if a small map is full, only an early step is left out.
@@ -23,20 +23,19 @@ from learnetcd.view_model.layout.member_map.wires import (
 )
 from learnetcd.view_model.model.board import Board, StepVerb, Tile
 
-INSIDE: tuple[StepVerb, ...] = ("commit", "catch up", "fetch", "ask")
+INSIDE: tuple[StepVerb, ...] = ("commit", "catch up", "fetch", "ask", "confirm")
 """These steps are drawn in their part, and the others on a wire."""
 
 UNNUMBERED: tuple[StepVerb, ...] = ("ack", "save", "result")
 """These happen beside a request's way, or after it."""
-
-PARALLEL: tuple[StepVerb, ...] = ("fsync", "confirm")
-"""Several members do these at the same time."""
 
 AT_A_PEER: dict[StepVerb | None, str] = {
     "fsync": "saves",
     "append": "appends",
     "commit": "commits",
     "confirm": "confirms",
+    "forward": "forwards",
+    "ask": "asks",
 }
 
 PADDING = 2
@@ -71,31 +70,18 @@ class Places(Wiring):
     # -- a step's text --------------------------------------------------------------------------
 
     def _text(self, tile: Tile) -> str:
-        """`2 append`, or `3b S1 saves`."""
+        """`2 append`, or `3 S1 saves`. Steps that run side by side share a number."""
         is_lost_entry = tile.style == "dashed"
         if tile.verb in UNNUMBERED or is_lost_entry:
             return tile.text
-        number = f"{tile.first + 1}{self._letter(tile)}"
+        number = tile.first + 1
         if tile.row in self.peer_ids:
             return f"{number} {tile.row} {AT_A_PEER[tile.verb]}"
         if tile.verb == "commit" and not self.leads:
-            return f"{number} learn"
+            return f"{number} sees commit"
+        if tile.verb == "start":
+            return f"{number} start empty"
         return f"{number} {tile.text}"
-
-    def _letter(self, tile: Tile) -> str:
-        """Steps that run side by side share a number, and differ by a letter."""
-        if not self.peers or tile.verb not in PARALLEL:
-            return ""
-        rows = [row for row in self.peer_ids if row != self.leader]
-        if tile.verb == "fsync":
-            rows.insert(0, self.wal.id)
-        # The tiny edition's leader finishes its fsync before those of its followers begin.
-        alike = (other for other in self.board.tiles if other.verb == tile.verb)
-        at_other_times = [other.row for other in alike if other.first != tile.first]
-        rows = [row for row in rows if row not in at_other_times]
-        if at_other_times and len(rows) <= 1:
-            return ""
-        return dict(zip(rows, "abc", strict=False)).get(tile.row, "")
 
     # -- a step's place -------------------------------------------------------------------------
 
@@ -107,9 +93,13 @@ class Places(Wiring):
                 yield from self.beside_peer(link, len(text))
             return
         width = width_in_cells(text) + PADDING
+        if tile.row in self.peer_ids:  # only its latest step, which covers none of its contents
+            frame = self.frames[tile.row]
+            yield Area.of_line(frame.left + 1, frame.bottom, min(width, frame.width - BORDERS))
+            return
         if wire := self._wire_of(tile):
             yield self.on_wire(wire, min(width, self.frames[tile.row].width))
-        is_at_client = self._is_outside(tile.row) and tile.row not in self.peer_ids
+        is_at_client = self._is_outside(tile.row)
         if not (is_at_client and len(self.clients) > 1):  # a list of clients has each response
             yield from self._in_frame(tile.row, width)
 
@@ -126,7 +116,8 @@ class Places(Wiring):
         if tile.verb in INSIDE or self._is_outside(tile.row):
             return None
         for link, arrow in reversed(self.arrows.items()):
-            if (arrow.target, link.target) == (tile.id, tile.row) and not self.is_way_back(link):
+            is_usual = not (self.is_way_back(link) or self.is_network(link))
+            if (arrow.target, link.target) == (tile.id, tile.row) and is_usual:
                 return link
         return None
 

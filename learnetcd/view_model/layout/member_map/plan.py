@@ -22,7 +22,7 @@ TILE_HEIGHT = 20
 ITEM_MARGIN = 3
 MARGIN = 4
 
-IMAGE_FONTS: dict[Font, Font] = {"pair": "code", "message": "label", "badge": "title"}
+IMAGE_FONTS: dict[Font, Font] = {"message": "label", "badge": "title"}
 
 FrameKind = Literal["client", "member", "disk", "in-memory", "store", "on-disk", "peer"]
 

@@ -70,8 +70,10 @@ class Area(NamedTuple):
         return range(self.top + 1, self.bottom)
 
     def lane(self, shift: int) -> int:
-        """Its middle line, or a line above or below that if it has one."""
+        """Its middle line, or a line above or below that. A flat frame has only its borders."""
         lines = self.lines
+        if len(lines) == 1:
+            return lines[0] + shift
         spacing = 2 if len(lines) >= 5 else 1
         return lines[min(max((len(lines) - 1) // 2 + shift * spacing, 0), len(lines) - 1)]
 
@@ -100,8 +102,6 @@ class Wiring:
         self.peer_ids = [row.id for row in self.peers]
         self.verbs = {tile.id: tile.verb for tile in board.tiles}
         self._place_frames(columns)
-        self.has_lanes = len(self.frames[self.raft.id].lines) >= 3
-        """Whether each direction has a wire of its own between Raft and a peer."""
 
         self.arrows = {link: arrow for arrow in self._arrows() for link in self._links(arrow)}
         """The latest arrow on each wire."""
@@ -139,7 +139,9 @@ class Wiring:
         server, store, raft, wal, snapshot = (row.id for row in self.parts)
         pairs = [*pairwise((server, raft, store, server)), (raft, wal), (store, snapshot)]
         pairs += [(self.leader, row) for row in (raft, *self.peer_ids) if row != self.leader]
-        if not any(row.id in link.ends for row in self.clients for link in self.arrows):
+        card = self.clients[0].card
+        is_elsewhere = card is not None and card.tone == "muted"
+        if not (is_elsewhere or any(self.clients[0].id in link.ends for link in self.arrows)):
             pairs.append((self.clients[0].id, server))
         return [Link(*pair) for pair in pairs]
 
@@ -155,15 +157,12 @@ class Wiring:
         stops = [source, target]
         if (source in self.peer_ids) != (target in self.peer_ids):
             stops.insert(1, self.raft.id)
-        is_request = self.verbs.get(arrow.source) in REQUESTS and target == self.leader
+        is_request = self.verbs.get(arrow.source) in REQUESTS and source == self.raft.id
+        is_request &= target == self.leader
         links = [Link(start, end, is_request) for start, end in pairwise(stops) if start != end]
-        return [link for link in links if self._has_room_for(link)]
-
-    def _has_room_for(self, link: Link) -> bool:
-        """On a wire that both peers shared, the ack of one would pass for that of the other."""
-        if link.source == self.wal.id:
-            return self.heights.gap > 1 or self.board.is_recovery
-        return self.has_lanes or not (self.leads and link.source in self.peer_ids)
+        if self.heights.gap > 1 or self.board.is_recovery:
+            return links
+        return [link for link in links if link.source != self.wal.id]  # the fsync needs that room
 
     def is_network(self, link: Link) -> bool:
         """Whether a wire joins two members."""
@@ -181,7 +180,10 @@ class Wiring:
         if start.right < end.left or end.right < start.left:
             y = start.lane(0)
             if self.server.id in link.ends:
-                y = self.frames[self.server.id].lines[0 if link.target == self.server.id else -1]
+                server = self.frames[self.server.id]
+                y = server.lines[0]
+                if link.source == self.server.id:
+                    y = max(y + 1, server.lines[-1])
             ends = (start.right, end.left) if start.left < end.left else (start.left, end.right)
             return [(x, y) for x in ends]
         box = min(start, end, key=lambda area: area.width)

@@ -8,8 +8,8 @@ its font and its position in cells. Renderers only draw them, so they all show t
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
+from dataclasses import replace
 from textwrap import wrap
 from typing import Literal, NamedTuple
 
@@ -17,9 +17,9 @@ from learnetcd.view_model.labels import Label, fit_label, width_in_cells
 from learnetcd.view_model.layout.member_map.places import Places
 from learnetcd.view_model.layout.member_map.wires import QUEUE, Area, Link
 from learnetcd.view_model.model.board import (
-    COMMITTED_MARK,
-    BoardArrow,
+    AuthorNote,
     BoardRow,
+    FaultText,
     Holding,
     Item,
     StepVerb,
@@ -27,18 +27,16 @@ from learnetcd.view_model.model.board import (
     Tone,
 )
 
-Font = Literal[
-    "title", "heading", "prose", "code", "item", "pair", "rule", "message", "badge", "label"
-]
-"""A `pair` is a name and, after a space, a value."""
+Font = Literal["title", "heading", "prose", "code", "item", "rule", "message", "badge", "label"]
 
 MEMORY = ("memory: lost in a crash", "memory")
 DISK = ("disk: survives a crash", "disk")
-DATABASE = ("real etcd 3 also saves its store in a database file", "etcd 3 also saves its store")
 """Each in its longest form first."""
 
 NO_BREAK = "\N{NO-BREAK SPACE}"
 REPLAY = "replay"
+NAME_WIDTH = 5
+"""The cells for the name of a peer's part."""
 
 MESSAGES: dict[StepVerb | None, str] = {
     "append": "entry",
@@ -72,6 +70,8 @@ class Word(NamedTuple):
     width: int
     text: str
     tone: Tone
+    term: int = 0
+    """For an entry, its term."""
 
 
 class Typesetter:
@@ -100,7 +100,7 @@ class Typesetter:
         self._add_disk_line()
         self._add_footnote()
         self._add_messages()
-        if not (places.board.tiles or places.board.request) and places.heights.gap > 1:
+        if places.board.verbs <= {"result"} and places.heights.gap > 1:
             self._name_roads()
 
     def _add_heading(self) -> None:
@@ -130,42 +130,20 @@ class Typesetter:
             self._put("", "prose", Text(text, "muted"), x, y, member.right)
 
     def _add_footnote(self) -> None:
-        """As many whole notes as fit in the lower border, with the faults first."""
-        places = self._places
-        member, board = places.member, places.board
-        x, end = member.left + 2, member.right - 1
-        request = self._followed_request()
-        if notes := sorted(self._footnotes, key=lambda note: note.tone not in ("bad", "plain")):
-            texts = [note.text for note in notes]
-            texts += [f"steps of {request}"] if request else []
-            while len(texts) > 1 and len("; ".join(texts)) > end - x:
-                texts.pop()
-            self._put("", "prose", Text("; ".join(texts), notes[0].tone), x, member.bottom, end)
-        elif request:
-            forms = (f"the numbered steps are those of {request}", f"steps of {request}")
-            self._put_longest("", forms, x, member.bottom, end)
-        elif board.tiles and board.tiles[-1].verb == "apply":
-            self._put_longest("", DATABASE, x, member.bottom, member.right)
-
-    def _followed_request(self) -> str:
-        """The one among several to which the steps belong."""
-        places = self._places
-        sources = {link.source for link in places.arrows} if len(places.clients) > 1 else set()
-        return next((row.texts[0].text for row in places.clients if row.id in sources), "")
+        """A fault or an author's note that has no room in its box."""
+        member = self._places.member
+        if notes := self._footnotes:
+            text = Text("; ".join(note.text for note in notes), notes[0].tone)
+            self._put("", "prose", text, member.left + 2, member.bottom, member.right - 1)
 
     def _add_messages(self) -> None:
         """Name what has last traveled on each wire between two members."""
         places = self._places
         for link, arrow in places.arrows.items():
             text = arrow.label or MESSAGES.get(places.verbs.get(arrow.source), "")
-            is_latest = places.has_lanes or arrow is self._last_arrow_between(link)
-            if text and places.is_network(link) and is_latest:
+            if text and places.is_network(link):
                 for area in places.beside_peer(link, len(text)):
                     self._put(arrow.id, "message", Text(text), area.left, area.top, area.right + 1)
-
-    def _last_arrow_between(self, link: Link) -> BoardArrow:
-        arrows = self._places.arrows
-        return [arrow for other, arrow in arrows.items() if other.ends == link.ends][-1]
 
     def _name_roads(self) -> None:
         """At rest, the wires say what they are for."""
@@ -200,25 +178,31 @@ class Typesetter:
             self.words.append(Word(QUEUE, "item", x, y, width, text, item.tone))
 
     def _add_clients(self, rows: Sequence[BoardRow]) -> None:
-        """A line for each, in the color of its state, and with room another for that state."""
+        """A line for each, in the color of its state, and with room another for that state.
+
+        The wires end at the first, which is the one that the steps belong to.
+        """
         frame = self._places.frames[rows[0].id]
         x, lines = frame.left + 2, list(frame.lines)
         names = {row.label for row in rows}
         title = rows[0].label if len(names) == 1 else "clients"
         self._put(rows[0].id, "title", Text(title), x, frame.top, frame.right - 1)
-        has_states = 2 * len(rows) <= len(lines)
-        if len(rows) > len(lines):
-            more = Text(f"+{len(rows) - len(lines)} more", "muted")
+        with_state = rows
+        verbs = self._places.board.verbs
+        if 2 * len(rows) > len(lines):  # the wire of a response ends at the second line
+            with_state = rows[:1] if "respond" in verbs and len(lines) > 1 else ()
+        shown = rows[: len(lines) - len(with_state)]
+        if len(shown) < len(rows):
+            more = Text(f"+{len(rows) - len(shown)} more", "muted")
             self._put(rows[0].id, "prose", more, x, frame.bottom, frame.right - 1)
-        for row in rows[-len(lines) :]:
+        for row in shown:
             request, state, *_ = row.texts
             is_tight = width_in_cells(f"{row.label}: {request.text}") > frame.right - x
             text = Label(row.label, " " if is_tight else ": ", request.text)
-            line = Text(
-                text if len(names) > 1 else request.text, "plain" if has_states else state.tone
-            )
+            tone = "plain" if row in with_state else state.tone
+            line = Text(text if len(names) > 1 else request.text, tone)
             self._put(row.id, "prose", line, x, lines.pop(0), frame.right)
-            if has_states:
+            if row in with_state:
                 self._put(row.id, "prose", state, x, lines.pop(0), frame.right)
         for row in rows:
             self._add_notes(row, row.notes, x, lines)
@@ -231,7 +215,8 @@ class Typesetter:
         x, lines = frame.left + 2, self._free_lines(frame)
         font: Font = "code" if request.style == "code" else "prose"
         texts = self._wrapped(status, frame.right - x)
-        if len(texts) >= len(lines) > 1:  # a long status moves the request up
+        is_needed = len(lines) > 1 or row.card.tone != "plain"
+        if len(texts) >= len(lines) and is_needed:  # a long status moves the request up
             self._put(row.id, font, request, x + len(row.label) + 1, frame.top, frame.right - 1)
         elif lines:
             self._put(row.id, font, request, x, lines.pop(0), frame.right)
@@ -240,23 +225,25 @@ class Typesetter:
         self._add_notes(row, row.notes, x, lines)
 
     def _add_peer(self, row: BoardRow) -> None:
-        """Its contents give way to its steps and its faults. With room, it shows its disk."""
+        """Its contents give way only to its faults."""
         assert row.card is not None
         frame = self._places.frames[row.id]
         x = frame.left + 2
         self._put(row.id, "title", Text(row.label), x, frame.top, frame.right - 1)
         if row.label == row.id and row.role != "down":
             self._put_longest(row.id, [row.role], x + len(row.id) + 1, frame.top, frame.right - 1)
-        lines = self._free_lines(frame)
-        remarks = [text for text in row.texts if text.style != "code" and text.tone != "muted"]
+        lines = list(frame.lines)
+        notes = (*row.card.lines, *row.notes)
+        remarks = [text for text in notes if text.style != "code" and text.tone != "muted"]
         self._add_notes(row, remarks, x, lines)
-        contents = list(row.summary)
-        if len(contents) > len(lines):  # "keys none" says the least
-            contents = [text for text in contents if text.tone != "muted"] or contents
-        if len(frame.lines) > 5 and len(lines) > len(contents) > 2:
+        if len(lines) > len(row.summary) > 2:  # the last part is on disk
             self._put(ROAD, "rule", Text("╌" * (frame.width - 4)), x, lines.pop(2), frame.right)
-        for text, y in zip(contents, lines, strict=False):
-            self._put(row.id, "pair", _narrowed(text, frame.right - x), x, y, frame.right)
+        room = frame.right - x - NAME_WIDTH
+        for part, y in zip(row.summary, lines, strict=False):
+            fitting = (value for value in part.values if width_in_cells(value) <= room)
+            value = Text(next(fitting, part.values[-1]), part.tone)
+            self._put(row.id, "code", Text(part.name, "muted"), x, y, frame.right)
+            self._put(row.id, "code", value, x + NAME_WIDTH, y, frame.right)
 
     def _add_part(self, row: BoardRow, holds: Holding) -> None:
         places = self._places
@@ -290,14 +277,16 @@ class Typesetter:
             self._put_longest(row.id, holds.purposes, x, lines.pop(0), end)
         elif places.heights.gap:
             self._put_longest(row.id, holds.purposes, x + len(row.label) + 1, frame.top, end)
-        forms = [form for form in (holds.state, holds.state.partition(",")[0]) if form]
-        if fitting := [form for form in forms if len(form) <= frame.right - x]:
+        if fitting := [form for form in holds.states if len(form) <= frame.right - x]:
             self._put(row.id, "prose", Text(fitting[0]), x, frame.bottom, frame.right)
 
     def _add_items(self, row: BoardRow, holds: Holding, area: Area) -> None:
         """One item on each line, or else columns of the request's own and the last ones."""
         items = list(holds.items)
         lines = area.bottom - area.top + 1
+        is_log = row in (self._places.raft, self._places.wal)
+        if is_log:
+            items = _shown_entries(holds, lines)
         # Measure what is drawn: a long key may have a much shorter form.
         fitted = (fit_label(item.text, area.width, self._labels) for item in items)
         width = max(map(width_in_cells, fitted)) + 2
@@ -306,14 +295,15 @@ class Typesetter:
             width = min(width, area.width)
         columns = 1 if len(items) <= lines else max(1, area.width // (width + 1))
         while len(items) > columns * lines:
-            items.remove(min(items, key=lambda item: (item.is_own, item.tone == "active")))
+            items.remove(min(items, key=_importance))
         for number, item in enumerate(items):
             line, column = divmod(number, columns)
             text = fit_label(item.text, width - 1, self._labels)
             x = area.left + column * (width + 1)
-            self.words.append(Word(row.id, "item", x, area.top + line, width, text, item.tone))
+            self.words.append(
+                Word(row.id, "item", x, area.top + line, width, text, item.tone, item.term)
+            )
         frame = self._places.frames[row.id]
-        is_log = row in (self._places.raft, self._places.wal)  # its indexes say what is left out
         if len(items) < len(holds.items) and not is_log and self._places.heights.gap:
             more = Text(f"+{len(holds.items) - len(items)} more", "muted")
             self._put(row.id, "prose", more, frame.left + 2, frame.bottom, frame.right)
@@ -327,14 +317,14 @@ class Typesetter:
     def _add_notes(
         self, row: BoardRow, notes: Sequence[Text], x: int, lines: list[int], keep: int = 0
     ) -> None:
-        """Take the last lines. What does not fit is a footnote, as it may be a scene's point."""
+        """Take the last lines. What does not fit is left out, unless it may be a scene's point."""
         for note in reversed(notes):
             end = self._places.frames[row.id].right if lines else x
             texts = self._wrapped([note], end - x) if lines else []
             if 0 < len(texts) <= len(lines) - keep:
                 for text in reversed(texts):
                     self._put(row.id, "prose", text, x, lines.pop(), end)
-            elif note.tone != "muted":
+            elif isinstance(note, AuthorNote | FaultText):
                 self._footnotes.append(Text(f"{row.label}: {note.text}", note.tone))
 
     def _wrapped(self, texts: Sequence[Text], width: int) -> list[Text]:
@@ -356,9 +346,21 @@ class Typesetter:
             self._put(owner, "prose", Text(fitting[0], "muted"), x, y, end)
 
 
-def _narrowed(pair: Text, width: int) -> Text:
-    """A peer's line without its alignment, index or check mark, if it then fits whole."""
-    tight = " ".join(pair.text.split())
-    unnumbered = re.sub(r" \d+:", "", tight, count=1)
-    forms = (pair.text, tight, unnumbered, unnumbered.removesuffix(COMMITTED_MARK))
-    return next((Text(form, pair.tone) for form in forms if width_in_cells(form) <= width), pair)
+def _importance(item: Item) -> tuple[bool, bool]:
+    return item.is_own, item.tone == "active"
+
+
+def _shown_entries(holds: Holding, count: int) -> list[Item]:
+    """So many of a log's entries, with an ellipsis where others are left out."""
+    shown = sorted(holds.items, key=_importance)[-count:]
+    entries: list[Item] = []
+    follows_gap = holds.has_earlier
+    for item in holds.items:
+        if item in shown:
+            entries.append(replace(item, text=Label("… ", item.text)) if follows_gap else item)
+        follows_gap = item not in shown
+    if follows_gap:
+        last = entries[-1]
+        tone: Tone = "plain" if last.tone == "good" else last.tone  # it no longer ends in its mark
+        entries[-1] = replace(last, text=Label(last.text, " …"), tone=tone)
+    return entries

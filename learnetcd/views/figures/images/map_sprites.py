@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+from learnetcd.view_model.inside import WAL
 from learnetcd.view_model.layout.member_map.plan import MapFrame, MapTile
 from learnetcd.view_model.layout.member_map.wires import Area
 from learnetcd.view_model.layout.member_map.words import Word
 from learnetcd.view_model.model.board import Tile
+from learnetcd.view_model.model.palette import term_color
 from learnetcd.views.figures.images.board_layout import between
 from learnetcd.views.figures.images.colors import (
     COMMITTED,
     ENTRY,
     FAULT,
     FOLLOWER,
+    LIGHT,
     TONES,
     WHITE,
     WIRE,
@@ -33,7 +36,7 @@ def draw_frame(frame: MapFrame, *, is_lit: bool) -> Markup:
         path += f"q0,{RADIUS} -{RADIUS},{RADIUS}H{area.left + RADIUS}"
         path += f"q-{RADIUS},0 -{RADIUS},-{RADIUS}Z"
         return element("path", d=path, fill=FOLLOWER, stroke=WIRE, stroke_width=0.8)
-    edge = ENTRY if is_lit else WIRE
+    edge = TONES["plain"] if is_lit else WIRE
     tint = TINTS.get(frame.kind)
     if frame.tone == "bad":
         edge = tint = FAULT
@@ -48,9 +51,14 @@ def draw_word(word: Word) -> Markup:
     color = TONES[word.tone]
     if word.font == "item":
         area = Area(word.x, word.y - 9, word.x + word.width, word.y + 9)
-        label = text(area.middle, word.y, word.text, color, font_family=MONO, font_size=12.5)
         edge = "" if word.tone == "muted" else color
-        shape = _rectangle(area, 3, WHITE, edge)
+        fill = WHITE
+        if word.term and edge:  # an entry has the color of its term, and is hollow until synced
+            color = edge = TONES["plain"]
+            if (word.owner, word.tone) != (WAL, "active"):
+                fill = LIGHT[term_color(word.term)]
+        label = text(area.middle, word.y, word.text, color, font_family=MONO, font_size=12.5)
+        shape = _rectangle(area, 3, fill, edge)
         return Markup(element("g", shape, stroke_width=1, stroke_opacity=0.3) + label)
     if word.font == "label":
         half = min(word.width, round(prose_width(word.text, 12)) + 6) // 2

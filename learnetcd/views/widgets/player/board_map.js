@@ -4,6 +4,7 @@ import { clamp } from "./geometry.js";
 import { LINE, widthOf } from "./typesetting.js";
 
 const FONTS = { title: "title", heading: "bold", prose: "", code: "code", item: "code", label: "" };
+const TERM_COLORS = 8;
 const SMALL_FONT_SIZE = 12;
 /** The wide plan may be narrowed this far, as beside the code, before the tall one takes its place. */
 const MIN_SCALE = 0.8;
@@ -80,12 +81,17 @@ function fitted(board, plan, width, height, fontSize) {
       isReply: false,
     };
   });
-  const texts = words.map(([owner, font, x, y, room, text, tone]) => {
+  const texts = words.map(([owner, font, x, y, room, text, tone, term]) => {
     const padding = font === "prose" ? 0 : 4;
     const ownSize = font === "title" && size ? size + 1 : size;
     const spans = [span(text, FONTS[font], scale * room - padding, ownSize)];
     const id = `${font} ${owner} ${x} ${y}`;
-    if (font === "item") return { id, look: `held ${tone}`, spans, ...placed([x, y - 9, x + room, y + 9]) };
+    if (font === "item") {
+      // As in the logs, an entry has the color of its term, and is hollow until it is synced.
+      const isFilled = term && tone !== "muted" && !(owner === "WAL" && tone === "active");
+      const look = isFilled ? `held plain of-term-${term % TERM_COLORS}` : `held ${tone}`;
+      return { id, look, spans, ...placed([x, y - 9, x + room, y + 9]) };
+    }
     if (font === "label")
       return { id, look: `on-line ${tone}`, spans, ...placed([x, y - 8, x + room, y + 8]) };
     const area = placed([x, y - LINE / 2, x + room, y + LINE / 2]);

@@ -4,13 +4,17 @@
 """
 
 import re
+from itertools import pairwise
 
+from learnetcd.view_model.layout.member_map.plan import plan_map
 from tests.stepping.stage.claims.record import is_answered, written
 
 ROLES = "leader|follower|candidate"
+SIZES = ((78, 13), (78, 19), (130, 30))
+"""Those of 80x24 with and without the code, and of a large window."""
 
 
-def check_inside(beat, record, expect):
+def check_inside(beat, record, expect, *, is_selected=False):
     """`record` has followed the run up to the beat's last step."""
     board = beat.board
     if not (board and board.is_map):
@@ -18,11 +22,80 @@ def check_inside(beat, record, expect):
     (member,) = {row.member for row in board.rows if row.holds and row.group}
     check_roles(board, record, expect)
     check_messages(beat, record, expect)
+    if not (is_selected or board.is_recovery):
+        check_member(beat, member, expect)
+    for size in SIZES:
+        plan = plan_map(board, *size)
+        check_wires(plan, expect)
+        check_words(plan, expect)
+        check_peers(board, plan, record, expect)
     if board.request:
         request = record.world.clients[board.request]
-        check_route(beat, member, request, record, expect)
+        check_time(beat, request, expect)
+        if member == request.member:
+            check_route(beat, member, request, record, expect)
         for tile in board.tiles:
             check_step(beat, tile, member, request, record, expect)
+
+
+def check_member(beat, member, expect):
+    named = re.findall(r"\bS(\d)", beat.caption)
+    expect("Inside shows the caption's member", not named or str(member) in named, beat.caption)
+
+
+def check_time(beat, request, expect):
+    """Neither a finished request's route nor a count from its time is drawn on the present."""
+    board = beat.board
+    if 0 < request.answered_in < beat.first:
+        steps = {tile.id for tile in board.tiles} & {"HTTP server receive", "HTTP server respond"}
+        expect("a past route is not drawn", not steps, steps, beat.caption)
+    notes = " ".join(note.text for row in board.rows if row.holds for note in row.notes)
+    if copies := re.search(r"(\d) of \d copies", notes):
+        expect("copies are counted only at the commit", "commits" in beat.caption, copies[0])
+
+
+def check_wires(plan, expect):
+    """Two arrows in opposite directions share no stretch of a line."""
+    moves = {}
+    for arrow in plan.arrows:
+        for (x, y), (end_x, end_y) in pairwise(arrow.points):
+            dx, dy = (end_x > x) - (end_x < x), (end_y > y) - (end_y < y)
+            for step in range(abs(end_x - x) + abs(end_y - y)):
+                start = x + step * dx, y + step * dy
+                moves[start, (start[0] + dx, start[1] + dy)] = arrow.id
+    shared = {id_ for (start, end), id_ in moves.items() if (end, start) in moves}
+    expect("each direction has its own wire", not shared, shared, plan.height)
+
+
+def check_words(plan, expect):
+    """The member's lower border has only faults, and a step is a number and plain words."""
+    notes = [word for word in plan.words if not word.owner and word.y == plan.height - 1]
+    expect("a border has no note", all(word.tone == "bad" for word in notes), notes)
+    jargon = [
+        tile.text for tile in plan.tiles if re.match(r"\d[abc] |\d (learn|start)$", tile.text)
+    ]
+    expect("a step is in plain words", not jargon, jargon)
+
+
+def check_peers(board, plan, record, expect):
+    """A peer's lines cover its whole log and WAL, and no step takes their place."""
+    for row in (row for row in board.rows if row.card and row.member):
+        area = next(frame.area for frame in plan.frames if frame.id == row.id)
+        inner = area._replace(top=area.top + 1, bottom=area.bottom - 1)
+        covering = [tile.text for tile in plan.tiles if tile.area.touches(inner)]
+        expect("no step covers a peer's contents", not covering, covering)
+        words = [word for word in plan.words if word.owner == row.id]
+        for y in area.lines:
+            name, _, value = " ".join(word.text for word in words if word.y == y).partition(" ")
+            indexes = [int(index) for index in re.findall(r"\d+", value.partition(":")[0])]
+            if name not in ("log", "WAL") or not indexes:
+                continue
+            held = record.log(row.member) if name == "log" else record.disk(row.member)
+            is_whole = not held or (indexes[0] <= min(held) and indexes[-1] <= max(held))
+            expect("a peer lists all its entries", is_whole, name, value, list(held))
+            if committed := re.search(r"(\d+) ✓", value):
+                commit_index = record.world.member(row.member).raft.log.commit_index
+                expect("a peer's mark is its own", int(committed[1]) == commit_index, value)
 
 
 def role_of(record, member):
@@ -35,14 +108,14 @@ def check_roles(board, record, expect):
         words = f"{row.group} {row.label} {row.role}"
         for role in re.findall(ROLES, words) if row.member else ():
             expect("a role is of this moment", role in role_of(record, row.member), words)
-        for term in re.findall(r"term (\d+)", row.holds.state) if row.holds else ():
+        for term in re.findall(r"term (\d+)", " ".join(row.holds.states)) if row.holds else ():
             saved = record.world.disk(row.member).recovered().hard_state.term
             current = (
                 record.world.member(row.member).raft.term
                 if record.world.alive(row.member)
                 else saved
             )
-            expect("a term is of this moment", saved <= int(term) <= current, row.holds.state)
+            expect("a term is of this moment", saved <= int(term) <= current, row.holds.states)
 
 
 def check_messages(beat, record, expect):
@@ -81,7 +154,7 @@ def check_step(beat, tile, member, request, record, expect):
     if not written(request):
         return
     actor = int(tile.row[1]) if re.fullmatch(r"S\d", tile.row) else member
-    step = tile.id.removeprefix(f"{tile.row} ")
+    step = tile.verb
     details = tile.id, beat.caption
     if (tile.tone, tile.style) == ("active", "outline") and step == "fsync":
         expect("a running fsync has a running member", record.world.alive(actor), *details)

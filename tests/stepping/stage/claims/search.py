@@ -117,7 +117,8 @@ def audit_visit(seed, folder):
             previous, shown = shown, (beat.last, beat.caption, page.heading, page.blocks)
             if visitor.key == "tab":
                 audit.expect("Tab keeps the moment", shown == previous, previous[:3], shown[:3])
-            check_inside(beat, audit.record, audit.expect)
+            is_selected = not visitor.controller.follows_leader
+            check_inside(beat, audit.record, audit.expect, is_selected=is_selected)
             if shown != previous:
                 check_code(subject, page, audit.expect)
                 check_words(visitor, beat, witness, audit.expect)

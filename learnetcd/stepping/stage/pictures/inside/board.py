@@ -35,7 +35,13 @@ from learnetcd.stepping.stage.reasons import replication
 from learnetcd.util.text import describe_entries
 from learnetcd.view_model.facts.boards import build_board
 from learnetcd.view_model.inside import COLUMNS, RAFT, WAL, stage_id
-from learnetcd.view_model.model.board import Board, BoardRow, Card, FaultText, Text
+from learnetcd.view_model.model.board import (
+    Board,
+    BoardRow,
+    Card,
+    FaultText,
+    Text,
+)
 from learnetcd.view_model.model.reason import NO_REASON
 from learnetcd.view_model.pictures import INSIDE
 
@@ -147,7 +153,7 @@ def _peer_rows(path: RequestPath) -> list[BoardRow]:
     rows = []
     for peer in path.peers:
         role = world_queries.displayed_role(path.world, peer)
-        summary = tuple(peer_lines(path, peer))
+        summary = peer_lines(path.world, peer)
         rows.append(replace(_peer_row(path, peer), member=peer, role=role, summary=summary))
     if hidden := len(path.world.member_ids) - 1 - len(rows):
         last = rows[-1]

@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.raft.config import UNLIMITED
 from learnetcd.etcd.raft.entry import Entry, Snapshot
 from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import WalContents, read_wal
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.inside.waits import pending_at
 from learnetcd.stepping.stage.pictures.request.path import RequestPath
 from learnetcd.stepping.stage.reasons import snapshots
-from learnetcd.view_model.facts.boards import TILE_LENGTH
 from learnetcd.view_model.inside import (
     BRIEF_PURPOSES,
     DUE_NOW,
@@ -23,17 +22,19 @@ from learnetcd.view_model.inside import (
     MAX_ENTRIES,
     NO_KEYS,
     NO_SNAPSHOT,
+    NOT_SYNCED,
     PARTS,
     RAFT,
     SNAPSHOT,
     STORE,
     WAL,
     describe_state,
+    summarize_keys,
+    summarize_log,
+    summarize_wal,
 )
-from learnetcd.view_model.labels import Label, join_labels, width_in_cells
-from learnetcd.view_model.model.board import COMMITTED_MARK, Holding, Item, Text, Tone
-
-NOT_SYNCED = Text("not synced yet", "active")
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.board import COMMITTED_MARK, Holding, Item, Summary, Text, Tone
 
 
 def holdings(path: RequestPath) -> dict[str, Holding]:
@@ -46,42 +47,33 @@ def holdings(path: RequestPath) -> dict[str, Holding]:
     wal = read_wal(path.world, path.id)
     held |= {WAL: _records(path, wal), SNAPSHOT: _snapshot(wal.snapshot, member)}
     if member is None:  # all that a restart will have
-        held[WAL] = replace(held[WAL], state=saved_state(path))
+        held[WAL] = replace(held[WAL], states=saved_state(path))
     return {
         part: replace(held[part], purposes=(purpose, *BRIEF_PURPOSES.get(part, ())))
         for part, purpose in PARTS.items()
     }
 
 
-def saved_state(path: RequestPath) -> str:
+def saved_state(path: RequestPath) -> tuple[str, ...]:
     """The term and the vote in a member's WAL."""
     state = world_queries.stored_state(path.world, path.id).hard_state
     return describe_state(state.term, state.vote)
 
 
-def peer_lines(path: RequestPath, peer: int) -> list[Text]:
-    """A peer in brief: its last entry, its keys, and the last entry on its disk."""
-    path = replace(path, id=peer)
-    held: dict[str, Sequence[Item]] = {}
-    if member := path.world.machine(peer).member:
-        held["log"] = _log(path, member).items
-        held["keys"] = _keys_in_brief(path, member)
-    records = _records(path, read_wal(path.world, peer)).items
-    held["WAL"] = [item for item in records if item.tone != "active"]
-    last = {name: items[-1] if items else Item("none", "muted") for name, items in held.items()}
-    return [Text(Label(f"{name:5}", item.text), item.tone, "code") for name, item in last.items()]
-
-
-def _keys_in_brief(path: RequestPath, member: Member) -> list[Item]:
-    """All of a few keys, or else that of the request: `x=1 +2`."""
-    keys = contents.store_contents(member)
-    text = join_labels(keys, " ")
-    if len(keys) > 1 and width_in_cells(text) > TILE_LENGTH:
-        written = contents.entry_tile_text(path.entry, path.world, path.id) if path.entry else ""
-        prefix = written.partition("=")[0] + "="
-        key = next((key for key in keys if key.startswith(prefix)), keys[0])
-        text = Label(key, f" +{len(keys) - 1}")
-    return [Item(text)] if keys else []
+def peer_lines(world: World, peer: int) -> tuple[Summary, ...]:
+    """A peer in brief: its log, its keys, and the entries on its disk."""
+    wal = read_wal(world, peer)
+    first = min([wal.replaced_index + 1, *wal.entries])
+    saved = summarize_wal(range(first, wal.synced_index + 1))
+    member = world.machine(peer).member
+    if member is None:
+        return (saved,)
+    log = member.raft.log
+    last = ""
+    if log.last_index > log.commit_index:
+        last = contents.entry_tile_text(log.entry(log.last_index), world, peer)
+    keys = summarize_keys(contents.store_contents(member))
+    return summarize_log(log.last_index, log.commit_index, last), keys, saved
 
 
 def _requests(path: RequestPath) -> Holding:
@@ -91,16 +83,16 @@ def _requests(path: RequestPath) -> Holding:
         if record != path.record:  # or it would seem to come from the client above it
             text = Label(path.context.client_names.get(record.request_id) or "other", ": ", text)
         items.append(Item(text, "active", is_own=record == path.record))
-    return Holding(tuple(items), Text("none waiting", "muted"), name="waiting:")
+    return Holding(tuple(items), Text("none waiting", "muted"))
 
 
 def _keys(path: RequestPath, member: Member) -> Holding:
-    """The key that the request has just written or read stands out."""
+    """The key that the request has just written or read is the last to be left out."""
     own = Item("")
     if path.record and any(tile.row == STORE for tile in path.tiles):
         own = Item(contents.response_label(path.record).text, is_own=True)
         if path.entry:
-            own = Item(contents.entry_tile_text(path.entry, path.world, path.id), "good", True)
+            own = Item(contents.entry_tile_text(path.entry, path.world, path.id), is_own=True)
     keys = contents.store_contents(member)
     return Holding(tuple(own if key == own.text else Item(key) for key in keys), NO_KEYS)
 
@@ -113,7 +105,7 @@ def _log(path: RequestPath, member: Member) -> Holding:
         for index in range(first, log.last_index + 1)
     )
     if_empty = Text("log: compacted" if log.snapshot_index else "log: empty", "muted")
-    return Holding(items, if_empty, name="log:", has_earlier=first > log.first_index)
+    return Holding(items, if_empty, has_earlier=first > log.first_index)
 
 
 def _records(path: RequestPath, wal: WalContents) -> Holding:
@@ -134,7 +126,9 @@ def _records(path: RequestPath, wal: WalContents) -> Holding:
 def _entry(path: RequestPath, entry: Entry, tone: Tone) -> Item:
     text = contents.entry_tile_text(entry, path.world, path.id)
     mark = COMMITTED_MARK if tone == "good" else ""
-    return Item(Label(f"{entry.index}: ", text, mark), tone, is_own=entry == path.entry)
+    return Item(
+        Label(f"{entry.index}: ", text, mark), tone, is_own=entry == path.entry, term=entry.term
+    )
 
 
 def _snapshot(snapshot: Snapshot, member: Member | None) -> Holding:

@@ -43,14 +43,14 @@ def with_recovered_state(parts: list[BoardRow], path: RequestPath) -> list[Board
     member = path.world.member(path.id)
     held = {row.id: row.holds for row in parts if row.holds}
     state = describe_state(member.raft.term, member.raft.vote)
-    held[RAFT] = replace(held[RAFT], state=state)
+    held[RAFT] = replace(held[RAFT], states=state)
     if path.context.box == "load":  # one step also reads the WAL
         held[RAFT] = Holding((), Text("log: empty", "muted"), purposes=held[RAFT].purposes)
-    held[WAL] = replace(held[WAL], state=saved_state(path))
+    held[WAL] = replace(held[WAL], states=saved_state(path))
     wal = read_wal(path.world, path.id)
     reached = max(wal.replaced_index, member.raft.log.snapshot_index, member.applied_index)
     if reached < wal.snapshot.index:
-        held[SNAPSHOT] = replace(held[SNAPSHOT], state="unused")
+        held[SNAPSHOT] = replace(held[SNAPSHOT], states=("unused",))
     return [replace(row, holds=held[row.id]) for row in parts]
 
 

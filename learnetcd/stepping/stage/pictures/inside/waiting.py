@@ -49,7 +49,8 @@ def crowd(context: BeatContext, record: ClientRecord | None) -> Crowd | None:
         records = [*(watch for watch in watches if watch.member == member), *records]
         return Crowd(member, records, has_slow_store=True)
     waited = [record for record in records if record.answered_in != record.asked_in]
-    return Crowd(member, records) if len(waited) > 1 else None
+    is_over = all(0 < record.answered_in <= context.before.step for record in waited)
+    return Crowd(member, records) if len(waited) > 1 and not is_over else None
 
 
 def overlapping(world: World, record: ClientRecord) -> list[ClientRecord]:

@@ -146,7 +146,7 @@ def ends_beat(span: Span, picture: str, shown: int) -> bool | None:
         has_cards = picture == "member" and bool(pending) and (is_slow or len(pending) > 1)
         if has_cards and any(old.wait_of(record) != new.wait_of(record) for record in pending):
             return True
-        has_only_cards.append(has_cards)
-    if has_only_cards and all(has_only_cards):  # a peer's fsync would show nothing new
+        has_only_cards.append(has_cards and is_slow)
+    if has_only_cards and all(has_only_cards):  # behind a slow store, an fsync changes no wait
         return any(step.client_updates for step in span.steps)
     return None

@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.stage.pictures.inside.holdings import NOT_SYNCED
 from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.view_model.facts.boards import build_board
 from learnetcd.view_model.focus.boards import with_context
-from learnetcd.view_model.inside import HTTP, RAFT, RESULT, STORE, WAL, stage_id
+from learnetcd.view_model.inside import HTTP, NOT_SYNCED, RAFT, RESULT, STORE, WAL, stage_id
 from learnetcd.view_model.model import Beat
 from learnetcd.view_model.model.board import Board, BoardRow, Card, Item, Text, Tile
 

@@ -46,7 +46,6 @@ from learnetcd.stepping.stage.pictures.request.path import (
     PathStage,
     RequestPath,
     acknowledging_members,
-    count_voters,
     entry_state,
     find_entry,
     gives_read_index,
@@ -299,14 +298,15 @@ def _replicate(path: RequestPath, entry: Entry) -> RequestPath:
 def _commit_at_leader(
     path: RequestPath, commit: EntryCommitted | None, *, is_branch: bool = False
 ) -> RequestPath:
-    """Add the leader's commit, with an arrow from each fsync that it has counted."""
-    quorum = commit.verdict.facts.copies if commit else path.world.member_ids
+    """Add the leader's commit, with an arrow from each fsync that it has counted by now."""
+    assert path.entry is not None
+    raft = path.world.member(path.leader).raft
+    quorum: Collection[int] = commit.verdict.facts.copies if commit else ()
+    if path.entry.index >= raft.log.first_index:
+        quorum = collect_commit_facts(raft, path.entry.index).copies
     fsyncs = {stage_id(_wal_row(path, member), "fsync") for member in quorum}
     counted = [tile.id for tile in path.tiles if tile.id in fsyncs and tile.style == "filled"]
     row = RAFT if path.leader == path.id else member_name(path.leader)
-    if commit and row == RAFT:
-        copies = f"{len(quorum)} of {count_voters(path.world, path.id)} copies"
-        path = path.noting(Text(_naming_entry(path, copies), "good", "code"), RAFT)
     return path.then(row, "commit", after=counted, is_branch=is_branch)
 
 
