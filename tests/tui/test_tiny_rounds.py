@@ -243,13 +243,15 @@ def test_inside_follows_the_member_and_the_write_of_the_caption():
     controller.show(INSIDE)
     act(controller.run, "Write to S1", "x=1")
     act(controller.run, "Write to S1", "y=2")
-    members = set()
+    members, followed = set(), set()
     for _ in range(20):
         controller.next()
         beat = controller.view().beat
         members.add(beat.board.member)
         assert beat.board.member in beat.focus
         writes = re.findall(r"\w=\d", beat.caption)
-        if len(writes) == 1 and beat.board.verbs - {"result"}:
+        waiting = [client.request for client in beat.after.clients if client.state == "waiting"]
+        if len(writes) == 1 and f"put {writes[0]}" in waiting:
+            followed.add(writes[0])
             assert beat.board.rows[0].texts[0].text == f"put {writes[0]}", beat.caption
-    assert members == {1, 2, 3}
+    assert (members, followed) == ({1, 2, 3}, {"x=1", "y=2"})

@@ -100,7 +100,9 @@ class Typesetter:
         self._add_disk_line()
         self._add_footnote()
         self._add_messages()
-        if places.board.verbs <= {"result"} and places.heights.gap > 1:
+        board = places.board
+        is_at_rest = board.verbs == {"result"} or not (board.tiles or board.request)
+        if is_at_rest and places.heights.gap > 1:
             self._name_roads()
 
     def _add_heading(self) -> None:

@@ -169,7 +169,7 @@ def test_the_two_second_read_keeps_its_picture_and_its_writer():
     for number in (1, 2, 3, 3):
         board = controller.stage.view().beat.board
         assert board.is_map
-        assert [row.label for row in cards(board)] == ["Ann", "Bob", "Cy"][:number]
+        assert sorted(row.label for row in cards(board)) == ["Ann", "Bob", "Cy"][:number]
         controller.do("next_beat")
 
 
@@ -259,8 +259,10 @@ def check_route(beat):
     """The route is that of the request that the caption names."""
     sources = {arrow.source for arrow in beat.board.arrows}
     followed = [row.card.lines[0].text for row in cards(beat.board) if row.id in sources]
+    if followed:
+        assert cards(beat.board)[0].id in sources, "the wires end at the first card"
     if named := re.search(r"put \w=[\d.]*\d", beat.caption):
-        assert followed in ([], [named[0]]), beat.caption
+        assert followed in ([], [named[0]]), (beat.caption, beat.board.member)
 
 
 @pytest.mark.parametrize("seed", range(24 if IS_LONG else 4))

@@ -24,10 +24,9 @@ from learnetcd.view_model.model.board import BoardRow, FaultText, Holding, Item,
 
 
 def client_rows(path: RequestPath, crowd: Crowd) -> list[BoardRow]:
-    """The card at which the route starts, and then the others, newest first."""
+    """The card at which the route starts, and then the others, oldest first."""
     rows = []
-    newest_first = _records(path, crowd)[::-1]
-    for record in sorted(newest_first, key=lambda other: other != path.record):
+    for record in sorted(_records(path, crowd), key=lambda other: other != path.record):
         row = contents.client_row(path.context, record, _state(path.world, record))
         rows.append(
             row if record == path.record else replace(row, id=f"request {record.request_id}")
