@@ -49,6 +49,7 @@ _SOURCE_FIELDS = (
     "verdict",
     "named_members",
     "written_caption",
+    "continues_round",
 )
 """A browser gets what is built from these: the meters, the diagram's rows, and a status."""
 

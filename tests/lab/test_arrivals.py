@@ -53,7 +53,7 @@ def center(locator):
 def test_a_vote_request_touches_the_voter_whose_slot_waits_for_its_fsync(page):
     page.emulate_media(reduced_motion="reduce")
     run = open_run()
-    play_until(run, "and votes for")
+    play_until(run, "vote")
     (request,) = run.view().beat.after.arrived
     stage = TinyPage(page, run).stage
     expect(stage.locator(".meter .saving")).to_have_text(f"S{request.receiver}saving")
@@ -81,7 +81,7 @@ def test_a_vote_of_an_earlier_term_names_it(page):
 
 def test_only_the_messages_of_this_step_are_bold(page):
     run = busy_run()
-    play_until(run, "It sends")
+    play_until(run, "own-vote")
     beat = run.view().beat
     sent = {flight.message.id for flight in beat.flights if flight.start == 0}
     assert sent < {message.id for message in beat.after.messages}
@@ -138,7 +138,7 @@ def test_each_arrowhead_points_at_its_receiver(page):
 def test_a_message_beside_its_link_is_on_the_side_away_from_the_client(page):
     run = open_run()
     act(run, "Time out S3")
-    play_until(run, "It sends a vote request")
+    play_until(run, "own-vote")
     (request,) = (one for one in run.view().beat.after.messages if one.receiver == 1)
     stage = open_tiny(page, run, width=900).stage
     label = center(stage.locator(f'[data-element="message-{request.id}"] rect'))

@@ -84,11 +84,11 @@ def test_a_backlog_shows_in_the_tally_and_on_the_card(page):
 
 def test_a_fold_of_one_entry_does_not_read_as_a_range(page):
     run = open_run()
-    play_until(run, "commits the no-op")
+    play_until(run, "commit", "the no-op")
     act(run, "Crash S3")
     for number in range(3):
         act(run, "Write to S1", f"color=green{number}")
-        play_until(run, f"commits color=green{number}")
+        play_until(run, "commit", f"color=green{number}")
     fold = TinyPage(page, run).stage.locator(".row.down .log-fold")
     expect(fold.locator("title")).to_have_text("folded: 1\n1: no-op, term 1")
     expect(fold.locator("text")).to_have_text("…")

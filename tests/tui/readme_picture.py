@@ -108,7 +108,7 @@ def deleted_line() -> str:
 def trio_tasks() -> str:
     """The SVG of the tiny edition."""
     run = open_run()
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     act(run, "Write to S1")
     application = RunApplication(run, animates=False)
     application.open_tab("code")

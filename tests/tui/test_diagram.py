@@ -431,10 +431,10 @@ def test_healing_a_sound_network_draws_nothing():
 
 def test_the_tiny_edition_names_overlapping_requests_and_counts_their_entries():
     run = open_run()
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     for value in "12":
         run.perform(Command("put", "S1", key="x", value=value))
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     text = "\n".join(rows_of(run, (160, 120), scrolled=1000))
     assert "(to put x=1)" in text
     assert "─ entries 2–3 ─" in text

@@ -9,7 +9,7 @@ from tests.stepping.tiny_cluster.test_replay import replay, save
 def test_f_does_not_go_to_the_difference_of_the_save_before(tmp_path):
     folder = copy_with(tmp_path, "raft.py", {})
     watcher = Watcher(folder)
-    play_until(watcher.run, "becomes the leader")
+    play_until(watcher.run, "elected")
     save(folder, "raft.py", {"self.term + 1": "self.term + 77"})
     replay(watcher)
     application = FolderApplication(watcher.run, watcher)

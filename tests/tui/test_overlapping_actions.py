@@ -110,7 +110,7 @@ def test_a_caption_about_an_older_write_names_it_without_a_prefix():
 
 def test_a_remark_names_every_member_that_has_yet_to_save_an_entry():
     run = open_run()
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     run.perform(Command("put", "S1", key="x", value="1"))
     beat = [run.next().beat for _ in range(4)][-1]
     assert [one.log[-1].state for one in beat.after.members] == ["disk", "memory", "memory"]
@@ -120,7 +120,7 @@ def test_a_remark_names_every_member_that_has_yet_to_save_an_entry():
 def test_the_tiny_editions_player_has_the_same_context_and_opens_on_the_logs():
     run = open_run()
     assert RunBridge(run).script()["pane"]["name"] == "code"
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     run.perform(Command("put", "S1", key="x", value="1"))
     for _ in range(2):
         run.next()

@@ -12,7 +12,7 @@ from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.tiny_controller import TinyController
 from learnetcd_tui.players.tiny_player import TinyPlayer
-from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
+from tests.stepping.tiny_cluster.copies import act, copy_with, is_about, play_until
 
 SEND_FIRST = {
     "await self.save_records()\n                self.send_messages()": (
@@ -22,24 +22,24 @@ SEND_FIRST = {
 NO_FSYNC = {"os.fsync(file.fileno())": "pass"}
 
 
-def captions_until(controller, words):
-    captions = []
-    while not captions or words not in captions[-1]:
-        assert len(captions) < 30, captions
+def captions_until(controller, topic, *nouns):
+    beats = []
+    while not beats or not is_about(beats[-1], topic, *nouns):
+        assert len(beats) < 30, [beat.caption for beat in beats]
         controller.next()
-        captions.append(controller.view().beat.caption)
-    return captions
+        beats.append(controller.view().beat)
+    return [beat.caption for beat in beats]
 
 
 def idle(folder=None, **options):
     run = open_run(folder, **options)
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     return TinyController(run)
 
 
 def after_write(controller, member="S1"):
     act(controller.run, f"Write to {member}", "x=1")
-    captions_until(controller, "responds")
+    captions_until(controller, "response")
     return controller
 
 
@@ -55,10 +55,10 @@ def roles(controller):
 def test_a_round_does_not_speak_of_a_message_that_its_caption_leaves_out(tmp_path):
     unanimous = {"(len(peers) + 1) // 2 + 1": "len(peers) + 1"}
     controller = TinyController(open_run(copy_with(tmp_path, "raft.py", unanimous)))
-    captions_until(controller, "S2 applies the no-op")
+    captions_until(controller, "commit-learned")
     act(controller.run, "Crash S3")
     act(controller.run, "Write to S1")
-    captions_until(controller, "proposes")
+    captions_until(controller, "append")
     earlier = controller.run.beats(last=controller.round.start - 1)
     assert any(getattr(item, "sender", 0) == 3 for item in controller.view().beat.occurrences)
     assert "that message" not in in_context(controller.view().beat, earlier).aside
@@ -66,9 +66,8 @@ def test_a_round_does_not_speak_of_a_message_that_its_caption_leaves_out(tmp_pat
 
 def test_three_presses_elect_a_leader_and_back_retraces_them():
     controller = TinyController(open_run())
-    timeout, votes, elected = captions_until(controller, "becomes the leader")
-    assert "times out" in timeout
-    assert votes.endswith("votes for S1. S3 does the same.")
+    timeout, votes, elected = captions_until(controller, "elected")
+    assert {"member-1", "member-2", "member-3"} == set(votes.elements)
     assert [meter.text for meter in controller.view().beat.after.tally] == ["2 of 3: elected"]
     for caption in (votes, timeout):
         controller.back()
@@ -82,17 +81,17 @@ def test_next_does_not_repeat_the_single_steps_that_were_shown():
     controller = TinyController(open_run())
     controller.next()
     controller.press(KEYS_BY_NAME["full_stop"])
-    assert controller.view().beat.caption.startswith("S2 ")
+    assert controller.view().beat.focus == (2,)
     controller.next()
-    assert controller.view().beat.caption.startswith("S3 ")
+    assert controller.view().beat.focus == (3,)
 
 
 def test_an_election_and_a_commit_are_separate_rounds_if_the_code_sends_first(tmp_path):
     controller = TinyController(open_run(copy_with(tmp_path, "member.py", SEND_FIRST), size=5))
-    captions_until(controller, "becomes the leader")
+    captions_until(controller, "elected")
     assert not any(member.commit_index for member in controller.frame.members)
     assert controller.frame.name(controller.target_member) == controller.run.moment.leader
-    captions_until(controller, "commits the no-op")
+    captions_until(controller, "commit", "the no-op")
 
 
 def test_a_round_ends_where_a_member_stops(tmp_path):
@@ -119,7 +118,7 @@ def test_play_goes_by_rounds_and_hides_the_winner_of_a_race(animates):
         if player.run.moment.leader:
             break
         player.tick(0.25)
-    assert list(captions) == captions_until(TinyController(open_run()), "becomes the leader")
+    assert list(captions) == captions_until(TinyController(open_run()), "elected")
 
 
 def test_a_save_during_a_race_ends_at_a_whole_round():
@@ -127,9 +126,9 @@ def test_a_save_during_a_race_ends_at_a_whole_round():
     player.toggle_play()
     assert player.state().is_racing
     replayed = open_run()
-    play_until(replayed, "queues it")
+    play_until(replayed, "waiting")
     player.reopen(replayed)
-    assert "becomes the leader" in player.state().view.beat.caption
+    assert player.state().view.beat.topic == "elected"
 
 
 def test_another_picture_keeps_the_caption_and_the_code():
@@ -147,13 +146,13 @@ def test_another_picture_keeps_the_caption_and_the_code():
 def test_a_replay_has_the_roles_of_its_time_and_returns_to_the_present():
     controller = after_write(idle())
     act(controller.run, "Crash S1")
-    captions_until(controller, "becomes the leader")
+    captions_until(controller, "elected")
     present = controller.view().beat
     controller.show(INSIDE)
     assert (route(controller), roles(controller)[1]) == ({}, "crashed")
     assert roles(controller)[controller.view().beat.board.member] == "leader"
     assert "replay put x=1" in controller.remark
-    captions_until(controller, "responds")
+    captions_until(controller, "response")
     assert controller.view().beat.board.is_replay
     assert (roles(controller)[1], "Raft commit" in route(controller)) == ("leader", True)
     controller.next()
@@ -200,11 +199,11 @@ def test_inside_counts_copies_and_marks_an_overwritten_entry():
         controller.select(Target("member", member=1))
         return [note.text for row in controller.view().beat.board.rows for note in row.notes]
 
-    captions_until(controller, "times out")
+    captions_until(controller, "timeout")
     assert notes() == ["1 copy, needs 2"]
-    captions_until(controller, "commits")
+    captions_until(controller, "commit")
     act(controller.run, "Heal the network")
-    captions_until(controller, "discards x=1")
+    captions_until(controller, "overwrite", "x=1")
     assert notes() == ["overwritten, and never applied"]
     assert list(route(controller)) == ["HTTP server receive", "Raft append"]
 

@@ -101,7 +101,9 @@ class Journal:
         self._messages[drawn.id] = message
         label = arrow_label(kind, drawn.label)
         link = (drawn.sender, drawn.receiver)
-        content = _content(kind, body)._replace(indexes=drawn.entry_indexes)
+        content = _content(kind, body)._replace(
+            indexes=drawn.entry_indexes, is_broadcast=kind in ("vote-request", "entry")
+        )
         self._depart(drawn.id, kind, link, label, causes, content, is_routine)
 
     def arrive(self, message_id: str, *, is_routine: bool = False) -> None:

@@ -35,7 +35,7 @@ RULES: tuple[Rule, ...] = (
 )
 
 TINY_RULES = (with_subject_entry, with_relevant_meters, with_relevant_client, with_relevant_keys)
-"""The tiny edition's captions point at nothing. It names entries once it has its occurrences."""
+"""The tiny edition finds its own subjects, and names entries once it has its occurrences."""
 
 
 def with_focus(beat: Beat, focus: Focus, only: Collection[Rule] = RULES) -> Beat:

@@ -125,6 +125,8 @@ class Beat:
     """The members that the caption names. Unlike `focus`, they need not have done anything."""
     written_caption: str = ""
     """The caption if an author wrote it. Code may search these words, but never generated ones."""
+    continues_round: bool = False
+    """Whether it shares the diagram's rows with the previous beat, once both are past."""
 
     @property
     def hops(self) -> list[Hop]:

@@ -134,6 +134,8 @@ class Content(NamedTuple):
     """A response, without the request to which it belongs."""
     names_request: bool = False
     """Whether the label of a response adds that request, because it is not obvious."""
+    is_broadcast: bool = False
+    """Whether it shares one line with its copies for other members, as a heartbeat does."""
 
 
 NO_CONTENT = Content()

@@ -6,12 +6,13 @@ from itertools import pairwise
 from learnetcd.stepping.tiny_frames.drawing import command_text
 from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd.view_model.model.occurrences import Change, Transit
+from learnetcd.view_model.model.sentence import without_suggestion
 
 
 def assert_truthful(run):
     for earlier, moment in pairwise(run.moments):
         beat = moment.beat
-        sentence, _, loss = beat.caption.partition(" Nobody tells the client that ")
+        sentence, _, loss = without_suggestion(beat.caption).partition(" Nobody tells the client that ")
         assert len(sentence.split()) <= MAX_CAPTION_WORDS, beat.caption
         assert bool(loss) == any(one.is_lost for one in {*beat.after.needs} - {*beat.before.needs})
         for name, state in moment.states.items():
@@ -32,10 +33,10 @@ def assert_writes_are_told(old, new, caption):
     writes = [entry for entry in old.log.entries if '"PUT"' in entry.command]
     discarded = [entry for entry in writes if not new.log.holds(entry)]
     applied = [entry for entry in writes if old.applied_index < entry.index <= new.applied_index]
-    for verb, entries in ("discards", discarded), ("applies", applied):
+    for verb, entries in ("discards|overwrites", discarded), ("applies", applied):
         for entry in entries:
-            assert verb in caption or "changes no key" in caption, caption
-            assert command_text(entry.command) in caption or re.search(r"\d writes", caption), (
+            assert re.search(verb, caption) or "changes no key" in caption, caption
+            assert command_text(entry.command) in caption or re.search(r"\d entries", caption), (
                 caption
             )
 

@@ -4,6 +4,8 @@ import shutil
 from pathlib import Path
 
 from learnetcd.checks.tiny.editions import FOLDER
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.sentence import Noun
 from learnetcd.view_model.run import Run
 from tests.checks.raft_lab.designs import edit
 
@@ -29,12 +31,21 @@ def act(run: Run, text: str, answer: str = "") -> None:
     action.perform(answer or action.default)
 
 
-def play_until(run: Run, words: str) -> None:
-    """Press Next until a caption has these words."""
+def is_about(beat: Beat, topic: str, *nouns: str, by: str = "") -> bool:
+    """Whether a beat has a topic, names some things such as `x=1`, and is a member's."""
+    named = {part.text for part in beat.sentence if isinstance(part, Noun)}
+    is_own = not by or by in map(beat.after.name, beat.focus)
+    return beat.topic == topic and named.issuperset(nouns) and is_own
+
+
+def play_until(run: Run, topic: str, *nouns: str, by: str = "") -> Beat:
+    """Press Next until a beat `is_about` something."""
     for _ in range(100):
-        if words in run.next().beat.caption:
-            return
-    raise AssertionError(f"no caption says {words!r}: {[beat.caption for beat in run.beats()]}")
+        beat = run.next().beat
+        if is_about(beat, topic, *nouns, by=by):
+            return beat
+    seen = [f"{beat.topic}: {beat.caption}" for beat in run.beats()]
+    raise AssertionError(f"no beat is about {topic} {nouns} {by}: {seen}")
 
 
 def decisive_line(run: Run) -> str:

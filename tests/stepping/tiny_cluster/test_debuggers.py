@@ -198,7 +198,7 @@ def test_a_single_seed_stops_at_once_and_gives_no_verdict_after_quitting(
 def test_the_tui_names_a_way_to_stop(tmp_path, keyboard):
     run = open_run(with_breakpoint(tmp_path))
     with refusing_breakpoints("check tiny mine"):
-        play_until(run, "pdb cannot run here")
+        assert "pdb cannot run here" in play_until(run, "stop").caption
     assert "`learnetcd check tiny mine`" in run.view().beat.why
 
 

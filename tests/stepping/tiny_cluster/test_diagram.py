@@ -8,7 +8,7 @@ from tests.stepping.tiny_cluster.copies import act, play_until
 
 def test_a_member_can_sync_a_snapshot_while_its_acknowledgment_is_in_flight():
     run = open_run(snapshot_count=1)
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     act(run, "Write to S1")
     for _ in range(11):
         run.perform(Command("step"))

@@ -10,6 +10,7 @@ from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
 from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
 from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.view_model import wording
 from tests.stepping.tiny_cluster.copies import act, copy_with, decisive_line, play_until
 from tests.stepping.tiny_cluster.test_mistakes import FSYNC
 from tests.stepping.tiny_cluster.test_replay import replay, save
@@ -33,7 +34,7 @@ def test_a_failing_scenario_leads_to_the_edit_also_after_another_save(tmp_path):
     while not watcher.poll() or watcher.is_replaying:
         pass
     assert "original code" in watcher.instead
-    assert "log is behind" in watcher.instead
+    assert wording.LOG_IS_BEHIND.format(log="log") in watcher.instead
     assert marked(watcher.run.beats()[watcher.difference])[1] == ("+", "granted = bool(can_vote)")
 
 
@@ -69,7 +70,7 @@ def test_the_cause_names_an_index_that_is_too_high(file, change, scenario, contr
 
 def test_a_step_that_runs_an_edit_points_at_it_and_recites_no_rule(tmp_path):
     run = open_run(copy_with(tmp_path, "raft.py", ANY_LOG))
-    play_until(run, "votes for")
+    play_until(run, "vote")
     why = run.moment.beat.why
     assert VOTE_RULE not in why
     assert "`handle_vote_request`" in why
@@ -79,7 +80,7 @@ def test_a_step_that_runs_an_edit_points_at_it_and_recites_no_rule(tmp_path):
 
 def test_without_an_fsync_nobody_is_saving_and_the_leader_counts_itself(tmp_path):
     run = open_run(copy_with(tmp_path, "wal.py", {FSYNC: "pass"}))
-    play_until(run, "commits")
+    play_until(run, "commit")
     meters = [meter for beat in run.beats() for meter in beat.after.meters]
     assert not any(meter.saving for meter in meters)
     assert meters[-1].text == "2 of 3: committed"
@@ -141,7 +142,7 @@ def test_files_that_nothing_imports_do_not_matter(tmp_path):
 def test_a_long_wait_in_parts_ends_like_a_whole_one():
     whole, in_parts = open_run(), open_run()
     for run in whole, in_parts:
-        play_until(run, "Only heartbeats")
+        play_until(run, "idle")
         act(run, "Crash S1")
     whole.perform(Command("next"))
     assert list(in_parts.perform_in_parts(Command("next")))

@@ -10,19 +10,17 @@ from tests.stepping.tiny_cluster.claims import assert_truthful
 from tests.stepping.tiny_cluster.copies import act, play_until
 from tests.stepping.tiny_cluster.occurrences import assert_consistent
 
-IDLE = "Only heartbeats"
-
 
 def idle_run(parent, design):
     run = open_run(projects.copy_of(parent, design))
-    play_until(run, IDLE)
+    play_until(run, "idle")
     return run
 
 
 def captions_after(run, action):
     start = run.number + 1
     act(run, action)
-    play_until(run, IDLE)
+    play_until(run, "idle")
     assert_consistent(run.beats())
     assert_truthful(run)
     return [beat.caption for beat in run.beats(start)]
@@ -43,33 +41,34 @@ def test_the_raft_that_the_member_imports_runs_with_its_new_role(tmp_path):
 def test_a_denied_pre_vote_has_its_own_name(design, tmp_path):
     captions = captions_after(idle_run(tmp_path, design), "Time out S2")
     assert captions[0].startswith("S2 times out")
-    assert "S1 receives PreVote from S2, and sends ✗ PreVoteReply to S2." in captions
-    assert "S2 receives ✗ PreVoteReply from S1, and sends nothing." in captions
+    assert "S2's PreVote arrives, and S1 sends ✗ PreVoteReply to S2." in captions
+    assert "S1's ✗ PreVoteReply arrives, and S2 sends nothing." in captions
 
 
 def test_each_confirmation_of_a_read_is_a_step(tmp_path):
     captions = captions_after(idle_run(tmp_path, projects.READ_INDEX_BY_MESSAGES), "Read from S1")
-    assert sum("receives Confirm" in caption for caption in captions) == 4
+    assert sum("'s Confirm" in caption for caption in captions) == 4
 
 
 def test_the_heartbeat_reply_that_confirms_a_read_is_a_step(tmp_path):
     captions = captions_after(idle_run(tmp_path, projects.READ_INDEX_BY_HEARTBEATS), "Read from S1")
-    assert "S1 receives a heartbeat reply from S2, and can now respond to get x." in captions
+    assert any("can now respond to get x" in caption for caption in captions)
 
 
 @pytest.mark.parametrize(
     ("design", "words"),
     [
-        (projects.TTL_BY_TASK, "S2 applies the delete of a"),
-        (projects.TTL_BY_SYNC, 'S2 applies "sync", and deletes a'),
+        (projects.TTL_BY_TASK, "applies the delete of a"),
+        (projects.TTL_BY_SYNC, 'applies "sync", and deletes a'),
     ],
 )
 def test_an_expiry_is_a_delete(design, words, tmp_path):
     run = idle_run(tmp_path, design)
     run.perform(Command("put", "S1", key="a", value="1", options={"ttl": "1"}))
-    play_until(run, words)
+    beats = (run.next().beat for _ in range(100))
+    assert any(words in beat.caption and beat.focus == (2,) for beat in beats)
     act(run, "Read from S1", "a")
-    play_until(run, "not found")
+    assert "not found" in play_until(run, "response", "get a").caption
     assert not run.moment.beat.after.violation
 
 

@@ -39,7 +39,7 @@ def test_a_mistake_stops_one_member_at_its_line(statement, problem, tmp_path):
     assert f"raft.py, line {lines.index(statement) + 1}, in start_election: {problem}" in beat.why
     assert decisive_line(run) == statement
     assert [member.up for member in beat.after.members] == [False, True, True]
-    play_until(run, "becomes the leader")
+    play_until(run, "elected")
     run.back()
     act(run, "Restart S1")  # this replays the mistake
     assert not run.view().beat.after.marks
@@ -57,7 +57,7 @@ def test_the_reason_has_what_the_code_printed(tmp_path):
 
 def test_a_committed_entry_that_was_never_synced_is_drawn_in_memory(tmp_path):
     run = open_run(copy_with(tmp_path, "wal.py", {FSYNC: "pass"}))
-    play_until(run, "commits")
+    play_until(run, "commit")
     members = run.view().beat.after.members
     assert {tile.state for member in members for tile in member.log} == {"memory"}
 
@@ -139,7 +139,7 @@ def test_a_second_vote_elects_two_leaders(tmp_path):
     run = open_run(copy_with(tmp_path, bug.file, {bug.old: bug.new}))
     act(run, "Time out S1")
     act(run, "Time out S2")
-    play_until(run, "becomes the leader")
+    play_until(run, "elected")
     assert not run.view().beat.after.violation
-    play_until(run, "becomes the leader")
+    play_until(run, "elected")
     assert run.view().beat.after.violation == "Two leaders were elected in term 1: S1 and S2."

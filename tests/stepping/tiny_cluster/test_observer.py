@@ -85,7 +85,7 @@ def test_a_write_that_overtakes_another_is_not_mistaken_for_it():
     run = open_run()
     run.next()
     run.perform(Command("put", "S1", key="x", value="1"))
-    play_until(run, "becomes the leader")  # the first handler wakes only after the next fsync
+    play_until(run, "elected")  # the first handler wakes only after the next fsync
     run.perform(Command("put", "S1", key="x", value="2"))
     queued = set()
     for _ in range(24):

@@ -31,7 +31,7 @@ WITH_AN_APPLIER = {
 
 def run_with_a_write(folder=None):
     run = open_run(folder)
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     act(run, "Write to S1")
     return run
 
@@ -117,16 +117,16 @@ def test_a_handler_that_has_not_run_is_listed_as_waiting():
     run.next()
     assert run.task_outline().waiting == (("client handler", "waits in submit()"),)
     act(run, "Write to S1")
-    play_until(run, "as entry 3")
+    play_until(run, "append")
     assert run.task_outline().waiting == (("client handlers", "2 of them wait in submit()"),)
 
 
 @pytest.mark.parametrize("member", ["S1", "S2"])
 def test_a_caption_explains_why_a_read_is_in_the_log(member):
     run = open_run()
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     act(run, f"Read from {member}")
-    play_until(run, "reads go through the log, so S1 appends one as entry 2")
+    play_until(run, "quorum-read", by="S1")
 
 
 def test_a_move_selects_the_call_of_the_caption_again():
@@ -141,7 +141,7 @@ def test_a_move_selects_the_call_of_the_caption_again():
 
 def test_a_loop_that_takes_a_queued_message_neither_wakes_its_sender_nor_waits():
     run = open_run()
-    play_until(run, "and queues it")
+    play_until(run, "waiting")
     run.next()
     assert labels(run.task_outline().items)[2:] == [
         "2 member's loop: run() unblocks the peer handler",

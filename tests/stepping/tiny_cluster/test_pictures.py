@@ -14,8 +14,6 @@ from learnetcd.view_model.model import Member
 from tests.stepping.tiny_cluster.claims import assert_truthful
 from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 
-IDLE = "Only heartbeats"
-
 STORY = (
     ("cut {sides}", "Isolate {leader}", False),
     ("put {leader} x=1", "Write to {leader}", True),
@@ -44,12 +42,12 @@ NOT_APPLICABLE = {
 @pytest.fixture(scope="module")
 def story():
     run = open_run()
-    play_until(run, IDLE)
+    play_until(run, "idle")
     leader = run.moment.leader
     for _, action, settles in STORY:
         act(run, action.format(leader=leader))
         if settles:
-            play_until(run, IDLE)
+            play_until(run, "idle")
     act(run, f"Take a snapshot on {leader}")  # the full edition takes its own
     return run
 
@@ -84,8 +82,8 @@ def filled_fields(run):
     }
 
 
-def beat_with(run, words):
-    return next(beat for beat in run.beats() if words in beat.caption)
+def beat_about(run, topic):
+    return next(beat for beat in run.beats() if beat.topic == topic)
 
 
 def test_both_editions_fill_the_same_fields_of_members_and_entries(story):
@@ -105,12 +103,12 @@ def test_no_step_omits_a_write_or_suggests_a_false_rule(story):
 def test_with_a_quorum_of_three_two_votes_and_two_copies_are_not_enough(tmp_path):
     run = open_run(copy_with(tmp_path, "raft.py", {"(len(peers) + 1) // 2 + 1": "3"}))
     assert run.moment.beat.after.empty_meter.text == "A leader needs 3 of 3 votes"
-    play_until(run, IDLE)
+    play_until(run, "idle")
     meters = [meter for beat in run.beats() for meter in beat.after.meters]
     pairs = {(meter.kind, meter.text) for meter in meters if len(meter.yes) == 2}
     assert pairs == {("votes", "2 of 3: needs 1 more"), ("commit", "2 of 3: needs 1 more")}
     assert not any("majority" in beat.caption for beat in run.beats())
-    assert "Your code's quorum is 3 of 3." in beat_with(run, "makes a quorum of 3").why
+    assert "Your code's quorum is 3 of 3." in beat_about(run, "elected").why
 
 
 def test_the_shortest_timer_runs_out_at_the_time_that_it_showed(story):
@@ -120,14 +118,14 @@ def test_the_shortest_timer_runs_out_at_the_time_that_it_showed(story):
 
 
 def test_a_deposed_leader_discards_the_write_that_was_crossed_out(story):
-    beat = beat_with(story, "steps down, discards x=1")
+    beat = beat_about(story, "overwrite")
     tiles = [tile for member in beat.before.members for tile in member.log]
     assert [tile.text for tile in tiles if tile.conflicts] == ["x=1"]
     assert beat.code.function == "handle_append"
 
 
 def test_the_store_of_a_restarted_member_says_that_its_entries_wait(story):
-    story.seek(beat_with(story, "S1 restarts").last)
+    story.seek(beat_about(story, "restart").last)
     assert "entries 1 to 3 in its log, waiting to be applied" in story.details("store", 1)[0]
 
 
@@ -137,37 +135,37 @@ def test_a_snapshot_is_not_told_as_a_timer(story):
 
 def test_a_snapshot_that_replaces_a_write_discards_it():
     run = open_run(snapshot_count=2)
-    play_until(run, IDLE)
+    play_until(run, "idle")
     act(run, "Isolate S1")
     act(run, "Write to S1")
-    play_until(run, "compacts its log")
+    play_until(run, "snapshot")
     act(run, "Heal the network")
-    play_until(run, "discards x=1, and installs a snapshot")
+    play_until(run, "overwrite", by="S1")
     assert "discarded" in [item.kind for item in run.moment.beat.occurrences]
-    play_until(run, "restores its store")
+    assert "restores its store" in play_until(run, "compact", by="S1").caption
 
 
 def test_a_member_with_an_unsaved_snapshot_times_out_once():
     run = open_run()
-    play_until(run, IDLE)
+    play_until(run, "idle")
     act(run, "Take a snapshot on S2")
     act(run, "Time out S2")
-    assert run.moment.beat.caption == "S2 times out, and becomes a candidate in term 2."
-    play_until(run, "S2 becomes the leader of term 2")
+    assert (run.moment.beat.topic, run.moment.states["S2"].term) == ("timeout", 2)
+    play_until(run, "elected", by="S2")
 
 
 def run_with_an_inherited_write(folder=None):
     run = open_run(folder)
-    play_until(run, IDLE)
+    play_until(run, "idle")
     act(run, "Write to S1")
-    play_until(run, "S3's fsync makes x=1 durable")
+    play_until(run, "stored", "x=1", by="S3")
     act(run, "Crash S1")
     return run
 
 
 def test_a_new_leader_commits_an_earlier_write_through_its_own_entry():
     run = run_with_an_inherited_write()
-    play_until(run, "commits up to entry 3, and applies x=1")
+    play_until(run, "commit", "the no-op", "x=1")
     assert [meter.index for meter in run.moment.beat.after.meters] == [3]
     assert_truthful(run)
 
@@ -175,8 +173,8 @@ def test_a_new_leader_commits_an_earlier_write_through_its_own_entry():
 def test_a_copy_that_counts_an_entry_of_an_earlier_term_is_shown_doing_so(tmp_path):
     edits = {" and self.log.term_at(index) == self.term": "", 'self.propose("")': "pass"}
     run = run_with_an_inherited_write(copy_with(tmp_path, "raft.py", edits))
-    play_until(run, "commits x=1")
-    beat = run.moment.beat
+    beat = play_until(run, "commit")
+    assert "majority" not in beat.caption
     assert "entry 1 is of the earlier term 1" in beat.why
     assert [(meter.index, meter.reached) for meter in beat.after.meters] == [(1, True)]
 
@@ -184,7 +182,7 @@ def test_a_copy_that_counts_an_entry_of_an_earlier_term_is_shown_doing_so(tmp_pa
 def test_a_copy_that_acknowledges_before_its_fsync_is_shown_doing_so(tmp_path):
     edits = {"self.step(item)\n                #": "self.step(item); self.send_messages()\n#"}
     run = open_run(copy_with(tmp_path, "member.py", edits))
-    play_until(run, "sends an acknowledgment before its fsync")
+    assert "before its fsync" in play_until(run, "stored").caption
     with pytest.raises(AssertionError, match="ack 1"):
         assert_truthful(run)
 
@@ -192,22 +190,22 @@ def test_a_copy_that_acknowledges_before_its_fsync_is_shown_doing_so(tmp_path):
 def test_a_failed_swap_changes_no_key_and_a_delete_notifies_the_watcher():
     run = open_run()
     act(run, "Write to S1")
-    play_until(run, IDLE)
+    play_until(run, "idle")
     run.perform(Command("watch", "S2", key="x"))
     assert run.moment.beat.after.clients[-1].state == "watching"
     run.perform(Command("put", "S1", key="x", value="9", options={"prevValue": "0"}))
-    play_until(run, "changes no key")
+    assert "x=9, which changes no key" in play_until(run, "commit", by="S1").caption
     run.perform(Command("delete", "S1", key="x"))
-    play_until(run, "S2 notifies the watcher: delete x.")
+    assert "delete x" in play_until(run, "notify", by="S2").caption
     assert run.moment.beat.after.members[1].log[-1].text == "-x"
     assert not any("applies x=9" in beat.caption for beat in run.beats())
 
 
 def test_an_acknowledgment_names_its_entry_until_it_arrives():
     run = open_run()
-    play_until(run, "commits")
+    play_until(run, "commit")
     act(run, f"Write to S{run.moment.beat.focus[0]}", "x=1")
-    play_until(run, "commits x=1")
+    play_until(run, "commit", "x=1")
     flights = [flight for beat in run.beats() for flight in beat.flights]
     assert ("ack x=1", "arrives") in {(one.message.label, one.fate) for one in flights}
     assert not any(one.fate == "lost" for one in flights)

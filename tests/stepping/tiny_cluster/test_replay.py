@@ -33,12 +33,12 @@ def captions(watcher):
 
 
 def write_crash_and_read(run):
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     act(run, "Write to S1")
-    play_until(run, "201 Created")
+    play_until(run, "response", "put x=1")
     for text in ("Crash S1", "Crash S2", "Crash S3", "Restart S2", "Restart S3", "Read from S2"):
         act(run, text)
-    play_until(run, "responds to get")
+    play_until(run, "response", "get x")
 
 
 @pytest.mark.parametrize(
@@ -85,7 +85,7 @@ def test_a_harmless_edit_repeats_any_run_and_keeps_the_place(tmp_path):
 def test_a_difference_that_no_caption_shows_is_named(file, change, part, tmp_path):
     folder = copy_with(tmp_path, file, {})
     watcher = Watcher(folder)
-    play_until(watcher.run, "becomes the leader")
+    play_until(watcher.run, "elected")
     save(folder, file, change)
     assert f"{part} first differs at" in replay(watcher)
     assert part in watcher.run.beats()[watcher.difference].why
@@ -96,19 +96,19 @@ def test_an_edit_and_its_undo_differ_where_a_message_is_no_longer_sent(tmp_path)
     telling = "self.commit_index = index\n            self.broadcast_append()"
     folder = copy_with(tmp_path, "raft.py", {})
     watcher = Watcher(folder)
-    play_until(watcher.run, "Only heartbeats")
+    play_until(watcher.run, "idle")
     for change in ({telling: silent}, {silent: telling}):
         save(folder, "raft.py", change)
         assert "what S1 sends first differs at 1.70 s" in replay(watcher)
         beat = watcher.run.beats()[watcher.difference]
-        assert "S1 commits" in beat.caption
+        assert (beat.topic, beat.focus) == ("commit", (1,))
         assert ("your edit" in beat.why.lower()) == (telling in change)
 
 
 def test_the_fsync_before_a_rename_names_the_snapshot(tmp_path):
     watcher = Watcher(copy_with(tmp_path, "wal.py", {}), snapshot_count=1)
-    play_until(watcher.run, "makes its snapshot durable")
-    assert "S1's fsync makes a snapshot file durable." in captions(watcher)
+    play_until(watcher.run, "compact")
+    assert any("a snapshot file" in caption for caption in captions(watcher))
 
 
 def test_a_replay_stops_looking_for_a_split_vote_once_the_cluster_is_at_rest(tmp_path):
@@ -164,7 +164,7 @@ def test_an_action_during_a_replay_is_kept_and_a_replay_can_be_cancelled(tmp_pat
     folder = copy_with(tmp_path, "wal.py", {})
     watcher = Watcher(folder)
     old = watcher.run
-    play_until(old, "becomes the leader")
+    play_until(old, "elected")
     save(folder, "wal.py", {FSYNC: "pass"})
     assert watcher.poll() or watcher.poll()
     watcher.cancel()

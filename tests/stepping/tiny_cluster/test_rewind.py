@@ -17,7 +17,7 @@ def appearance(moment):
 
 def test_the_steps_after_a_rewind_have_the_same_beats_and_code():
     run = open_run(snapshot_count=2)
-    play_until(run, "commits")
+    play_until(run, "commit")
     act(run, "Write to S1", "x=1")
     act(run, "Write to S2", "y=2")
     act(run, "Crash S3")

@@ -18,12 +18,11 @@ from tests.stepping.tiny_cluster.copies import act, copy_with, decisive_line, pl
 from tests.stepping.tiny_cluster.occurrences import assert_consistent
 
 CHAPTER = chapter_by_number(18)
-IDLE = "Only heartbeats"
 
 
 def idle_run(folder=None):
     run = open_run(folder)
-    play_until(run, IDLE)
+    play_until(run, "idle")
     return run
 
 
@@ -35,7 +34,7 @@ def test_one_put_leads_from_the_socket_to_the_fsync_and_back():
     run.next()
     assert run.details("tasks", 1)[0].startswith("member's loop: waits in save_records › save")
     assert run.details("disk", 1)[-1].endswith("x=1 (not synced)")
-    play_until(run, "201 Created")
+    play_until(run, "response", "put x=1")
     assert run.details("store", 1) == ["x = 1"]
     own = [beat.code.function for beat in run.beats(start) if beat.focus == (1,)]
     assert own == ["handle_key", "propose", "write_and_sync", "advance_commit", "handle_key"]
@@ -47,7 +46,7 @@ def test_one_put_leads_from_the_socket_to_the_fsync_and_back():
 
 def test_the_tally_of_an_election_shows_the_votes_that_won_it():
     run = open_run()
-    play_until(run, "becomes the leader")
+    play_until(run, "elected")
     assert [meter.text for meter in run.view().beat.after.meters] == ["2 of 3: elected"]
 
 
@@ -56,7 +55,7 @@ def test_the_tally_counts_the_entry_of_the_caption_when_writes_overlap():
     act(run, "Write to S1", "x=1")
     act(run, "Write to S1", "y=2")
     for entry in ("x=1", "y=2"):
-        play_until(run, f"commits {entry}")
+        play_until(run, "commit", entry)
         (meter,) = run.view().beat.after.meters
         assert (meter.heading, meter.text) == (f"S1 counts copies of {entry}", "2 of 3: committed")
 
@@ -86,15 +85,13 @@ def test_a_single_step_says_why_a_message_changes_nothing():
     run = open_run()
     for _ in range(25):
         act(run, "Take one step, even a heartbeat")
-    captions = " ".join(beat.caption for beat in run.beats())
-    for words in ("already won", "already committed", "resets S2's election timer", "logs match"):
-        assert words in captions
+    assert {"late-vote", "surplus", "heartbeat", "routine"} <= {beat.topic for beat in run.beats()}
 
 
 def test_a_commit_is_caused_by_the_put_and_by_two_fsyncs():
     run = idle_run()
     act(run, "Write to S1")
-    play_until(run, "commits x=1")
+    play_until(run, "commit", "x=1")
     items = [item for beat in run.beats() for item in beat.occurrences]
     wanted = {[item for item in items if item.kind == "committed"][-1].id}
     chain = set()
@@ -110,10 +107,10 @@ def test_a_member_that_was_down_catches_up_from_a_snapshot(tmp_path):
     run = idle_run(copy_with(tmp_path, "member.py", {"SNAPSHOT_COUNT = 100": "SNAPSHOT_COUNT = 2"}))
     act(run, "Crash S3")
     act(run, "Write to S1")
-    play_until(run, "compacts its log")
+    play_until(run, "snapshot")
     act(run, "Restart S3")
-    play_until(run, "S3 receives a snapshot from S1, and replaces its log with it.")
-    play_until(run, "S3's fsync makes its snapshot durable.")
+    play_until(run, "snapshot", by="S3")
+    play_until(run, "compact", by="S3")
     assert run.details("disk", 3)[1] == "  Snapshot up to entry 2: term 1"
     assert run.details("store", 3) == ["x = 1"]
 
@@ -163,8 +160,8 @@ def test_a_correct_design_survives_random_actions_which_replay(design, tmp_path)
 def test_a_correct_design_becomes_idle_and_serves_a_write(design, tmp_path):
     run = idle_run(copy_with(tmp_path, "raft.py", DESIGNS[design]))
     act(run, "Write to S2")
-    play_until(run, "201 Created")
-    play_until(run, IDLE)
+    play_until(run, "response", "put x=1")
+    play_until(run, "idle")
     while not all(run.details("store", member) == ["x = 1"] for member in (1, 2, 3)):
         assert run.next().number < 80
 
@@ -184,7 +181,7 @@ def test_a_raft_that_only_elects_replaces_its_leader(has_log, tmp_path):
         source = worked.program_after(CHAPTER, worked.stages(CHAPTER)[0])
     run = idle_run(copy_with(tmp_path, "raft.py", source))
     next(action for action in run.actions() if action.verb == "crash").perform("")
-    play_until(run, "becomes the leader of term")
+    play_until(run, "elected")
     assert not run.view().beat.after.marks
 
 
@@ -192,13 +189,13 @@ def test_a_raft_that_only_elects_replaces_its_leader(has_log, tmp_path):
 def test_each_later_stage_of_the_lab_serves_a_write(stage, tmp_path):
     run = idle_run(copy_with(tmp_path, "raft.py", worked.program_after(CHAPTER, stage)))
     act(run, "Write to S1")
-    play_until(run, "201 Created")
+    play_until(run, "response", "put x=1")
     assert not run.view().beat.after.violation
 
 
 def test_a_late_vote_is_shown_with_the_tally_of_votes():
     run = open_run()
-    play_until(run, "has already won")
+    play_until(run, "late-vote")
     assert [meter.kind for meter in run.view().beat.after.meters] == ["votes"]
 
 
@@ -206,9 +203,9 @@ def test_forwarded_writes_can_be_told_apart():
     run = idle_run()
     for value in (1, 2):
         act(run, "Write to S2")
-        play_until(run, "forward")
+        play_until(run, "proposal")
         assert f"forward x={value}" in [one.label for one in run.view().beat.after.messages]
-        play_until(run, IDLE)
+        play_until(run, "idle")
 
 
 def test_the_tally_has_the_leaders_copy_only_after_its_fsync():
@@ -231,25 +228,25 @@ def test_why_says_that_a_message_to_an_isolated_member_is_lost():
     run = idle_run()
     act(run, "Isolate S3")
     act(run, "Write to S1")
-    play_until(run, "fsync")
+    play_until(run, "sync")
     assert "S1 cannot reach S3" in run.view().beat.why
 
 
 def test_a_step_that_changes_little_marks_the_line_of_its_caption():
     lines = {
-        "has already won": 'case RequestVoteReply(granted=True) if self.role == "candidate":',
-        "has already committed": "if index > self.commit_index and",
-        "carries a new commit index": "self.commit_index = ",
-        "their logs match": "self.match_index[peer] = ",
-        "sends a heartbeat": "self.broadcast_append()",
-        "heartbeat resets": "self.reset_election_timer()",
+        "late-vote": 'case RequestVoteReply(granted=True) if self.role == "candidate":',
+        "surplus": "if index > self.commit_index and",
+        "commit-learned": "self.commit_index = ",
+        "routine": "self.match_index[peer] = ",
+        "tick": "self.broadcast_append()",
+        "heartbeat": "self.reset_election_timer()",
     }
     run = open_run()
     seen = set()
     for _ in range(25):
         run.perform(Command("step"))
-        for words, line in lines.items():
-            if words in run.view().beat.caption:
-                assert decisive_line(run).startswith(line), words
-                seen.add(words)
+        topic = run.view().beat.topic
+        if topic in lines:
+            assert decisive_line(run).startswith(lines[topic]), topic
+            seen.add(topic)
     assert seen == lines.keys()

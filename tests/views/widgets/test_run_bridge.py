@@ -136,4 +136,4 @@ def test_why_describes_a_selected_message_and_enter_delivers_it():
     assert "S1 is sending a vote request to S3" in str(pane)
     assert "Raft §5.2" in str(pane)
     command(bridge, "key", words="Enter")
-    assert run.view().beat.caption.startswith("S3 receives a vote request")
+    assert (run.view().beat.topic, run.view().beat.focus) == ("vote", (3,))

@@ -9,7 +9,6 @@ It compares the worlds before and after, so that the sentence reports the main c
 
 from __future__ import annotations
 
-from learnetcd.etcd.raft.log import RaftLog
 from learnetcd.etcd.tracing.membership import ConfigurationChanged
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries
@@ -19,7 +18,6 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.clients import client_fault_caption
 from learnetcd.stepping.stage.captions.machines import machine_caption
 from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, messages_noun, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stepping.stage.reasons import (
     disks,
@@ -33,9 +31,11 @@ from learnetcd.stepping.stage.reasons import (
 from learnetcd.stepping.stage.steps.spans import Span, lost_indexes
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import describe_entries
+from learnetcd.view_model import wording
 from learnetcd.view_model.facts.network import connected_components
 from learnetcd.view_model.model.reason import NO_REASON, Reason
-from learnetcd.view_model.model.sentence import Actor, compose
+from learnetcd.view_model.model.sentence import Actor
+from learnetcd.view_model.wording import CaptionSubject
 
 
 def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Caption | None:
@@ -164,10 +164,10 @@ def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
         template = "{who} {verb} and loses {lost}. No majority is left."
         reason = _no_quorum(span.after)
     elif lost:
-        template = "{who} {verb} before its fsync, and loses {lost}."
+        template = wording.CRASH_BEFORE_FSYNC
         reason = disks.UNSYNCED
     elif _loses_quorum(span):
-        template = "{who} {verb}. No majority is left" + _consequence(span.after)
+        template = wording.CRASH_OF_MAJORITY + _consequence(span.after)
         reason = _no_quorum(span.after)
     elif disks.is_lying(span.before, crash.member):
         template = "{who} {verb}, and loses whatever its disk only pretended to save."
@@ -175,9 +175,9 @@ def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
     elif crash.is_clean:
         template = "{who} shuts down, and keeps its data."
     elif crash.member == GroundTruth(span.before).leader:
-        template = "The leader {who} crashes, so its heartbeats stop."
+        template = wording.LEADER_CRASH
     else:
-        template = "{who} crashes. Only the data on its disk survives."
+        template = wording.CRASH
     reason = reason.given(disks.describe_unsynced_loss(span.before, span.after, crash.member))
     return say(template, reason, who=who, verb=verb, lost=lost, label=label)
 
@@ -200,7 +200,10 @@ def _restart(member: int, span: Span) -> Caption:
         return say("{who} cannot restart from its disk.", NO_REASON, who=who)
     raft = world.member(member).raft
     role = "learner" if raft.configuration.is_learner(member) else "follower"
-    template = "{who} restarts as a {role}, " + _describe_recovery(raft.log, raft.term, raft.vote)
+    log = raft.log
+    template = wording.RESTARTS + wording.describe_recovery(
+        log.snapshot_index, log.last_index, raft.term, has_vote=bool(raft.vote)
+    )
     reason = faults.RESTART.given(disks.describe_recovery(raft))
     if world.machine(member).loaded:
         reason = disks.CONSISTENT_INDEX._replace(topic="restart")
@@ -212,20 +215,6 @@ def _restart(member: int, span: Span) -> Caption:
         template = "{who} restarts as a {role}, without the torn end of its WAL."
         reason = disks.torn_write(world, member)._replace(topic="restart")
     return say(template, reason, who=who, role=role, label=f"{who.name} restarts")
-
-
-def _describe_recovery(log: RaftLog, term: int, vote: int) -> str:
-    """The end of a sentence about a restart."""
-    entries = describe_entries(log.first_index, log.last_index)
-    if not log.last_index:
-        if not term:
-            return "with nothing in its WAL yet."
-        return f"with the {'term and vote' if vote else 'term'} from its WAL."
-    if not log.snapshot_index:
-        return f"and loads {entries} from its WAL."
-    if log.last_index == log.snapshot_index:
-        return f"and loads its snapshot up to entry {log.snapshot_index}."
-    return f"and loads its snapshot and {entries}."
 
 
 def _no_quorum(world: World) -> Reason:
@@ -250,21 +239,7 @@ def _describe_partition(world: World) -> str:
     if not cuts:
         return "No link between the remaining members is down."
     drawn = [link for link in frame_from_world(world).links if {link.a, link.b} <= set(members)]
-    groups = connected_components(members, drawn)
-    if len(groups) == 2:
-        small, large = sorted(groups, key=len)
-        template = "A network partition separates {small} from {large}."
-        return compose(template, small=CaptionSubject(*small), large=CaptionSubject(*large))
-    if groups:
-        return f"A network partition splits the cluster into {len(groups)} groups."
-    links = {frozenset(link) for link in cuts}
-    if len(links) != 1:
-        return f"{len(links)} links are down."
-    sender, receiver = min(cuts)
-    if (receiver, sender) in cuts:
-        return compose("The link between {ends} is down.", ends=CaptionSubject(sender, receiver))
-    template = "Messages from {sender} no longer reach {receiver}."
-    return compose(template, sender=CaptionSubject(sender), receiver=CaptionSubject(receiver))
+    return wording.describe_partition(connected_components(members, drawn), cuts)
 
 
 def _partial_heal(span: Span) -> Caption:
@@ -287,9 +262,7 @@ def _heal(span: Span) -> Caption:
     # Heartbeats have no label, and are not worth a mention.
     rescued = [packet for packet in arriving if message_from_packet(packet, world.now).label]
     if not rescued:
-        return Caption(
-            "The network heals, and messages get through again.", faults.HEAL, label="healed"
-        )
+        return Caption(wording.HEAL, faults.HEAL, label="healed")
     return say(
         "The network heals in time for the {messages} still on the way to {receivers}.",
         faults.RESCUED,

@@ -12,12 +12,13 @@ from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.details import EFFECTS, event_caption
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, messages_noun
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import routine
 from learnetcd.stepping.stage.reasons.elections import HEARTBEAT
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model import wording
 from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import Noun, Sentence, compose
+from learnetcd.view_model.wording import CaptionSubject
 
 
 def name_message(packet: Packet) -> Sentence:
@@ -66,7 +67,7 @@ class Arrival:
         return None
 
     def _old_term(self, event: elections.OldTermIgnored) -> Caption:
-        template = "{message} from term {old} reaches {who}, which {verb} it in term {term}."
+        template = wording.OLD_TERM
         reason = routine.OLD_TERM
         match self._packet.message:
             case raft.RequestPreVote() | raft.RequestPreVoteReply(granted=True):
@@ -81,7 +82,7 @@ class Arrival:
             case raft.RequestVoteReply() | raft.RequestPreVoteReply():
                 return self._vote()
             case raft.AppendEntriesReply() | raft.HeartbeatReply() if self._role != "leader":
-                return self._say("{message} arrives, but {who} no longer leads.", routine.OBSOLETE)
+                return self._say(wording.ARRIVES + wording.NO_LONGER_LEADS, routine.OBSOLETE)
             case raft.AppendEntriesReply(rejected=False):
                 return self._acknowledgment(message)
             case raft.HeartbeatReply():
@@ -116,12 +117,12 @@ class Arrival:
             template = "{message} arrives, and {who} waits for the remaining voters."
             return self._say(template, routine.REJECTION)
         if self._role == "leader":
-            caption = self._say("{message} arrives, but {who} has already won.", routine.SURPLUS)
+            caption = self._say(wording.ARRIVES + wording.ALREADY_WON, routine.SURPLUS)
             return caption._replace(evidence=(f"meter-votes-{self._packet.receiver}",))
         if self._role == "candidate":
             template = "{message} arrives, but {who} has already started its election."
             return self._say(template, routine.SURPLUS)
-        return self._say("{message} arrives, but {who} no longer waits for it.", routine.OBSOLETE)
+        return self._say(wording.ARRIVES + wording.NO_LONGER_WAITS, routine.OBSOLETE)
 
     def _append(self, append: raft.AppendEntries) -> Caption:
         index = append.previous_index + len(append.entries)
@@ -135,7 +136,7 @@ class Arrival:
             replies = "replies" if self._step.sent else "replies after its fsync"
             template = "{message} brings nothing new, and {who} {replies}."
             return self._say(template, routine.REPEATED, replies=replies)
-        template = "{message} brings nothing new: {who} already has {entry}, and says so."
+        template = wording.REPEATED_ENTRY
         is_commit_notice = not append.entries and append.commit_index >= index
         if is_commit_notice and not self._step.has(replication.CommitLearned):
             template = "{message} brings nothing new: an earlier message told {who} of the commit."
@@ -158,7 +159,7 @@ class Arrival:
         if reply.index > world_queries.commit_index(self._world, reply.receiver):
             template = "{sender} {acknowledges} {entry}, which is not committed yet."
             return self._say(template, routine.UNDER_LOAD, entry=entry)
-        template = "{sender} {acknowledges} {entry}, which {who} has already committed."
+        template = wording.SURPLUS_COPY
         return self._say(template, routine.SURPLUS, entry=entry)
 
     def _heartbeat(self, heartbeat: raft.Heartbeat) -> Caption:
@@ -168,7 +169,7 @@ class Arrival:
             )
             return self._say(template, routine.READ_ROUND)
         if has_election_timer(self._world, heartbeat.receiver):
-            return self._say("{message} resets {who:'s} election timer.", HEARTBEAT)
+            return self._say(wording.HEARTBEAT, HEARTBEAT)
         return self._say(
             "{message} reaches {who}, which is not a voter and only replies.", HEARTBEAT
         )
@@ -181,9 +182,7 @@ class Arrival:
                     template = "{message} arrives, so {who} sends it the log up to {entry}."
                 return self._say(template, routine.HEARTBEAT_REPLY, entry=self._entry(event.last))
         if not reply.read_round:
-            return self._say(
-                "{message} tells {who} that {sender} has heard it.", routine.HEARTBEAT_REPLY
-            )
+            return self._say(wording.HEARTBEAT_REPLY, routine.HEARTBEAT_REPLY)
         role = self._world.member(reply.receiver).raft.role
         assert isinstance(role, Leader)
         if any(read.read_round <= reply.read_round for read in role.pending_reads):

@@ -14,13 +14,13 @@ from learnetcd.stepping.stage.captions.elections import requests_released
 from learnetcd.stepping.stage.captions.fsyncs import saved_in_log
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
 from learnetcd.stepping.stage.captions.replication import sync_caption
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import disks, leases, replication, requests, routine
 from learnetcd.stepping.stage.reasons.elections import HEARTBEAT, TRANSFER
 from learnetcd.stepping.stage.reasons.membership import CHANGE
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.view_model.model.reason import Reason
+from learnetcd.view_model.wording import CaptionSubject
 
 EFFECTS: dict[type[TraceEvent], Reason] = {
     log.EntryCommitted: routine.UNDER_LOAD,

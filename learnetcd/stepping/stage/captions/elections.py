@@ -35,7 +35,6 @@ from learnetcd.stepping.stage.captions.phrases import (
     messages_noun,
     say,
 )
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.frames import frame_from_world
 from learnetcd.stepping.stage.frames.meters import voters_in
 from learnetcd.stepping.stage.reasons import disks
@@ -54,9 +53,11 @@ from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stepping.stage.reasons.safety import bypassed_rule
 from learnetcd.stepping.stage.steps.spans import Span, is_log_behind
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model import wording
 from learnetcd.view_model.facts.split_vote import SPLIT_VOTE, describe_split, split_votes
 from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd.view_model.model.sentence import Noun, Sentence, compose
+from learnetcd.view_model.wording import CaptionSubject
 
 
 def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:
@@ -88,7 +89,7 @@ def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Capt
         case elections.LeaderSteppedDown():
             return _stepped_down(event, who, span)
         case elections.LeaderLearned(leader=leader):
-            template = "{who} {who:accept} {leader} as leader."
+            template = wording.FOLLOWS
             if leader in span.after.member_ids and not span.after.alive(leader):
                 template = "{who} {who:accept} {leader} as leader, unaware that it is down."
             return say(template, reasons.FOLLOW, who=who, leader=CaptionSubject(leader))
@@ -115,7 +116,7 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
         template = "{who} {who:start} term {term}, but the vote requests must wait for an fsync."
         label = f"term {event.term}"
         return say(template, reasons.HELD_REQUEST, who=who, term=event.term, label=label)
-    template = "{who} times out, votes for itself and requests votes for term {term}."
+    template = wording.TIMEOUT
     reason = reasons.TIMEOUT.given(silence)
     if isinstance(step.decision, decisions.Campaign):
         reason = reasons.FORCED_TIMEOUT.given(describe_reach(span.before, member))
@@ -130,15 +131,13 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
     elif who.is_plural:
         template = "{who} time out together, and each votes for itself."
         if len({world_queries.term(span.after, member) for member in who.members}) == 1:
-            template = "{who} time out together, and each votes for itself in term {term}."
+            template = wording.TIMEOUTS
     elif isinstance(step.decision, decisions.Campaign) and _is_early(member, span.before):
         template = "{who} is forced to time out and requests votes for term {term}."
     elif is_hopeless and world_queries.role_name(span.before, member) == "candidate":
         template = "{who} tries again in term {term}, but cannot reach a majority."
     elif is_hopeless:
-        template = (
-            "{who} times out and requests votes for term {term}, but cannot reach a majority."
-        )
+        template = wording.HOPELESS_TIMEOUT
     elif split_votes(frame_from_world(span.before)):
         template = "After the split vote, {who} times out and requests votes for term {term}."
     if _awaits_own_vote(member, span.after):
@@ -163,7 +162,7 @@ def requests_released(who: CaptionSubject, steps: Sequence[Step]) -> Caption | N
         return None
     if not any(step.has(elections.VoteCounted) for step in steps):
         return None  # that election is already over
-    template = "{who:'s} fsync completes, so it now sends its vote requests."
+    template = wording.REQUESTS_RELEASED
     return say(template, reasons.REQUEST_RELEASED, who=who)
 
 
@@ -217,12 +216,12 @@ def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, span: Span)
         template = "{who} would vote for {candidate} in term {term}."
         reason = reasons.PRE_VOTE
     elif role == "leader":
-        template = "{who} {who:vote} for {candidate} too, but term {term} is already decided."
+        template = wording.LATE_VOTE
         reason = reasons.LATE_VOTE
     elif role == "down" and event.candidate in world.member_ids:
-        template = "{who} {who:vote} for {candidate} in term {term}, unaware that it is down."
+        template = wording.VOTE_FOR_CRASHED
     else:
-        template = "{who} {who:vote} for {candidate} in term {term}."
+        template = wording.VOTE
     reason = bypassed_rule("vote", span.causes, span.after) or reason
     candidate = CaptionSubject(event.candidate)
     return say(template, reason, who=who, candidate=candidate, term=event.term)
@@ -245,7 +244,7 @@ def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
     replied = [voter for voter in voters if not _has_unsent_vote(span.after, voter, candidates)]
     who = CaptionSubject(*(replied or voters))
     whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
-    rejects = "{who} {who:reject} {whom}" if replied else "{who} will reject {whom} after an fsync"
+    rejects = wording.REJECTS if replied else wording.WILL_REJECT
     template = rejects + ending
     rejection = compose(rejects + ", and", who=who, whom=whom)
     if not (event.pre_vote or is_log_behind(event)) and (split := _split_vote(rejection, span)):
@@ -265,7 +264,7 @@ def _split_vote(start: Sentence, span: Span) -> Caption | None:
         return None
     sentence = Sentence(start, f" the vote is split {split}.")
     if sentence.word_count > MAX_CAPTION_WORDS:
-        sentence = Sentence(f"The running members have all voted, and the vote is split {split}.")
+        sentence = compose(wording.SPLIT_VOTE, split=split)
     tallies = tuple(meter.id for meter in frame.meters if meter.is_split)
     return Caption(sentence, SPLIT_VOTE, evidence=tallies)
 
@@ -278,9 +277,9 @@ def _has_unsent_vote(world: World, voter: int, candidates: set[int]) -> bool:
 def _rejection_ending(event: elections.VoteRefused) -> str:
     facts = event.verdict.facts
     if is_log_behind(event):
-        return ": the candidate's {log} is behind."
+        return wording.LOG_IS_BEHIND
     if facts.vote:
-        return ": {they} {who:have} already voted in term {term}."
+        return wording.HAS_VOTED
     if facts.leader:
         return ": {they} {who:have} a leader."
     return "."  # by a student's rule
@@ -352,9 +351,7 @@ def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -
     (winner,) = who.members
     label = f"{who.name} leads"
     if rivals := _other_leaders(world, winner):
-        template = (
-            "{who} wins term {term}, but {rivals} still {rivals:believe} that {they} {rivals:lead}."
-        )
+        template = wording.TWO_LEADERS
         if any(world_queries.term(world, rival) > event.term for rival in rivals):
             template = "{who} wins term {term} too late: a later term already has a leader."
         they = "they" if len(rivals) > 1 else "it"
@@ -365,9 +362,9 @@ def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -
     votes = "both the old and the new majority"
     reason = joint("elected", world, winner)
     if everyone := voters_in(world, winner).get(""):  # the only group, unless it is joint
-        votes = f"{len(event.voters)} of {len(everyone)} votes, a majority,"
+        votes = wording.MAJORITY_OF_VOTES.format(votes=len(event.voters), voters=len(everyone))
         reason = reasons.ELECTED.given(describe_outdated_membership(world, winner))
-    template = "{who} has {votes} and becomes the leader of term {term}."
+    template = wording.ELECTED
     return say(template, reason, who=who, votes=votes, term=event.term, label=label)
 
 
@@ -387,7 +384,7 @@ def _stepped_down(event: elections.LeaderSteppedDown, who: CaptionSubject, span:
     if event.term > event.old_term and step.packet:
         term = messages_noun(f"term {event.term}", [step.packet])
         sender = CaptionSubject(step.packet.sender)
-        template = "{who} learns of {term} from {sender} and steps down."
+        template = wording.STEPS_DOWN
         return say(template, reasons.HIGHER_TERM, who=who, term=term, sender=sender, label=label)
     if step.has(membership.ConfigurationChanged):
         template = "{who} is no longer a voter, so it steps down."

@@ -16,11 +16,11 @@ from learnetcd.stepping.simulator import calls, world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.advice import suggestions
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import faults, replication
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step, Tracer, is_uneventful
 from learnetcd.view_model.model.sentence import Sentence, Suggestion
+from learnetcd.view_model.wording import CaptionSubject
 
 
 def ending_caption(span: Span, rounds: int, *, gives_advice: bool) -> Caption | None:

@@ -16,10 +16,11 @@ from learnetcd.stepping.simulator.world_queries import member_of
 from learnetcd.stepping.stage.captions.chains import Chain
 from learnetcd.stepping.stage.captions.evidence import entry_ids
 from learnetcd.stepping.stage.captions.phrases import entries_noun, pronoun
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons.disks import is_lying
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model import wording
 from learnetcd.view_model.model.sentence import Noun, Sentence, compose
+from learnetcd.view_model.wording import CaptionSubject
 
 
 class Fsync(NamedTuple):
@@ -63,13 +64,13 @@ def _describe(member: int, chains: list[Chain]) -> Fsync | None:
     if is_lying(world, member):
         return Fsync("{who} {who:fsync}, but nothing is really saved.")
     if not saved:
-        return Fsync("{who} {who:fsync} and {who:send} {votes}.")
+        return Fsync(wording.FSYNC_AND_VOTE)
     first = min(saved)
     last = saved[-1]
-    template = "{who} {who:fsync} {entries}."
+    template = wording.FSYNC
     replies = [reply for reply in sent if isinstance(reply, AppendEntriesReply)]
     if any(not reply.rejected and reply.index >= last for reply in replies):
-        template = "{who} {who:fsync} {entries} and {who:acknowledge} {them}."
+        template = wording.FSYNC_AND_ACKNOWLEDGE
     return Fsync(template, entries_noun(world, [member], first, last).text, first, last)
 
 

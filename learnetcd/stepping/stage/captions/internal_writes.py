@@ -6,8 +6,8 @@ from learnetcd.etcd.member import cluster, namespace
 from learnetcd.etcd.member.request import ClusterRequest
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.view_model.model.reason import Reason
+from learnetcd.view_model.wording import CaptionSubject
 
 PUBLISH = Reason(
     "request",

@@ -6,11 +6,11 @@ from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.disks import disk_faults
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import disks, elections, faults, replication
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.view_model.model.reason import Reason
+from learnetcd.view_model.wording import CaptionSubject
 
 DISK_FAULTS = {
     disk_faults.FULL: "{who:'s} disk is full, so its next write will fail.",

@@ -17,13 +17,14 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.arrivals import Arrival, has_election_timer
 from learnetcd.stepping.stage.captions.details import detail_caption
 from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, messages_noun, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stepping.stage.reasons import elections, faults, leases
 from learnetcd.stepping.stage.steps.spans import Span, awaits_expiry
+from learnetcd.view_model import wording
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import Noun
+from learnetcd.view_model.wording import CaptionSubject
 
 LONG_COUNTDOWN_MS = 5_000
 """A wait of this length for an expiry is about that expiry, and not about the heartbeats."""
@@ -60,7 +61,7 @@ def loss_caption(lost: Sequence[Packet], world: World) -> Caption:
     main = max(lost, key=lambda packet: len(_new_entries(packet, world)))
     words = _describe_message(main, world)
     alike = [packet for packet in lost if _describe_message(packet, world) == words]
-    template = "{sender:'s} {message} to {receivers} is lost."
+    template = wording.LOST
     copies = [packet for packet in lost if _new_entries(packet, world)]
     if any(packet not in alike for packet in copies):
         words = "new entries"
@@ -162,10 +163,10 @@ def _heartbeat_caption(
         )
         reason = faults.UNANSWERED.given(facts)
     elif voters := [member for member in receivers if has_election_timer(world, member)]:
-        template = "{heartbeats} from {leader} reset the election {timers} of {who}."
+        template = wording.HEARTBEATS
         who = CaptionSubject(*voters)
     else:
-        template = "{heartbeats} from {leader} reach {who}."
+        template = wording.HEARTBEATS_REACH
         who = CaptionSubject(*receivers)
     timers = "timers" if who.is_plural else "timer"
     sender = CaptionSubject(leader)

@@ -11,13 +11,14 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import disks
 from learnetcd.stepping.stage.reasons.replication import LOG_MATCHING
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model import wording
 from learnetcd.view_model.labels.entries import is_no_op
 from learnetcd.view_model.model.sentence import Noun
+from learnetcd.view_model.wording import CaptionSubject
 
 
 def missing_index(event: replication.AppendRefused) -> int:
@@ -39,9 +40,9 @@ def rejection_caption(event: replication.AppendRefused, who: CaptionSubject, spa
         template += " {slow:'s} rejection waits for its disk."
         reason = reason.given(disks.describe_slow_disks(span.after, slow))
         return say(template, reason, who=who, entry=entry, slow=CaptionSubject(slow[0]))
-    template = "{who} {who:reject} AppendEntries: {they} {who:lack} the previous entry, {entry}."
+    template = wording.GAP
     if not index:
-        template = "{who} {who:reject} AppendEntries: the previous entry does not match."
+        template = wording.MISMATCH
     return say(template, reason, who=who, they="they" if who.is_plural else "it", entry=entry)
 
 
@@ -76,7 +77,7 @@ def retry_caption(event: replication.NextIndexMovedBack, span: Span) -> Caption:
     followers = CaptionSubject(*gaps)
     gap = gaps[event.member]
     if not gap or len(set(gaps.values())) > 1:
-        template = "{who} retries with {followers}, starting from an earlier entry."
+        template = wording.RETRY
         return say(template, LOG_MATCHING, who=who, followers=followers)
     template = "{who} finds that {followers} {followers:lack} {entries}, and sends {them}"
     # A leader's next index passes the entries of its own term only by sending them.

@@ -27,12 +27,13 @@ from learnetcd.stepping.stage.captions.messages import command_caption, loss_cap
 from learnetcd.stepping.stage.captions.phrases import BOTH_MAJORITIES, is_joint
 from learnetcd.stepping.stage.captions.replication import committed_entries
 from learnetcd.stepping.stage.captions.requests import describe_response, notified_watchers
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.captions.text import BeatText, beat_text, build_text
 from learnetcd.stepping.stage.reasons.routine import SURPLUS
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import RANKS, Step
+from learnetcd.view_model import wording
 from learnetcd.view_model.model.sentence import Sentence, compose
+from learnetcd.view_model.wording import CaptionSubject
 
 CLIENT_KINDS = ("request", "response", "notify", "violation")
 """The caption of such a cause needs no mention of a client after it."""
@@ -150,7 +151,7 @@ def _with_arrival(text: BeatText, step: Step) -> BeatText:
     message = name_message(step.packet)
     if set(message.elements) <= set(Sentence(text.caption).elements):
         return text
-    caption = Sentence(message, " arrives. ", text.caption)
+    caption = Sentence(compose(wording.ARRIVES, message=message), ". ", text.caption)
     return text._replace(caption=caption, subjects=(*text.subjects, *message.elements))
 
 
@@ -199,7 +200,7 @@ def _cause_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
     is_count = step.packet is not None or step.has(storage.LogSynced)
     if isinstance(event, replication.EntryCommitted) and text.topic == "commit" and is_count:
         entries = committed_entries(event, who, span)
-        template = "{trigger} makes a majority, so {who} commits {entries}."
+        template = wording.DECIDING_COPY
         return text._replace(caption=compose(template, trigger=trigger, who=who, entries=entries))
     if is_joint(span.after, step.cause.member):
         if text.topic == "vote-counted" and step.packet:
@@ -207,7 +208,7 @@ def _cause_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
             return text._replace(caption=compose(template, trigger=trigger, who=who))
         return text
     if isinstance(event, elections.BecameLeader) and text.topic == "elected" and step.packet:
-        template = "{trigger} makes a majority, so {who} becomes the leader of term {term}."
+        template = wording.DECIDING_VOTE
         return text._replace(caption=compose(template, trigger=trigger, who=who, term=event.term))
     if text.kind in ("vote-counted", "ack") and text.topic in ("vote-counted", "ack", "pre-vote"):
         template = "{trigger} arrives. {who} counts it, but has no majority yet."

@@ -10,7 +10,6 @@ from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import TraceEvent, membership, storage, v3
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.reasons import leases, requests, store
 from learnetcd.stepping.stage.reasons.membership import CHANGE, changed
 from learnetcd.stepping.stage.reasons.replication import REPLAY
@@ -18,6 +17,7 @@ from learnetcd.stepping.stage.reasons.safety import bypassed_rule
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.util.text import count
 from learnetcd.view_model.labels import join_labels, key_label, lease_label
+from learnetcd.view_model.wording import CaptionSubject
 
 MAX_NAMED_KEYS = 3
 

@@ -11,7 +11,6 @@ from collections.abc import Collection
 from learnetcd.etcd.tracing.storage import EntryApplied
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.stage.captions.phrases import entries_noun, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.captions.text import BeatText, build_text
 from learnetcd.stepping.stage.frames.stores import changed_stores
 from learnetcd.stepping.stage.reasons.replication import APPLY
@@ -19,6 +18,7 @@ from learnetcd.stepping.stage.steps.memory import BeatPart
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.view_model.facts.losses import describe_forgotten_commits
 from learnetcd.view_model.model.sentence import Noun, Sentence
+from learnetcd.view_model.wording import CaptionSubject
 
 APPLYING_KINDS = ("commit", "snapshot", "expire")
 """Such a caption accounts for a change to the stores of its own members."""

@@ -1,4 +1,7 @@
 """The caption and the reason of each step.
 
-Modules, in reading order: `words`, `changes`, `arrivals`, `inputs`, `clients`, `steps`, `turns`.
+The sentences that the full edition has too are in `learnetcd.view_model.wording`.
+
+Modules, in reading order: `words`, `changes`, `statements`, `arrivals`, `inputs`, `clients`,
+`steps`, `turns`.
 """

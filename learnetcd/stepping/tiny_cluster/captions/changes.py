@@ -6,13 +6,12 @@ before and after the step, so it holds for any code.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.words import (
     entries_text,
     is_added_command,
-    kind_of,
     noun,
     sends_text,
     short,
@@ -24,15 +23,28 @@ from learnetcd.view_model.labels import key_label
 
 def clauses(step: Step) -> list[str]:
     """The changes in the order in which they happened, or else what the member has sent."""
-    changes = [*_role(step), *_log(step), *_store(step), *_compaction(step)]
-    if not changes:
-        changes += _allegiance(step)
+    changes = other_changes(step, told=()) or list(_allegiance(step))
     if step.sends_before_saving:
         return [*changes, f"sends {noun(step.shown[0])} before its fsync"]
     is_polling = step.effect == "timeout" and step.new.role != "candidate"
     if step.shown and (is_polling or not changes):
         changes.append(sends_text(step))
     return changes
+
+
+def other_changes(step: Step, told: Collection[str]) -> list[str]:
+    """The changes, except for some kinds of them."""
+    kinds = {
+        "role": _role,
+        "vote": _vote,
+        "discard": _discard,
+        "log": _log,
+        "commit": _commit,
+        "apply": _apply,
+        "store": _store,
+        "compaction": _compaction,
+    }
+    return [clause for kind, find in kinds.items() if kind not in told for clause in find(step)]
 
 
 def joined(parts: Sequence[str]) -> str:
@@ -53,50 +65,52 @@ def _role(step: Step) -> Iterator[str]:
             yield "steps down"
         elif new.role not in ("follower", old.role):
             yield f'takes the role "{short(new.role)}"'
+
+
+def _vote(step: Step) -> Iterator[str]:
+    old = step.old
+    new = step.new
     has_voted = (old.voted_for, old.term) != (new.voted_for, new.term)
     if has_voted and new.voted_for not in ("", step.name):
         yield f"votes for {new.voted_for}"
 
 
+def _discard(step: Step) -> Iterator[str]:
+    if step.discarded:
+        yield f"discards {writes_text(step.discarded)}"
+
+
 def _log(step: Step) -> Iterator[str]:
-    discarded = step.discarded
-    if discarded:
-        yield f"discards {writes_text(discarded)}"
     if step.installs_snapshot:
-        is_named = step.packet and kind_of(step.packet) == "snapshot" and step.old.role != "leader"
-        yield "replaces its log with it" if is_named and not discarded else "installs a snapshot"
+        yield "installs a snapshot"
     elif step.appended and step.effect != "elected":
-        commands = [entry.command for entry in step.appended]
-        if step.gate and commands == [step.gate.command]:
-            yield f"appends it as entry {step.appended[0].index}"
-        else:
-            yield f"appends {entries_text(step.appended)}"
+        yield f"appends {entries_text(step.appended)}"
+
+
+def _commit(step: Step) -> Iterator[str]:
+    if step.committed and step.new.role == "leader":
+        yield f"commits {entries_text(step.committed)}"
+    elif step.committed and not step.applied and step.effect == "commit":
+        yield f"marks {entries_text(step.committed)} as committed"
+
+
+def _apply(step: Step) -> Iterator[str]:
+    applied = step.applied
+    if not applied or _changes_no_key(step):
+        return
+    if len(applied) == 1 and not applied[0].command and applied[0].term < step.new.term:
+        yield f"applies entry {applied[0].index}"  # "the no-op" would be taken for the new leader's
+    else:
+        yield f"applies {writes_text(applied)}"
 
 
 def _store(step: Step) -> Iterator[str]:
-    committed = step.committed
+    """The changes to the store, other than a write that has its usual effect."""
     applied = step.applied
-    subject = writes_text(applied) if applied else ""
-    if len(applied) == 1 and not applied[0].command and applied[0].term < step.new.term:
-        subject = f"entry {applied[0].index}"  # "the no-op" would be taken for the new leader's
-    if committed and step.new.role == "leader":
-        if len(committed) > 1:
-            yield f"commits up to entry {committed[-1].index}"
-        elif applied == committed and _changes_no_key(step):
-            yield f"commits {subject}, which changes no key"
-            return
-        else:
-            yield f"commits {entries_text(committed)}"
-            if applied == committed:
-                subject = "it"
-    elif committed and not applied and step.effect == "commit":
-        yield f"marks {entries_text(committed)} as committed"
     if step.restores_store:
         yield "restores its store from the snapshot"
     if applied and _changes_no_key(step):
-        yield f"executes {subject}, which changes no key"
-    elif applied:
-        yield f"applies {subject}"
+        yield f"executes {writes_text(applied)}, which changes no key"
     is_explained = bool(applied) and not any(is_added_command(entry.command) for entry in applied)
     if step.old.store != step.new.store and not (is_explained or step.restores_store):
         yield _changed_keys(step)
@@ -134,9 +148,7 @@ def _allegiance(step: Step) -> Iterator[str]:
     new = step.new
     if step.effect != "follow":
         return
-    if new.leader and "reject" in map(kind_of, step.sent):
-        yield f"follows {new.leader}, but reports that their logs differ"
-    elif new.leader:
+    if new.leader:
         yield f"follows {new.leader}"
     elif new.term != old.term:
         yield f"enters term {new.term}"

@@ -4,39 +4,60 @@ from __future__ import annotations
 
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.changes import clauses, joined
-from learnetcd.stepping.tiny_cluster.captions.words import Words, first_that_fits, short
-from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.captions.words import Words, first_that_fits, members, short
+from learnetcd.stepping.tiny_cluster.client import TIMEOUT, Request
+from learnetcd.view_model import wording
+from learnetcd.view_model.model.sentence import Actor, Noun, compose
 
 
 def describe_request(step: Step, request: Request) -> Words:
     """A request has reached a member's HTTP server."""
-    name = step.name
-    text = short(request.label)
-    caption = f"A client sends {text} to {name}'s HTTP server."
+    ending = wording.AND_WAITS
+    if request.verb == "watch":
+        ending = wording.AND_WATCHES
+    elif not (step.new.leader or step.gates):
+        ending = wording.KNOWS_NO_LEADER
+    caption = _say(wording.SENDS + ending, request, "A client")
     if changes := clauses(step):
         caption = first_that_fits(
-            f"A client sends {text} to {name}, which {joined(changes)}.",
-            f"{name} gets a request, and {joined(changes)}.",
+            _say(
+                wording.SENDS + ", which {changes}.", request, "A client", changes=joined(changes)
+            ),
+            f"{step.name} gets a request, and {joined(changes)}.",
         )
     why = f"A task of its own parses `{request.method} {request.target}`. {_wait(step, request)}"
-    return Words(caption, why, text)
+    return Words(caption, why, short(request.label))
 
 
-def describe_response(step: Step, request: Request) -> Words:
+def describe_response(request: Request) -> Words:
     """A handler has written its response."""
     response = request.response
-    caption = f"{step.name} responds to {short(request.label)}: {short(response.text) or 'empty'}."
+    template = wording.RESPONDS
     why = "The handler's task writes the response to the socket."
     if response.state == "unknown":
         why = "The client has no result."
+        ending = wording.READ_TIMES_OUT
         if request.method != "GET":
             why += " The request may still take effect, or never."
+            ending = wording.WRITE_TIMES_OUT
+        if response.text == TIMEOUT.text:
+            template = wording.REQUEST + ending
     elif request.verb == "watch" and response.state == "ok":
-        caption = f"{step.name} notifies the watcher: {short(response.text)}."
         why = "The watch's task has found a change to its key, and writes it to the socket."
+        caption = _say(wording.NOTIFIES, request, "the watcher", notification=short(response.text))
+        return Words(caption, why, topic="notify")
     elif request.is_local:
         why = "This read has consulted no other member, so it may be stale."
-    return Words(caption, why)
+    return Words(
+        _say(template, request, "the client", response=short(response.text) or "empty"), why
+    )
+
+
+def _say(template: str, request: Request, client: str, **values: str) -> str:
+    actor = Actor(client, (f"client-{request.id}",))
+    noun = Noun(short(request.label), "plain", actor.elements)
+    member = members(request.name)
+    return compose(template, client=actor, watcher=actor, request=noun, member=member, **values)
 
 
 def _wait(step: Step, request: Request) -> str:

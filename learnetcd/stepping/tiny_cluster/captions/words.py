@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from typing import NamedTuple
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple, cast
 
+from learnetcd.stepping.tiny_cluster.beats.frames import IDS
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet
 from learnetcd.stepping.tiny_frames.drawing import (
@@ -13,12 +14,41 @@ from learnetcd.stepping.tiny_frames.drawing import (
     message_kind_and_label,
 )
 from learnetcd.tiny.raft import Entry
+from learnetcd.view_model import wording
 from learnetcd.view_model.labels import Label, fit_label, key_label
 from learnetcd.view_model.model import MAX_CAPTION_WORDS
-from learnetcd.view_model.model.sentence import MAX_LABEL_WIDTH
+from learnetcd.view_model.model.ids import message_id
+from learnetcd.view_model.model.kinds import Topic
+from learnetcd.view_model.model.occurrences import MessageKind
+from learnetcd.view_model.model.sentence import MAX_LABEL_WIDTH, Noun, Sentence, Value, compose
+from learnetcd.view_model.wording import CaptionSubject
 
 MAX_PAIR_LENGTH = 20
-"""Two writes whose names are longer than this are only counted."""
+"""Two entries whose names are longer than this are only counted."""
+
+
+class Statement(NamedTuple):
+    """A sentence without its subject, so that a round can say it of several members."""
+
+    topic: Topic
+    template: str
+    values: Mapping[str, object]
+    tells: tuple[str, ...] = ()
+    """The kinds of change that it covers (see `changes`)."""
+    entries: Sequence[Entry] = ()
+
+    def about(self, *names: str) -> Sentence:
+        """The sentence, with these members as `who`."""
+        who = members(*names)
+        values: dict[str, object] = {"who": who, "they": "they" if who.is_plural else "it"}
+        if self.entries:
+            named = entries_noun(self.entries, names)
+            values |= {
+                "entry": named,
+                "entries": named,
+                "them": "them" if self.entries[1:] else "it",
+            }
+        return compose(self.template, **cast(dict[str, Value], values | dict(self.values)))
 
 
 class Words(NamedTuple):
@@ -27,6 +57,47 @@ class Words(NamedTuple):
     caption: str
     why: str
     label: str = ""
+    topic: Topic = ""
+    statement: Statement | None = None
+    """What a round says in place of the caption."""
+
+
+def members(*names: str) -> CaptionSubject:
+    """Some members in a sentence."""
+    return CaptionSubject(*(IDS[name] for name in names))
+
+
+def entries_noun(entries: Sequence[Entry], holders: Iterable[str]) -> Noun:
+    """Some entries in the logs of some members."""
+    tiles = (f"entry-{IDS[name]}-{entry.index}" for name in holders for entry in entries)
+    return Noun(entries_text(entries), "entry", tuple(tiles))
+
+
+def message_noun(packet: Packet, text: str = "") -> Noun:
+    """Words that name a message, by default `vote request`."""
+    text = text or noun(packet).removeprefix("a ").removeprefix("an ")
+    return Noun(text, "entry", (element_of(packet),))
+
+
+def element_of(packet: Packet) -> str:
+    """A message's ID as a subject of a beat."""
+    link = IDS[packet.message.sender], IDS[packet.message.receiver]
+    return f"message-{message_id(*link, packet.number, 0)}"
+
+
+def name_message(packet: Packet) -> Sentence:
+    """`S1's vote`."""
+    return compose("{0:'s} {1}", members(packet.message.sender), message_noun(packet))
+
+
+def arrival_template(step: Step) -> str:
+    """The start of a caption. A message from the inbox has arrived in an earlier step."""
+    return "{message} leaves the inbox" if step.gate else wording.ARRIVES
+
+
+def receivers_of(step: Step, kind: MessageKind) -> list[str]:
+    """The members to which a step sends a kind of message."""
+    return [packet.message.receiver for packet in step.shown if kind_of(packet) == kind]
 
 
 def sends_text(step: Step) -> str:
@@ -54,19 +125,6 @@ def noun(packet: Packet) -> str:
     if kind == "ack" and packet.answers_heartbeat:
         return "a heartbeat reply"
     return label if is_added(packet) else NOUNS.get(kind, "a forwarded request")
-
-
-def input_noun(step: Step, packet: Packet) -> str:
-    """`a vote`, or `a queued vote` if it arrived in an earlier step and has waited in the inbox."""
-    if not step.gate:
-        return noun(packet)
-    return f"a queued {noun(packet).removeprefix('a ').removeprefix('an ')}"
-
-
-def receives_text(step: Step, packet: Packet) -> str:
-    """`receives a vote from S2`, or `handles a queued vote from S2`."""
-    verb = "handles" if step.gate else "receives"
-    return f"{verb} {input_noun(step, packet)} from {packet.message.sender}"
 
 
 def message_text(step: Step, packet: Packet) -> str:
@@ -97,8 +155,12 @@ def is_added_command(command: str) -> bool:
 
 
 def entries_text(entries: Sequence[Entry]) -> str:
-    """`x=1`, or `3 entries`."""
-    return f"{len(entries)} entries" if len(entries) > 1 else command_noun(entries[0].command)
+    """`x=1`, `x=1 and y=2`, or `3 entries`."""
+    nouns = [command_noun(entry.command) for entry in entries[:3]]
+    if len(nouns) == 1:
+        return nouns[0]
+    is_pair = len(nouns) == len(set(nouns)) == 2 and len(listed(nouns)) <= MAX_PAIR_LENGTH
+    return listed(nouns) if is_pair else f"{len(entries)} entries"
 
 
 def is_read(entry: Entry) -> bool:
@@ -112,11 +174,8 @@ def writes_among(entries: Sequence[Entry]) -> list[Entry]:
 
 
 def writes_text(entries: Sequence[Entry]) -> str:
-    """Name only the writes among some entries, if there are any: `x=1 and y=2`, or `3 writes`."""
-    nouns = [command_noun(entry.command) for entry in writes_among(entries)]
-    if len(nouns) > 1 and (len(nouns) > 2 or len(listed(nouns)) > MAX_PAIR_LENGTH):
-        return f"{len(nouns)} writes"
-    return listed(nouns) if nouns else entries_text(entries)
+    """Name only the writes among some entries, if there are any."""
+    return entries_text(writes_among(entries) or entries)
 
 
 def first_that_fits(*captions: str) -> str:

@@ -130,16 +130,30 @@ class History:
         self._fetch(oldest)
         if self._diagram is None:
             current = self._view.beat
-            # A single step can begin in the middle of a beat.
-            sections = [self._section(beat, current.first - 1) for beat in self._earlier]
+            sections, last_beats = self._earlier_sections()
             sections.append(self._section(current, current.last))
             previous = self._order_in(current.before)
             move = describe_move(previous, self.order, Backdrop.of(current.after))
             beats = [*self._earlier, current]
-            self._diagram = build_diagram(sections, beats, self.order, move)
+            self._diagram = build_diagram(sections, [*last_beats, current], self.order, move)
             if self._view.is_own:
                 self.first_step_of_page = stories.first_step_of_page(beats)
         return self._diagram
+
+    def _earlier_sections(self) -> tuple[list[BeatSection], list[Beat]]:
+        """A section for each earlier beat, or for all steps of a round, and its last beat."""
+        sections: list[BeatSection] = []
+        beats: list[Beat] = []
+        for beat in self._earlier:
+            # A single step can begin in the middle of a beat.
+            section = self._section(beat, self._view.beat.first - 1)
+            if beat.continues_round and sections:
+                start = sections.pop()
+                section = start._replace(occurrences=start.occurrences + section.occurrences)
+                beats.pop()
+            sections.append(section)
+            beats.append(beat)
+        return sections, beats
 
     def _fetch(self, oldest: int) -> None:
         oldest = max(0, oldest)

@@ -8,7 +8,14 @@ from typing import NamedTuple
 from learnetcd.view_model.labels import Label, abbreviation
 from learnetcd.view_model.labels.entries import is_no_op
 from learnetcd.view_model.layout.diagram.model import Note, Tone
-from learnetcd.view_model.model.occurrences import REMOVALS, Change, ChangeKind, Occurrence, Party
+from learnetcd.view_model.model.occurrences import (
+    REMOVALS,
+    Change,
+    ChangeKind,
+    Occurrence,
+    Party,
+    Transit,
+)
 
 
 class Wording(NamedTuple):
@@ -123,16 +130,30 @@ def _has_other_entries(change: Change, beat: Sequence[Occurrence]) -> bool:
 
 
 def implied_changes(beat: Sequence[Occurrence]) -> Iterator[str]:
-    """The IDs of a beat's changes that need no note, because the member's next one implies them."""
+    """The IDs of a beat's changes that need no note, because the member's others imply them."""
     latest: dict[Party, Change] = {}
+    queued: dict[Party, list[str]] = {}
+    unsent: set[Party] = set()  # they have sent nothing since their latest change
     for change in beat:
+        if isinstance(change, Transit) and change.phase == "sent":
+            unsent.discard(change.sender)
         if not isinstance(change, Change):
             continue
+        if change.kind == "queued":
+            queued.setdefault(change.party, []).append(change.id)
+            continue
+        if change.kind == "saved":
+            yield from queued.pop(change.party, ())  # the wait has ended within the beat
+            # Saving a vote or a term is routine, unless a message has left before it.
+            if not change.indexes and change.party in unsent:
+                yield change.id
+                continue
         previous = latest.get(change.party)
         if previous and _implies(change, previous):
             yield previous.id
         if not _is_earlier_commit(change, previous):
             latest[change.party] = change
+        unsent.add(change.party)
 
 
 def _is_earlier_commit(change: Change, previous: Change | None) -> bool:

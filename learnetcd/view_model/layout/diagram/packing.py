@@ -99,12 +99,13 @@ def _can_share(a: Mark, b: Mark, order: Sequence[int], backdrop: Backdrop) -> bo
     if a.ending == "lost" and walls(order, backdrop):
         own_side = backdrop.side_of(a.sender)
         return {a.receiver, b.receiver}.isdisjoint(own_side) and _are_one_round(a, b)
-    return a.ending == "arrives" and _are_one_round(a, b)
+    is_one_line = a.ending == "arrives" or (a.ending == "travels" and a.content.is_broadcast)
+    return is_one_line and _are_one_round(a, b)
 
 
 def _are_one_round(a: Arrow, b: Arrow) -> bool:
-    """Whether two heartbeats can be one line, with a head at each receiver or one at a wall."""
-    if a.kind != "heartbeat":
+    """Whether two messages can be one line, with a head at each receiver or one at a wall."""
+    if a.kind != "heartbeat" and not a.content.is_broadcast:
         return False
     looks = attrgetter("sender", "label", "ending", "repeats")
     return a.receiver != b.receiver and looks(a) == looks(b)

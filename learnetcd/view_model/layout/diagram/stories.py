@@ -142,7 +142,7 @@ def _names_entry(beat: Beat, change: Change) -> bool:
 
 
 def _arrivals(beat: Beat) -> list[Transit]:
-    """The delivered messages that a caption may be about. A tiny beat has no subjects."""
+    """The delivered messages that a caption may be about. A film's beat has no subjects."""
     transits = (item for item in beat.occurrences if isinstance(item, Transit))
     arrivals = (item for item in transits if item.phase == "arrived")
     return [item for item in arrivals if not beat.subjects or f"message-{item.id}" in beat.subjects]
@@ -166,7 +166,7 @@ def _describe_late_message(beats: Sequence[Beat]) -> str:
         if departure and isinstance(arrival.sender, int):
             is_bare_heartbeat = arrival.kind.startswith("heartbeat") and not arrival.content.purpose
             if is_bare_heartbeat and not beat.subjects:
-                continue  # a tiny beat includes heartbeats that its caption does not mention
+                continue  # a film's beat includes heartbeats that its caption does not mention
             message = "that message" if is_bare_heartbeat else f'"{brief(arrival.label)}"'
             return f"{beat.after.name(arrival.sender)} had sent {message} before it {departure}."
     return ""

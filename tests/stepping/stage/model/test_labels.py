@@ -216,10 +216,10 @@ def test_a_promotion_has_that_name_in_every_picture():
 def test_the_tiny_edition_tells_writes_apart():
     writes = [Write(key.removeprefix("/"), value) for key, value in SAMPLES[1]]
     run = open_run()
-    play_until(run, "Only heartbeats")
+    play_until(run, "idle")
     for write in writes:
         act(run, "Write to S1", "=".join(write))
-        play_until(run, f"responds to put {write.key}={write.value}")
+        play_until(run, "response")
     screen = in_reading_order(draw_picture(Player(run).state(), 80, 60))
     assert marks_in_diagram(screen) == set(MARKS)
     assert list(unmarked_cuts(screen, writes)) == []

@@ -13,7 +13,6 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.captions.subject import CaptionSubject
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.contents import as_notes
 from learnetcd.stepping.stage.pictures.inside import overlaps as member_waits
@@ -44,6 +43,7 @@ from learnetcd.view_model.model.board import (
 )
 from learnetcd.view_model.model.reason import NO_REASON
 from learnetcd.view_model.pictures import INSIDE
+from learnetcd.view_model.wording import CaptionSubject
 
 SLOW_DISK_MS = 50
 """The picture mentions an fsync or a wait that takes at least this long."""

@@ -1,0 +1,101 @@
+"""Both editions tell an event in the same words, and the tiny one only if it has happened."""
+
+import re
+
+import pytest
+
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model import wording
+from learnetcd.view_model.layout.diagram.history import History
+from learnetcd.views.controller.tiny_controller import TinyController
+from tests.stepping.tiny_cluster.copies import copy_with, play_until
+
+SEND_FIRST = {"self.step(item)\n                #": "self.step(item); self.send_messages()\n#"}
+
+
+def rounds(count, folder=None, **options):
+    controller = TinyController(open_run(folder, **options))
+    for _ in range(count):
+        controller.next()
+        yield controller.view(), History(controller.run, controller.view()).diagram(20)
+
+
+def notes(diagram):
+    marks = (mark for row in diagram.rows for mark in row.marks)
+    return {(mark.kind, mark.object) for mark in marks if hasattr(mark, "words")}
+
+
+def test_both_editions_tell_an_election_and_a_commit_alike(monkeypatch):
+    monkeypatch.setattr(wording, "VOTE", "{who} {who:back} {candidate}.")
+    stage = Stage(Session(new_cluster()))
+    full = [stage.next().beat.caption for _ in range(6)]
+    tiny = [view.beat.caption for view, _ in rounds(6)]
+    assert [re.sub(r"S\d", "S", one) for one in tiny] == [re.sub(r"S\d", "S", one) for one in full]
+    assert tiny[1] == "S2 and S3 back S1."
+
+
+@pytest.mark.parametrize("size", [3, 5])
+def test_a_round_highlights_its_broadcast_in_one_row_and_folds_its_saves(size):
+    (_, timeout), (view, vote), (_, elected), (_, stored) = rounds(4, size=size)
+    assert len(timeout.pending) == 1
+    for diagram in vote, stored:  # the broadcast stays in one row once it is past
+        (row,) = (
+            row for row in diagram.rows if row.arrows and row.arrows[0].kind == "vote-request"
+        )
+        assert {f"message-{arrow.id}" for arrow in row.arrows} < set(view.beat.subjects)
+    assert ("saved", "its vote") not in notes(stored)
+    assert ("queued", "") not in notes(elected)
+
+
+def test_a_single_step_shows_the_fsync_of_a_vote():
+    run = open_run()
+    play_until(run, "own-vote")
+    assert ("saved", "its vote") in notes(History(run, run.view()).diagram(20))
+
+
+def test_a_save_after_its_message_keeps_its_row(tmp_path):
+    _, (_, diagram) = rounds(2, copy_with(tmp_path, "member.py", SEND_FIRST))
+    assert ("saved", "its vote") in notes(diagram)
+
+
+@pytest.mark.parametrize(
+    ("file", "edit", "claim"),
+    [
+        (
+            "wal.py",
+            {"os.fsync(file.fileno())": "pass"},
+            "disk|saves|fsync|makes a majority, so S. commits",
+        ),
+        ("raft.py", {"len(self.votes) >= self.quorum": "True"}, "votes, a majority"),
+        ("raft.py", {"stored[self.quorum - 1]": "stored[0]"}, "majority has"),
+        (
+            "raft.py",
+            {"self.send(peer, RequestVote(self.log.last.index, self.log.last.term))": "pass"},
+            "request",
+        ),
+        (
+            "raft.py",
+            {"self.send(self.leader, AppendEntriesReply(True, index))": "pass"},
+            "acknowledge",
+        ),
+        (
+            "raft.py",
+            {'"follower", leader\n        self.reset_election_timer()': '"follower", leader'},
+            "reset the",
+        ),
+    ],
+)
+def test_no_caption_claims_what_an_edit_has_removed(file, edit, claim, tmp_path):
+    def claims(folder):
+        controller = TinyController(open_run(folder))
+        captions = []
+        for _ in range(7):
+            controller.next()
+            captions.append(controller.view().beat.caption)
+        return [caption for caption in captions if re.search(claim, caption)]
+
+    assert claims(None)
+    assert not claims(copy_with(tmp_path, file, edit))
