@@ -53,9 +53,9 @@ def test_a_class_from_a_cell_is_stepped_and_broken_on_the_stage(page, tmp_path):
 
         run_cell(page, 2)
         expect(stage).to_contain_text("S1 responds to put x=1")
-        expect(cells.nth(2)).to_contain_text("S1 proposes")
+        expect(cells.nth(2)).to_contain_text("S1 appends")
         choose(1, "Crash S1")
-        expect(stage).to_contain_text("S1 loses power")
+        expect(stage).to_contain_text("S1 crashes")
         choose(2, "Time out now")
         expect(stage).to_contain_text("S2 stops at your cell, line 7")
         press("Code")

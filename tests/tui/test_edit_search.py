@@ -26,7 +26,7 @@ def test_a_run_with_the_users_own_action_stays_until_they_ask(without_fsync):
 
     async def scenario(user):
         while "Press Y" not in user.screen:
-            assert "S3 loses power" in user.screen
+            assert "S3 crashes" in user.screen
             await user.wait()
         await user.type("/", "edit breaks", "enter")
         assert "is lost" in user.screen
@@ -34,7 +34,7 @@ def test_a_run_with_the_users_own_action_stays_until_they_ask(without_fsync):
         assert FSYNC in user.screen
         assert "first waits for its fsync" in user.screen
         await user.type("Y")
-        assert "S3 loses power" in user.screen
+        assert "S3 crashes" in user.screen
         await user.type("/", "help", "enter")
         assert "first step that your edit changes" in user.screen
 

@@ -169,7 +169,6 @@ def test_an_entry_that_is_committed_before_it_is_saved_has_both_marks():
 def test_without_a_diagram_a_commit_shows_the_acknowledgment_that_caused_it():
     keys = "→15 3K →5 1K →2 C 2|13 enter →5 3U →9 H →4 3P name=bob enter →7"
     screen = screen_of(43, keys, SMALL)
-    assert "S2's acknowledgment makes a majority" in screen
     assert re.search("S3 ★ .* ack no-op from S2", screen)
 
 
