@@ -91,7 +91,7 @@ def test_an_election_and_a_commit_are_separate_rounds_if_the_code_sends_first(tm
     captions_until(controller, "elected")
     assert not any(member.commit_index for member in controller.frame.members)
     assert controller.frame.name(controller.target_member) == controller.run.moment.leader
-    captions_until(controller, "commit", "the no-op")
+    captions_until(controller, "commit")
 
 
 def test_a_round_ends_where_a_member_stops(tmp_path):

@@ -12,7 +12,9 @@ from learnetcd.view_model.model.sentence import without_suggestion
 def assert_truthful(run):
     for earlier, moment in pairwise(run.moments):
         beat = moment.beat
-        sentence, _, loss = without_suggestion(beat.caption).partition(" Nobody tells the client that ")
+        sentence, _, loss = without_suggestion(beat.caption).partition(
+            " Nobody tells the client that "
+        )
         assert len(sentence.split()) <= MAX_CAPTION_WORDS, beat.caption
         assert bool(loss) == any(one.is_lost for one in {*beat.after.needs} - {*beat.before.needs})
         for name, state in moment.states.items():

@@ -194,7 +194,7 @@ def test_a_failed_swap_changes_no_key_and_a_delete_notifies_the_watcher():
     run.perform(Command("watch", "S2", key="x"))
     assert run.moment.beat.after.clients[-1].state == "watching"
     run.perform(Command("put", "S1", key="x", value="9", options={"prevValue": "0"}))
-    assert "x=9, which changes no key" in play_until(run, "commit", by="S1").caption
+    assert "changes no key" in play_until(run, "commit", by="S1").caption
     run.perform(Command("delete", "S1", key="x"))
     assert "delete x" in play_until(run, "notify", by="S2").caption
     assert run.moment.beat.after.members[1].log[-1].text == "-x"

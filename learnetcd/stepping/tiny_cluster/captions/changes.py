@@ -110,7 +110,8 @@ def _store(step: Step) -> Iterator[str]:
     if step.restores_store:
         yield "restores its store from the snapshot"
     if applied and _changes_no_key(step):
-        yield f"executes {writes_text(applied)}, which changes no key"
+        is_named = step.new.role == "leader" and applied == step.committed and len(applied) == 1
+        yield f"executes {'it' if is_named else writes_text(applied)}, which changes no key"
     is_explained = bool(applied) and not any(is_added_command(entry.command) for entry in applied)
     if step.old.store != step.new.store and not (is_explained or step.restores_store):
         yield _changed_keys(step)
