@@ -270,7 +270,8 @@ def _start(real: RealStep) -> CodeView:
     with record(FILES, "__init__") as calls:
         _member(real, Store())
     empty = Note("self.store = Store(", "empty, because it has no snapshot")
-    return excerpt(calls[0], real.name, empty, until=empty.start)
+    wal = Note("self.raft = Raft(", "reads the WAL, which the next box shows", is_decisive=False)
+    return excerpt(calls[0], real.name, wal, empty, until=empty.start, only_noted=True)
 
 
 def _take_snapshot(real: RealStep) -> Excerpts:

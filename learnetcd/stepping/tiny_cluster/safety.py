@@ -52,9 +52,10 @@ class Safety:
         worst = f"{self._lost_write or self._lost_no_op} {self._two_leaders}".strip()
         return worst or " ".join(violation.reason for violation in self.violations[:1])
 
-    def has_committed(self, command: str) -> bool:
-        """Whether any member has committed a command."""
-        return any(entry.command == command for entry, _ in self._committed.values())
+    def committed_index(self, command: str) -> int:
+        """The index at which any member has committed a command, or 0."""
+        entries = (entry for entry, _ in self._committed.values())
+        return next((entry.index for entry in entries if entry.command == command), 0)
 
     def is_ruled_out(self, entry: Entry) -> bool:
         """Whether an entry conflicts with a committed one."""

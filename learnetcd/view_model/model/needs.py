@@ -7,6 +7,7 @@ for a majority    (request lost)      what an observer of the whole cluster sees
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, replace
 
 from learnetcd.view_model.labels import Label
@@ -34,10 +35,11 @@ class Need:
         remark = self.remark.format(member=member, peer=peer)
         return replace(self, wordings=wordings, cause=cause, client=client, remark=remark)
 
-    def explain(self, request: str) -> str:
-        """The text for Why, given the request's label."""
+    def explain(self, request: str, said: str = "") -> str:
+        """The text for Why, given the request's label, without the sentences that were `said`."""
         state = "cannot succeed" if self.is_lost else f"waits {self.wordings[0]}"
-        return f"The request {Label(request).without_options} {state}. {self.cause}"
+        causes = (one for one in re.split(r"(?<=\.) ", self.cause) if one not in said)
+        return " ".join((f"The request {Label(request).without_options} {state}.", *causes))
 
 
 LEADER = Need(("for a leader", "election"), "Only a leader can take it further.")

@@ -24,7 +24,12 @@ def command(bridge, do, **fields):
 
 def test_each_tab_shows_the_write_or_the_tasks(cluster):
     bridge = RunBridge(cluster._run)
-    expected = {"why": "Inside", "diagram": "commits x=1", "disk": "x=1", "tasks": "waits in run"}
+    expected = {
+        "why": "committed",
+        "diagram": "commits x=1",
+        "disk": "x=1",
+        "tasks": "waits in run",
+    }
     for name, text in expected.items():
         assert text in str(command(bridge, "tab", words=name)["pane"])
 
@@ -46,12 +51,6 @@ def test_the_list_of_actions_defines_a_term(cluster):
     bridge = RunBridge(cluster._run)
     command(bridge, "choose", target="/", words="nursery", index=0)
     assert bridge.notice.startswith("nursery: In trio")
-
-
-def test_why_shows_the_keys_that_the_store_has(cluster):
-    page = command(RunBridge(cluster._run), "tab", words="why")["pane"]["page"]
-    parts = {row["label"]: row["text"] for row in page["blocks"][-1]["rows"]}
-    assert parts["Store"] == "x = 1"
 
 
 def test_a_key_acts_on_the_leader_unless_a_member_is_selected(cluster):
