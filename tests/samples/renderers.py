@@ -65,7 +65,7 @@ def still_words(beat, width=WIDE):
 
 
 def terminal_words(frame):
-    tallies = [draw_meter(meter, frame, WIDTH).line.text for meter in frame.tally]
+    tallies = [draw_meter(meter, frame, WIDTH).text for meter in frame.tally]
     return " ".join([*(text for _, text in card_texts(frame)), *tallies])
 
 

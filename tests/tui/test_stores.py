@@ -41,7 +41,7 @@ def test_a_v2_listing_has_its_keys_on_its_arrow():
 def test_the_tally_names_the_copies_whose_acknowledgments_are_lost():
     stage = stage_after("elect S2", "cut 1>2 3>2", "put S2 x=1", "run 200 ms")
     frame = stage.view().beat.after
-    assert draw_meter(frame.tally[0], frame, 120).line.text.count("(replies cut off)") == 2
+    assert draw_meter(frame.tally[0], frame, 120).text.count("(replies cut off)") == 2
 
 
 def test_an_older_request_leaves_the_card_while_a_new_one_is_sent():

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import groupby, product
-from typing import NamedTuple
 
 from learnetcd.view_model.facts.quorum import Slot, slots_of
 from learnetcd.view_model.model import Frame, Meter
@@ -34,14 +33,6 @@ SLABS = {
 """The color of the box around a name in each style."""
 
 
-class MeterRow(NamedTuple):
-    """A count in one row."""
-
-    line: Line
-    mark: int | None = None
-    """The column of the majority line; None if there was no room for the boxes."""
-
-
 def meters_of(frame: Frame) -> list[Meter]:
     """The count that the caption is about, or before the first election, what one needs."""
     return frame.tally or ([frame.empty_meter] if frame.empty_meter else [])
@@ -59,15 +50,15 @@ def draw_result(meter: Meter, is_quiet: bool) -> Line:
     return Line(meter.text, "dim" if is_quiet else result_style(meter))
 
 
-def draw_meter(meter: Meter, frame: Frame, width: int) -> MeterRow:
+def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
     """One row: what is counted, the boxes with as many words as fit, and the result."""
     heading = meter.heading or meter.text
     result = Line(GAP + meter.text if meter.owner else "", result_style(meter))
     start = Line(f" {heading} ", "" if meter.owner else "dim")
-    if row := _fit_slots(start, meter, frame, width - result.width):
-        return row._replace(line=row.line.append(result))
+    if (row := _fit_slots(start, meter, frame, width - result.width)) is not None:
+        return row.append(result)
     heading = clip_text(heading, width - result.width - 1, frame.labels)
-    return MeterRow(Line(f" {heading}").append(result))
+    return Line(f" {heading}").append(result)
 
 
 def draw_row(
@@ -84,32 +75,31 @@ def draw_row(
         for meter in meters:
             name = Line(f" {meter.group or frame.name(meter.owner)}:", "strong")
             share = width // len(meters)
-            line.append(_draw_rival(name, meter, frame, share).line.fit(share))
+            line.append(_draw_rival(name, meter, frame, share).fit(share))
         return line
     (meter,) = meters
     result = Line(f"{GAP} ").append(draw_result(meter, is_quiet)) if has_result else Line()
     row = _fit_slots(Line(), meter, frame, width - result.width, _name_of_line(frame), is_quiet)
-    return (row.line if row else Line()).append(result)
+    return (Line() if row is None else row).append(result)
 
 
 def _fit_slots(
     start: Line, meter: Meter, frame: Frame, width: int, label: str = "", is_quiet: bool = False
-) -> MeterRow | None:
+) -> Line | None:
     """Continue a line with the boxes, and with as many of their remarks as fit."""
     slots = slots_of(meter, frame)
 
-    def draw(shown: Sequence[Slot], wording: int | None) -> MeterRow:
+    def draw(shown: Sequence[Slot], wording: int | None) -> Line:
         return _draw_slots(Line().append(start), shown, meter, wording, label, is_quiet)
 
-    def forms() -> Iterator[MeterRow]:
+    def forms() -> Iterator[Line]:
         yield from (draw(slots, wording) for wording in WORDINGS)
-        for note in _notes(slots):
-            yield (row := draw(slots, None))._replace(line=row.line.add(f" {note}", "dim"))
+        yield from (draw(slots, None).add(f" {note}", "dim") for note in _notes(slots))
         # Where there is no room for all remarks, those about what happens next come first.
         brief = [slot if slot.state == "pending" else slot._replace(remarks=()) for slot in slots]
         yield from (draw(brief, wording) for wording in (*WORDINGS, None))
 
-    return next((row for row in forms() if row.line.width <= width), None)
+    return next((row for row in forms() if row.width <= width), None)
 
 
 def _name_of_line(frame: Frame) -> str:
@@ -123,9 +113,8 @@ def _draw_slots(
     wording: int | None,
     label: str = "",
     is_quiet: bool = False,
-) -> MeterRow:
+) -> Line:
     """Continue a line with the boxes. The `label` names the majority line."""
-    mark = None
     for number, slot in enumerate(slots, 1):
         line.add("" if number == meter.needed + 1 and not label else " ")
         if slot.state == "counted":
@@ -137,9 +126,9 @@ def _draw_slots(
         else:
             line.add(f"({slot.name})", "slot")
         if number == meter.needed:
-            mark = line.add(label and f" {label} ", "dim").width
+            line.add(label and f" {label} ", "dim")
             line.add(MAJORITY, "link" if is_quiet else "strong")
-    return MeterRow(line, mark)
+    return line
 
 
 def _pick(remarks: Sequence[str], wording: int) -> str:
@@ -236,20 +225,20 @@ def draw_rivals(meters: Sequence[Meter], frame: Frame, width: int, height: int) 
     grid = Grid(width, height)
     for number, (name, meter) in enumerate(zip(names, meters, strict=True)):
         row = _draw_rival(Line(name, "strong").pad_to(margin), meter, frame, width)
-        grid.paste(0, top + 1 + number * spacing, [row.line])
-        if number == 0 and row.mark is not None:
+        grid.paste(0, top + 1 + number * spacing, [row])
+        if number == 0 and MAJORITY in row.text:
             label = f"{_name_of_line(frame)} ┓"
-            grid.put(row.mark + 1 - len(label), top, label, "dim")
+            grid.put(width_of(row.text.partition(MAJORITY)[0]) + 1 - len(label), top, label, "dim")
     return grid.lines()
 
 
-def _draw_rival(name: Line, meter: Meter, frame: Frame, width: int) -> MeterRow:
+def _draw_rival(name: Line, meter: Meter, frame: Frame, width: int) -> Line:
     """Its boxes and its result. The remarks are the first to go, then the count, then the boxes."""
     slots = slots_of(meter, frame)
     results = (meter.text, meter.verdict or meter.text, "")
     for result, wording in product(results, (*WORDINGS, None)):
         row = _draw_slots(Line().append(name), slots, meter, wording)
-        row.line.add(GAP + result, result_style(meter) if meter.owner else "dim")
-        if row.line.trim().width <= width:
+        row.add(GAP + result, result_style(meter) if meter.owner else "dim")
+        if row.trim().width <= width:
             return row
-    return MeterRow(Line().append(name).add(f" {len(meter.yes)} of {meter.slots}"))
+    return Line().append(name).add(f" {len(meter.yes)} of {meter.slots}")

@@ -121,7 +121,7 @@ def draw_tally_row(state: StageState, width: int) -> Line:
     if state.row_caption:  # the tally belongs to the beat's own caption
         return Line()
     if len(meters) == 1:
-        return draw_meter(meters[0], frame, width).line
+        return draw_meter(meters[0], frame, width)
     return draw_row(meters, frame, width)
 
 

@@ -86,7 +86,7 @@ def check_tallies(beat, expect):
         if not meter.owner:
             continue
         owner = members[meter.owner]
-        line = draw_meter(meter, frame, 200).line.text
+        line = draw_meter(meter, frame, 200).text
         for text in (line.strip(), meter.wording(24)):
             expect("a tally names its owner", text.startswith(owner.name), text)
         if meter.kind == "votes" and owner.role == "candidate":

@@ -40,11 +40,8 @@ READABLE_BEATS = 2
 """This many beats before the current one are easy to read, and so is all since the latest action
 or timeout. Older ones are faint, unless the user has scrolled back to read them."""
 
-AIRY_HEIGHT = 17
+TWO_PAGES_HEIGHT = 17
 """From this height on, the previous page stays in sight."""
-
-AIRY_ROWS_PER_MEMBER = 9
-"""With this much room, a blank row precedes each message, and an election still fits."""
 
 SHORT_LABEL = 6
 """A label of this length is not shortened, so its row does not depend on the other labels."""
@@ -63,7 +60,6 @@ class Viewport:
             step = state.selected.index or beat.last
         diagram = state.history.diagram(height + (state.scrolled or 0), step)
         self._lit = diagram.chain(mark) if mark else frozenset()
-        self._is_airy = is_roomy and height >= AIRY_HEIGHT
         self._past = self._past_rows(diagram)
         self._last_faint = _last_faint_step(state.view, diagram)
         self._pending = self._fit_pending(diagram.pending, beat)
@@ -78,9 +74,10 @@ class Viewport:
             if beat.after.follows_requests:
                 self._drop_future_rows()
         first = state.history.first_step_of_page
-        if self._is_airy:  # the earlier page stays in sight, but loses its colors
+        keeps_page = is_roomy and height >= TWO_PAGES_HEIGHT
+        if keeps_page:  # the earlier page stays in sight, but loses its colors
             self._last_faint = first - 1
-        self._page_top = 0 if self._is_airy else _first_row_of_page(self._past, first)
+        self._page_top = 0 if keeps_page else _first_row_of_page(self._past, first)
         self._top = self._resting_top(diagram)
         wanted = self._follow_selection() if state.scrolled is None else state.scrolled
         self.scrolled = max(0, min(wanted, self._top))
@@ -108,9 +105,7 @@ class Viewport:
             repeats = state.history.repeats(diagram) if state.view.is_own else set()
             rows = [row for row in rows if not (row.marks and _ids(row) <= repeats)]
             rows = list(_count_unanswered(rows))
-        rows = list(_with_fewer_delays(rows))
-        has_room = self._height >= AIRY_ROWS_PER_MEMBER * len(state.view.beat.after.members)
-        return list(_with_air(rows)) if self._is_airy and has_room else rows
+        return list(_with_fewer_delays(rows))
 
     def _drop_side_losses(self) -> None:
         """Leave out the lost messages that would push what the caption is about out of sight."""
@@ -267,16 +262,6 @@ def _count_unanswered(rows: Sequence[DiagramRow]) -> Iterator[DiagramRow]:
             )
             equal = [equal[0]._replace(marks=tuple(marks))]
         yield from equal
-
-
-def _with_air(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
-    """What a message causes stays directly below it."""
-    above = None
-    for row in rows:
-        if above and above.marks and row.marks and not isinstance(row.marks[0], Note):
-            yield DiagramRow(row.backdrop if row.arrows else above.backdrop, row.step)
-        yield row
-        above = row
 
 
 def _with_fewer_delays(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
