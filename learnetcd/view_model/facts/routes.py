@@ -12,7 +12,7 @@ from learnetcd.view_model.facts.boards import build_board
 from learnetcd.view_model.focus.boards import with_context
 from learnetcd.view_model.inside import RAFT, RESULT, WAL
 from learnetcd.view_model.model import Beat
-from learnetcd.view_model.model.board import Board, Card, StepVerb, Text, Tile
+from learnetcd.view_model.model.board import Board, Card, Part, StepVerb, Text, Tile
 
 LATE_STEPS: tuple[StepVerb, ...] = ("fsync", "save")
 """A response does not wait for these."""
@@ -44,7 +44,7 @@ def turned(beat: Beat, other: Board) -> Beat:
     assert beat.board is not None
     board = _seen_from(beat.board, other)
     subjects = beat.subjects if board.request == beat.board.request else ()
-    steps = [part.id for part in (*board.tiles, *board.arrows) if part.id in subjects]
+    steps = [part.id for part in board.parts if part.id in subjects and part not in board.rows]
     if beat.board.subjects:  # overlapping requests share their steps' IDs, so none seems new
         steps += [tile.id for tile in board.tiles if tile.row in (RAFT, WAL)]
     old = beat.board_before.arrows if beat.board_before else ()
@@ -81,7 +81,7 @@ def _seen_from(board: Board, other: Board) -> Board:
         )
         for arrow in board.arrows
     )
-    parts = [*rows, *(tile for tile in tiles if tile.row in known), *arrows]
+    parts: list[Part] = [*rows, *(tile for tile in tiles if tile.row in known), *arrows]
     return replace(build_board(other.axis, board.columns, parts), request=board.request)
 
 

@@ -11,9 +11,18 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage.frames.wal import read_wal
+from learnetcd.stepping.stage.pictures.inside import holdings
 from learnetcd.stepping.stage.pictures.request.path import find_entry
+from learnetcd.view_model.layout.member_map import words as map_words
+from learnetcd.view_model.layout.member_map.places import Places
+from learnetcd.view_model.layout.member_map.plan import plan_map
+from learnetcd.view_model.layout.member_map.wires import Area
+from learnetcd.view_model.model.board import Summary, Text
 from learnetcd.views.controller import key_defaults
+from learnetcd.views.controller.box_walk import BoxWalk
 from learnetcd.views.controller.controller import Controller
+from tests.stepping.stage.claims.inside import check_inside
+from tests.stepping.stage.claims.record import Record
 from tests.stepping.stage.pictures.test_disk_and_member_pictures import assert_well_formed
 
 ACTIONS = (
@@ -164,3 +173,55 @@ def test_every_screen_of_a_random_run_is_true(seed):
                 check_memory(board, timeline.world, member)
             if box := controller.boxes.lit:
                 check_recovery(words, box, timeline, member)
+
+
+def false_claims():
+    """The kinds of claim that are false while the user follows a write, and just after it."""
+    controller = Controller(Session(new_cluster()))
+    controller.boxes.is_enabled = True
+    for command in ("elect S2", "settle"):
+        controller.session.act(command)
+    key_defaults.show_picture(controller, "member")
+    controller.member = 2
+    controller.do("put", "x=1")
+    timeline = controller.session.history.timeline
+    record = Record(timeline.setup)
+    found = set()
+    plan_map.cache_clear()
+    for _ in range(10):
+        beat = controller.boxes.view().beat
+        record.follow(timeline, beat.last)
+        check_inside(beat, record, lambda kind, is_true, *_: is_true or found.add(kind))
+        controller.boxes.next(lambda: controller.do("next_beat"))
+    plan_map.cache_clear()
+    return found
+
+
+def only_last_entry(indexes):
+    return Summary("WAL", (str(indexes.stop - 1),))
+
+
+def in_frame(places, tile, text):
+    return places._in_frame(tile.row, len(text))
+
+
+FAULTS = {
+    "Inside shows the caption's member": (BoxWalk, "_follows_caption", False),
+    "a past route is not drawn": (BoxWalk, "_in_present", lambda walk, beat: beat),
+    "each direction has its own wire": (Area, "lane", lambda area, shift: area.top + 1),
+    "a peer lists all its entries": (holdings, "summarize_wal", only_last_entry),
+    "no step covers a peer's contents": (Places, "_choices", in_frame),
+    "a step is in plain words": (Places, "_text", lambda places, tile: f"3a {tile.text}"),
+    "a border has no note": (map_words, "FaultText", Text),
+}
+"""By the kind of claim that the fault makes false."""
+
+
+def test_a_write_makes_no_false_claim():
+    assert not false_claims()
+
+
+@pytest.mark.parametrize("kind", FAULTS)
+def test_the_check_of_inside_finds_a_false_claim_of_each_kind(kind, monkeypatch):
+    monkeypatch.setattr(*FAULTS[kind])
+    assert kind in false_claims()

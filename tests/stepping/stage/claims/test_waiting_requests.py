@@ -256,13 +256,14 @@ def check_wait(text, board, world, member):
 
 
 def check_route(beat):
-    """The route is that of the request that the caption names."""
+    """The route is that of the request that the caption names, if that is at the chosen member."""
     sources = {arrow.source for arrow in beat.board.arrows}
     followed = [row.card.lines[0].text for row in cards(beat.board) if row.id in sources]
     if followed:
         assert cards(beat.board)[0].id in sources, "the wires end at the first card"
-    if named := re.search(r"put \w=[\d.]*\d", beat.caption):
-        assert followed in ([], [named[0]]), (beat.caption, beat.board.member)
+    named = re.search(r"put \w=[\d.]*\d", beat.caption)
+    if named and named[0] in (row.card.lines[0].text for row in cards(beat.board)):
+        assert followed in ([], [named[0]]), beat.caption
 
 
 @pytest.mark.parametrize("seed", range(24 if IS_LONG else 4))
