@@ -44,11 +44,11 @@ class Need:
 
 LEADER = Need(("for a leader", "election"), "Only a leader can take it further.")
 NEW_LEADER = Need(
-    ("for a new leader", "for a leader", "election"),
+    ("for a new leader", "for new leader", "election"),
     "A majority has moved on from the leader's term, so only a new leader can take it further.",
 )
 UNKNOWN_LEADER = Need(
-    ("while {member} has no leader", "at leaderless {member}", "at {member}"),
+    ("while {member} has no leader", "at leaderless {member}", "{member}: no leader"),
     "There is a leader, but {member} does not follow it, and so cannot pass the request on.",
     remark="cannot go on while {member} knows of no leader",
 )
