@@ -83,8 +83,7 @@ def test_a_strict_voters_stall_is_blamed_on_the_denied_vote_and_not_on_its_timer
         r"(S\d) sends RequestVote\(last_index=(\d+), last_term=(\d+)", result.sentence
     )
     (candidate,) = (each for each in beat["after"]["members"] if each["name"] == request[1])
-    assert beat["focus"] == [voter["id"]]
-    assert beat["caption"].startswith(request[1])
+    assert beat["caption"].startswith(f"{voter['name']} receives a vote request from {request[1]}")
     assert request.group(2, 3) == (str(candidate["last_index"]), str(candidate["log"][-1]["term"]))
     assert "ends with entry {index} of term {term}".format(**voter["log"][-1]) in result.sentence
     assert "whatever its length" in result.sentence

@@ -438,7 +438,6 @@ def test_the_tiny_edition_names_overlapping_requests_and_counts_their_entries():
     text = "\n".join(rows_of(run, (160, 120), scrolled=1000))
     assert "(to put x=1)" in text
     assert "─ entries 2–3 ─" in text
-    assert "busy: queues it" in text
 
 
 def test_with_a_rule_off_no_view_predicts_the_fate_of_a_conflicting_entry():

@@ -111,7 +111,7 @@ def _election_events(step: Step) -> Iterator[tuple[type[Event], Fields]]:
     term = {"term": new.term}
     if new.term != old.term:
         yield events.TermChanged, term
-    if (old.role, old.term) != (new.role, new.term):
+    if (old.role, old.term) != (new.role, new.term) and not step.stays_leader:
         if old.role == "leader":
             reason = f"it is a {new.role} in term {new.term}"
             yield events.SteppedDown, {"term": old.term, "reason": reason}

@@ -229,7 +229,9 @@ class Journal:
             self.note(name, "took-snapshot", new.snapshot_index)
 
     def _observe_role(self, name: str, old: Status, new: Status) -> None:
-        if (old.role, old.term) != (new.role, new.term):
+        if old.role == new.role == "leader" and old.term != new.term and new.voted_for != name:
+            self.note(name, "entered-term", new.term)  # a student's leader has not stepped down
+        elif (old.role, old.term) != (new.role, new.term):
             if old.role == "leader":
                 self.note(name, "stepped-down")
             if new.role == "candidate":

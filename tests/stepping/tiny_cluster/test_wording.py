@@ -11,7 +11,7 @@ from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.view_model import wording
 from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.views.controller.tiny_controller import TinyController
-from tests.stepping.tiny_cluster.copies import copy_with, play_until
+from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 
 SEND_FIRST = {"self.step(item)\n                #": "self.step(item); self.send_messages()\n#"}
 
@@ -50,10 +50,25 @@ def test_a_round_highlights_its_broadcast_in_one_row_and_folds_its_saves(size):
     assert ("queued", "") not in notes(elected)
 
 
-def test_a_single_step_shows_the_fsync_of_a_vote():
+def test_a_single_step_shows_the_fsync_of_a_vote_and_a_queued_message():
     run = open_run()
     play_until(run, "own-vote")
     assert ("saved", "its vote") in notes(History(run, run.view()).diagram(20))
+    play_until(run, "waiting")
+    assert ("queued", "") in notes(History(run, run.view()).diagram(20))
+
+
+def test_a_leader_that_does_not_step_down_is_not_elected_again(tmp_path):
+    edit = {'self.role, self.leader = "follower", ""': "pass"}
+    run = open_run(copy_with(tmp_path, "raft.py", edit))
+    play_until(run, "idle")
+    act(run, "Time out S2")
+    beats = (run.next().beat for _ in range(10))
+    beat = next(one for one in beats if one.focus == (1,))
+    assert (run.moment.states["S1"].role, run.moment.states["S1"].term) == ("leader", 2)
+    assert "without stepping down" in beat.caption
+    assert not {"elected", "stepped-down"} & {item.kind for item in beat.occurrences}
+    assert not any(meter.reached for meter in beat.after.meters if meter.kind == "votes")
 
 
 def test_a_save_after_its_message_keeps_its_row(tmp_path):

@@ -113,17 +113,17 @@ def test_two_members_can_lose_only_their_link(cluster):
 def test_the_keys_run_to_the_next_change_event_and_mark():
     run = open_run()
     bridge = RunBridge(run)
-    for key, caption in [
-        (".", "S1 times out"),
-        ("n", "votes for S1"),
-        ("N", "S1 becomes the leader"),
-        ("N", "S1 commits"),
-        ("[", "S1 becomes the leader"),
-        ("[", "Three members start"),
-        ("]", "S1 becomes the leader"),
+    for key, topic in [
+        (".", "timeout"),
+        ("n", "vote"),
+        ("N", "elected"),
+        ("N", "commit"),
+        ("[", "elected"),
+        ("[", "start"),
+        ("]", "elected"),
     ]:
         command(bridge, "key", words=key)
-        assert caption in run.view().beat.caption, key
+        assert run.view().beat.topic == topic, key
 
 
 def test_why_describes_a_selected_message_and_enter_delivers_it():

@@ -57,7 +57,9 @@ def _role(step: Step) -> Iterator[str]:
     old = step.old
     new = step.new
     if (old.role, old.term) != (new.role, new.term):
-        if new.role == "leader":
+        if step.stays_leader:
+            yield f"enters term {new.term} without stepping down"
+        elif new.role == "leader":
             yield f"becomes the leader of term {new.term}"
         elif new.role == "candidate":
             yield f"becomes a candidate in term {new.term}"
