@@ -307,7 +307,16 @@ type MapPlan = [
   height: number,
   frames: [id: string, kind: string, area: number[], tone: Tone, member: number][],
   arrows: [id: string, points: number[][], isInFlight: boolean][],
-  words: [owner: string, font: MapFont, x: number, y: number, width: number, text: string, tone: Tone, term: number][],
+  words: [
+    owner: string,
+    font: MapFont,
+    x: number,
+    y: number,
+    width: number,
+    text: string,
+    tone: Tone,
+    term: number,
+  ][],
   tiles: [id: string, area: number[], text: string][],
   roads: number[][][],
 ];
