@@ -122,7 +122,7 @@ def test_next_and_play_go_by_box_beside_its_code(page: Page):
     for _ in range(12):
         page.clock.run_for(5000)
         view.wait()
-    expect(view.stage.locator(".board")).to_contain_text("respond")
+    expect(view.stage.locator(".board")).to_contain_text("took")  # its client has the response
     assert PAGE_ERRORS == []
 
 

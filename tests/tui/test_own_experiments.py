@@ -72,7 +72,7 @@ def test_the_map_counts_the_requests_that_it_has_no_room_for():
     screen = screen_after(new_app(), *SLOW_INSIDE, *PUT * 6, "G", "enter", *PUT, size=SMALL)
     picture = "\n".join(screen.splitlines()[:-3])
     requests = re.findall(r"^ │ (put x=\d|get x) ", picture, re.MULTILINE)
-    assert requests == ["put x=6", "put x=7", "get x", "put x=8"]
+    assert requests == ["put x=8", "put x=6", "put x=7", "get x"]  # the wires end at the first
     waits = re.findall(r"(put x=\d|get x) waits for (a read index|a majority) +│", picture)
     assert waits == [("get x", "a read index"), ("put x=8", "a majority")]
     assert re.findall(r"\+(\d+) more", picture) == ["6", "4"]  # of the eight waits and requests

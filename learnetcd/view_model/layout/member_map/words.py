@@ -193,9 +193,10 @@ class Typesetter:
         verbs = self._places.board.verbs
         if 2 * len(rows) > len(lines):  # the wire of a response ends at the second line
             with_state = rows[:1] if "respond" in verbs and len(lines) > 1 else ()
-        shown = rows[: len(lines) - len(with_state)]
-        if len(shown) < len(rows):
-            more = Text(f"+{len(rows) - len(shown)} more", "muted")
+        left_out = max(0, len(rows) + len(with_state) - len(lines))
+        shown = [rows[0], *rows[1 + left_out :]]
+        if left_out:
+            more = Text(f"+{left_out} more", "muted")
             self._put(rows[0].id, "prose", more, x, frame.bottom, frame.right - 1)
         for row in shown:
             request, state, *_ = row.texts
