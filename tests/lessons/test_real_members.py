@@ -91,6 +91,14 @@ def test_a_stored_notebook_of_the_first_hour_finds_its_blocks(open_lesson, capsy
     assert capsys.readouterr().out.endswith("color\nred\n$ etcdctl get orders\norders\n41\n")
 
 
+def test_a_stored_notebook_that_has_a_v2_block_can_be_resumed(open_lesson, capsys):
+    lesson = open_lesson("run")  # in 0.16.0, block 6 used v2, and block 9 named its revision
+    lesson.terminal("m1$ ^C\nm1$ etcd --enable-v2\n$ learnetcd ctl mk /dir/k 1", block=6)
+    assert capsys.readouterr().out.endswith("mk /dir/k 1\n1\n")
+    lesson.terminal("etcdctl get orders -w fields | grep -w Revision", block=9)
+    assert capsys.readouterr().out.endswith('"Revision" : 6\n')
+
+
 def test_the_survivors_of_a_killed_member_serve_its_key(open_lesson, capsys):
     lesson = open_lesson(1)
     lesson.terminal("etcdctl put x kept\nm1$ ^\\")
