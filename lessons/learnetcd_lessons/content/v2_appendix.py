@@ -47,4 +47,4 @@ def has_heading(chapter: Chapter, heading: str) -> bool:
 
 def link() -> str:
     """Return the sentence that leads from a chapter's notebook or web page to the appendix."""
-    return f"Optional: the appendix [{TITLE}]({SLUG}.ipynb) continues this chapter."
+    return f"If you use an older client, see [{TITLE}]({SLUG}.ipynb)."
