@@ -32,6 +32,9 @@ def describe_other(version: str, other: Moment, moment: Moment) -> str:
         # After the same first sentence, each caption would name another part of the same step.
         if _opening(other) == _opening(moment) and (field := _changed_field(other, moment)):
             return f"With {version}, {field}."
+        is_timeout = other.beat.kind == moment.beat.kind == "timeout"
+        if is_timeout and (waiting := other.syncing - moment.syncing) and not moment.syncing:
+            return f"With {version}, {min(waiting)} first waits for its fsync."  # before it sends
         return f"With {version}: {other.beat.caption}"
     if not (part := changed_part(other, moment)):
         return ""
@@ -63,8 +66,9 @@ def _contrast(part: str, name: str, other: Moment, moment: Moment) -> str:
     return _changed_field(other, moment)
 
 
-def _opening(moment: Moment) -> str:
-    return moment.beat.caption.partition(". ")[0]
+def _opening(moment: Moment) -> tuple[str, str]:
+    """The first sentence may only say what has arrived, so the topic counts too."""
+    return moment.beat.topic, moment.beat.caption.partition(". ")[0]
 
 
 def _changed_field(other: Moment, moment: Moment) -> str:
