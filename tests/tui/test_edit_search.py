@@ -89,3 +89,40 @@ def test_quick_presses_stop_once_at_the_failure(without_fsync, monkeypatch):
         assert watcher.run.number > last
 
     use(application, scenario)
+
+
+def test_f_during_the_search_waits_for_the_failing_run(without_fsync, monkeypatch):
+    watcher = Watcher(without_fsync)
+
+    async def scenario(user):
+        with monkeypatch.context() as paused:
+            paused.setattr(folder_application.Search, "poll", lambda search: False)
+            paused.setattr(folder_application, "SLICE_S", 0)
+            while "searching" not in user.screen:
+                await user.wait()
+            await user.type("F")
+            assert "F needs a failing run. Looking for" in user.screen
+        while user.app._search.found is None:
+            await user.wait()
+        await user.wait()
+        assert "is lost" in user.screen
+
+    use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
+
+
+def test_a_scenario_that_passes_after_an_edit_is_not_the_verdict(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {})
+    own = Watcher(folder)
+    application = FolderApplication(own.run, own, animates=False)
+
+    async def scenario(user):
+        watcher = ScenarioWatcher(folder, find_scenarios("missed-write"))
+        application._open(watcher)
+        save(folder, "wal.py", {"os.fsync(self.directory)": "pass"})
+        while not watcher.run.sources.changes or watcher.is_replaying:
+            application._poll()
+        assert "passes. Looking for" in application.screen_state().notice
+        await user.type("F")
+        assert "previous code" not in user.screen
+
+    use(application, scenario, (80, 24))

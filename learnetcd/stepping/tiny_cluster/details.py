@@ -49,7 +49,7 @@ def _disk(machine: Machine) -> list[str]:
             file.name if file.has_durable_name else f"{file.name} (a new file, not synced)"
         )
         lines += _records(file) or ["  empty"]
-    return lines
+    return lines or ["No files."]
 
 
 def _records(file: FileState) -> list[str]:

@@ -148,3 +148,20 @@ def test_a_long_wait_in_parts_ends_like_a_whole_one():
     assert list(in_parts.perform_in_parts(Command("next")))
     assert in_parts.moment.states == whole.moment.states
     assert in_parts.moment.beat.after == whole.moment.beat.after
+
+
+def test_a_stall_is_explained_only_if_the_follower_acknowledges_what_it_lacks(tmp_path):
+    change = {"min(request.commit_index, index)": "request.commit_index"}
+    folder = copy_with(tmp_path, "raft.py", change)
+    watcher = ScenarioWatcher(folder, find_scenarios("missed-delete"))
+    assert watcher.failure.endswith("acknowledges entries that it lacks.")
+    assert "(“send a snapshot that lacks a key”) fails here" in watcher.notice
+    save(folder, "raft.py", {"max(self.commit_index, request.commit_index)": "0"})
+    failure = ScenarioWatcher(folder, find_scenarios("missed-delete")).failure
+    assert failure.endswith("S3 does not catch up with the committed entry 2.")
+
+
+def test_a_disk_that_has_lost_every_file_says_so(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {"os.fsync(self.directory)": "pass"})
+    watcher = ScenarioWatcher(folder, find_scenarios("first-write"))
+    assert watcher.run.details("disk", 1) == ["No files."]

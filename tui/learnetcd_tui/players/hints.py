@@ -97,9 +97,17 @@ class Hints:
 
 def has_only_tour(session: Session) -> bool:
     """Whether a run has no more actions than the tour asks for."""
+    return _count_actions(session) <= TOUR_ACTIONS and len(session.branches()) == 1
+
+
+def has_only_steps(session: Session) -> bool:
+    """Whether the user has added no request or fault to a run."""
+    return not _count_actions(session) and len(session.branches()) == 1
+
+
+def _count_actions(session: Session) -> Counter[type]:
     kinds = map(type, session.history.timeline.decisions())
-    actions = Counter(kind for kind in kinds if kind not in ROUTINE)
-    return actions <= TOUR_ACTIONS and len(session.branches()) == 1
+    return Counter(kind for kind in kinds if kind not in ROUTINE)
 
 
 def _offers_recovery(state: StageState) -> bool:

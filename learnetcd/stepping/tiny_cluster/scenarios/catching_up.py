@@ -94,7 +94,23 @@ def missed_delete(driver: Driver) -> Script:
 def _catch_up(driver: Driver, name: str) -> Script:
     """Wait until a member has applied all that any member has committed."""
     target = driver.highest_commit_index
-    yield from driver.wait(
-        lambda: driver.moment.states[name].applied_index >= target,
-        f"{name} does not catch up with the committed entry {target}",
+
+    def has_caught_up() -> bool:
+        return driver.moment.states[name].applied_index >= target
+
+    yield from driver.wait(has_caught_up)
+    require(
+        has_caught_up(),
+        f"The cluster is stuck: {name} does not catch up with the committed entry {target}."
+        + _describe_false_ack(driver, name),
     )
+
+
+def _describe_false_ack(driver: Driver, name: str) -> str:
+    """Explain the stall if a follower has committed and acknowledged more than its log holds."""
+    states = driver.moment.states
+    leader = states.get(driver.moment.leader)
+    match = (leader.match_index or {}).get(name, 0) if leader else 0
+    if min(match, states[name].commit_index) <= states[name].log.last_index:
+        return ""
+    return " Its commit index is past the end of its log, so it acknowledges entries that it lacks."
