@@ -79,9 +79,9 @@ QUICK = (
     # The stage and the views, which change most often.
     "stepping/repeat/test_random_runs.py",
     "stepping/stage/captions/",
-    "view_model/focus/test_subjects.py",
-    "view_model/model/test_member_map.py",
-    "view_model/model/test_message_labels.py",
+    "stepping/stage/focus/test_subjects.py",
+    "stepping/stage/model/test_member_map.py",
+    "stepping/stage/model/test_message_labels.py",
     "views/controller/test_box_walk.py::test_each_press_adds",
     "views/controller/test_menu.py",
     "views/controller/test_pages.py",
