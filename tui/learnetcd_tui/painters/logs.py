@@ -457,4 +457,6 @@ def _draw_cell(tile: Tile, member: Member, column: Column, frame: Frame, is_subj
     text = tiles.command_text(Label(tile.text).abbreviated, state, mark, room, frame.labels)
     if tag and width_of(text) + (not mark) < room:
         tag = f" {tag}"
+    if state == "committed" and tile.index == member.marked_index:
+        return tiles.draw_last_commit(tag + text, width, style, target)
     return tiles.draw_tile(tag + text, mark, width, style, target)

@@ -47,7 +47,7 @@ IN_FLIGHT = {"─": "╌", "│": "╎", "▶": "▷", "◀": "◁", "▲": "△
 """What the cells of a wire become while its message has not arrived."""
 GAP = {"─": " ", "━": " ", "╌": " "}
 """What a line becomes on either side of a word that interrupts it."""
-STEPS = {"active": "passed-entry", "good": "passed-commit", "bad": "bad"}
+STEPS = {"active": "passed-entry", "good": "commit-fill", "bad": "bad"}
 """A step keeps its color. The lit one is bold and in brackets, and its part has a heavy border."""
 
 

@@ -22,7 +22,7 @@ WHY_ROWS = 13
 """Enough for most reasons, with the row above them. The code gets the rest."""
 IDLE_S = 0.5
 SCROLL_ROWS = 2
-REPEAT = "The tiny edition only repeats the full edition's step."
+REPEAT = "The step is repeated here in the tiny edition, a shorter etcd."
 """The border has no room for this."""
 
 
