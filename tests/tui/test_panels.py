@@ -157,6 +157,30 @@ def test_a_timer_has_run_out_only_in_the_step_of_its_timeout():
     assert "was reset" not in screen_after(new_app(), "right", "right", size=LAPTOP)
 
 
+def test_a_rivals_timeout_does_not_say_that_an_earlier_candidates_timer_was_reset():
+    stage = stage_right_after("elect S1", "settle", "crash S1", "cut 2|3", "time out S2")
+    beats = (stage.next().beat for _ in range(5))
+    beat = next(beat for beat in beats if beat.after.members[2].role == "candidate")
+    assert (beat.kind, beat.after.members[1].term) == ("timeout", beat.before.members[1].term)
+    assert len(re.findall(r"S\d +[\d.]+ s .*reset", picture(stage))) == 1
+
+
+def test_a_vote_that_still_counts_is_not_said_to_be_of_an_earlier_term():
+    stage = stage_right_after("crash S3", "time out S1", "pause S1", "run 2500 ms", "resume S1")
+    assert any(stage.next().beat.kind == "elected" for _ in range(3))
+    assert "sent before S2's new term" in picture(stage, 160, 44)
+    assert "earlier term" not in picture(stage, 160, 44)
+
+
+def test_each_logs_last_commit_has_a_solid_mark():
+    stage = stage_right_after("elect S2", "settle", "put S2 x=1")
+    assert any(stage.next().beat.kind == "commit" for _ in range(4))
+    lines = draw_picture(Player(stage, animates=False).state(), 80, 19, 19)
+    solid = (span.target for line in lines for span in line.spans if span.style == "commit-fill")
+    entries = [(one.member, one.index) for one in solid if one and one.kind == "entry"]
+    assert entries == [(1, 1), (2, 2), (3, 1)]
+
+
 def test_a_laptop_shows_a_whole_election_and_the_color_of_its_term():
     screen = screen_after(new_app(), *ELECTION, "K", *["right"] * 6, size=LAPTOP)
     assert "times out: term 2" in screen

@@ -23,6 +23,8 @@ NON_MEMBERS = ("removed", "not added", "outside")
 UNCOUNTED = ("not counted", "uncounted")
 """The voter's reply may be lost, or may have arrived and be waiting in an inbox."""
 
+REFUSING = ('"no" on the way', '"no" coming', '"no" sent')
+
 
 class Slot(NamedTuple):
     """A voter's place in a count."""
@@ -59,7 +61,9 @@ def _empty_slot(voter: Member, meter: Meter, frame: Frame) -> Slot:
         remarks = ("late vote", "late") if has_voted else ("not needed", "spare")
     elif meter.kind == "commit":
         remarks = UNCOUNTED if _holds_entry(voter, meter, frame) else ("no copy yet", "no copy")
-    elif meter.kind == "votes" and voter.term == meter.term > 0:  # it may have sent a rejection
+    elif meter.kind == "votes" and _is_refusing(voter, meter, frame):
+        remarks = REFUSING
+    elif meter.kind == "votes" and voter.term == meter.term > 0:  # a rejection may have been lost
         remarks = UNCOUNTED if has_voted else ("has not voted", "no vote")
     else:
         remarks = ("no reply yet", "no reply")
@@ -79,6 +83,16 @@ def _progress(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:
     if is_saving or reasons.get(voter.id) == "saving":
         return ("saving",)
     return ()
+
+
+def _is_refusing(voter: Member, meter: Meter, frame: Frame) -> bool:
+    """Whether the voter's rejection of this candidacy is in flight."""
+    return any(
+        (message.kind, message.sender, message.receiver, message.term)
+        == ("crossed-ballot", voter.id, meter.owner, meter.term)
+        and message.purpose != "pre-vote"
+        for message in frame.messages
+    )
 
 
 def _obstacle(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:

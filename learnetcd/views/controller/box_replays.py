@@ -60,6 +60,8 @@ def offer_request(stage: Stage, *, is_new: bool) -> Offer | None:
         return Offer(FOLLOW.format(request), record.asked_in, record.request_id) if is_new else None
     if record.outcome != "done" or not (is_new or _is_at_rest(stage)):
         return None
+    if any(other.answered_in > record.answered_in for other in contents.recent_requests(world)):
+        return None  # an older request has ended since, so the map is about that one
     return Offer(REPLAY.format(request), record.asked_in, record.request_id, is_replay=True)
 
 

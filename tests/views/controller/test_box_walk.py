@@ -153,6 +153,13 @@ def test_a_finished_write_is_replayed_once_from_its_first_box():
     assert "Press" not in controller.boxes.offer
 
 
+def test_a_write_is_not_offered_while_the_map_shows_an_older_request_that_ended_later():
+    slow_read = ("cut 1|23", "v3 get S1 x", "put S2 y=2", "run 100 ms", "heal", "run 700 ms")
+    controller, _ = after_a_write(*slow_read)
+    assert not controller.session.history.timeline.world.clients.pending
+    assert "replay" not in controller.boxes.offer
+
+
 def test_a_replay_has_the_roles_of_its_time_and_says_that_it_is_one():
     controller, present = after_a_write("crash S2", "elect S3", "restart S2", "run 2000 ms")
     board = controller.boxes.view().beat.board

@@ -15,7 +15,7 @@ from learnetcd.view_model.facts.timers import unled_members
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop
 from learnetcd.view_model.layout.diagram.model import DiagramRow
 from learnetcd.view_model.layout.diagram.order import lane_of
-from learnetcd.view_model.model import Frame, Member
+from learnetcd.view_model.model import Beat, Frame, Member
 from learnetcd.view_model.target import Target
 from learnetcd_tui.canvas import Line, width_of
 from learnetcd_tui.painters.diagram.cards import SYMBOLS
@@ -57,7 +57,7 @@ def draw_timers(state: StageState, width: int, height: int, is_quiet: bool) -> l
         notes: tuple[str, ...] = ()
         if member in shortest:
             notes = ("shortest timer", "shortest")
-        elif member.timer_note and member in racers and state.view.beat.kind == "timeout":
+        elif member.timer_note and member in racers and _has_timed_out(member, state.view.beat):
             notes = (member.timer_note, "ran out; reset", "reset")
         running = "timer-quiet" if is_quiet else "timer"
         _draw_bar(grid, track, bar, running if member in racers else "calm", notes, pitch)
@@ -82,6 +82,12 @@ def draw_countdowns(state: StageState, lanes: Lanes, height: int) -> list[Line]:
         label = next((form for form in forms if len(form) <= lanes.pitch), "")
         grid.put(x - len(label) // 2, end, label, "timer-fill" if member in shortest else "timer")
     return grid.lines()
+
+
+def _has_timed_out(member: Member, beat: Beat) -> bool:
+    """Whether a candidate's timer ran out in this beat, and not in an earlier one."""
+    terms = {old.id: old.term for old in beat.before.members}
+    return beat.kind == "timeout" and member.term != terms.get(member.id)
 
 
 def _shortest(racers: list[Member]) -> list[Member]:

@@ -82,8 +82,8 @@ def _reason_from(change: Change, sent: Transit, name: str) -> str:
         if kind in ("timed-out", "forced") and sent.kind == "ballot":
             return f"sent before {name} timed out"  # or it would seem to be for the new term
     elif change.party == sent.sender:
-        if kind in NEW_TERMS:
-            return EARLIER_TERM
+        if kind in NEW_TERMS:  # for the receiver, its term may be the current one, or a later one
+            return f"sent before {name}'s new term"
         if kind in NEW_ROLES:
             return f"sent before {name} {NEW_ROLES[kind]}"
         if sent.kind in ("ack", "reject"):  # or it would seem to describe the new log

@@ -198,7 +198,7 @@ class _Builder:
             arrow = self._in_flight.get(message.id) or _arrow_from_earlier(message)
             if ending == "doomed" and not frame.is_blocked(message):
                 arrow = arrow._replace(obstacle=f"{frame.name(message.receiver)} down")
-            if not arrow.delay and _is_older_than_tally(message, frame):
+            if not message.held and _is_older_than_tally(message, frame):
                 arrow = arrow._replace(delay=EARLIER_TERM)
             yield DiagramRow(backdrop, arrow.step, (arrow.with_ending(ending),))
 

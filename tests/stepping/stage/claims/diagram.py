@@ -41,7 +41,7 @@ DELAYS = {
     "crashed": "MemberCrashed",
     "paused": "MemberPaused",
     "timed out": "ElectionStarted",
-    "earlier term": "TermChanged",
+    "new term": "TermChanged",
     "won": "BecameLeader",
     "the cut": "LinkCut",
     "the heal": "LinkHealed",

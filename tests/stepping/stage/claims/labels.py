@@ -155,6 +155,9 @@ class Voter(Facts):
             return self.in_flight("RequestPreVoteReply", granted=True, **self.route)
         return self.in_flight("RequestVoteReply", granted=True, term=self.meter.term, **self.route)
 
+    def sends_refusal(self):
+        return self.in_flight("RequestVoteReply", granted=False, term=self.meter.term, **self.route)
+
     def has_voted_for(self, candidate):
         return (self.term(self.id), self.rafts[self.id].vote) == (self.meter.term, candidate)
 
@@ -170,7 +173,8 @@ SLOTS = {
     "not counted": lambda it: (
         it.has_entry() if it.meter.index else it.has_voted_for(it.meter.owner)
     ),
-    "has not voted": lambda it: it.may_reply() and not it.rafts[it.id].vote,
+    "has not voted": lambda it: it.may_reply() and not (it.rafts[it.id].vote or it.sends_refusal()),
+    '"no" on the way': Voter.sends_refusal,
     "no reply yet": lambda it: not it.meter.term or it.term(it.id) < it.meter.term,
     r"in term (\d+)": lambda it, term: it.term(it.id) == term > it.meter.term,
     r"voted for S(\d)": Voter.has_voted_for,

@@ -72,6 +72,18 @@ def test_a_partition_is_not_blamed_for_a_write_that_its_member_knows_to_be_commi
         check()
 
 
+def test_a_rejection_in_flight_is_named_in_the_tally():
+    session = Session(new_cluster())
+    for command in ("elect S2", "settle", "cut 1|23", "put S2 x=1", "settle", "crash S2", "heal"):
+        session.act(command)
+    session.act("time out S1")
+    stage = Stage(session)
+    frames = (stage.next().beat.after for _ in range(3))
+    frame = next(one for one in frames if "crossed-ballot" in (m.kind for m in one.messages))
+    remarks = {slot.name: slot.remarks for slot in quorum.slots_of(frame.tally[0], frame)}
+    assert remarks["S3"] == quorum.REFUSING
+
+
 # Each fault guesses from a member's state, as version 0.16.0 did.
 
 
@@ -93,7 +105,8 @@ def ignores_later_terms(voter, meter, frame, obstacle=quorum._obstacle):
 
 def expects_a_reply(voter, meter, frame, empty_slot=quorum._empty_slot):
     slot = empty_slot(voter, meter, frame)
-    return slot._replace(remarks=("no reply yet",)) if "has not voted" in slot.remarks else slot
+    has_answered = "has not voted" in slot.remarks or slot.remarks == quorum.REFUSING
+    return slot._replace(remarks=("no reply yet",)) if has_answered else slot
 
 
 FAULTS = [
