@@ -65,7 +65,13 @@ def test_the_tour_survives_common_keys_in_any_order(seed: int):
 
 @pytest.mark.parametrize(
     ("keys", "asks"),
-    [("P enter", False), ("P enter " * 3, True), ("C enter", True), ("escape P enter", True)],
+    [
+        ("P enter", False),
+        ("P enter " * 3, True),
+        ("C enter", True),
+        ("escape", False),
+        ("escape P enter", True),
+    ],
 )
 def test_q_offers_to_save_only_what_goes_beyond_the_tour(keys, asks):
     async def scenario(user):

@@ -307,7 +307,7 @@ def test_an_untouched_run_quits_without_a_question(keys):
 
 def test_an_unsaved_run_is_offered_to_be_saved(tmp_path, monkeypatch):
     async def scenario(user):
-        await user.type("n", "S", "ctrl+q")
+        await user.type("n", "K", "S", "ctrl+q")
         assert "save this run?" in user.screen
         await user.type("kept", "enter")
 
@@ -316,12 +316,13 @@ def test_an_unsaved_run_is_offered_to_be_saved(tmp_path, monkeypatch):
     use(app, scenario)
     assert app.return_code == 0
     assert (tmp_path / "kept").exists()
+    assert app.farewell.startswith("Saved: kept")
 
 
 def test_a_second_ctrl_c_quits_and_saves_the_run(tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     app = new_app()
-    screen_after(app, "n", "ctrl+c", "ctrl+c")
+    screen_after(app, "n", "K", "ctrl+c", "ctrl+c")
     assert app.return_code == 0
     assert app.recovery_file.is_file()
 

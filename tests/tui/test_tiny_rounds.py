@@ -6,6 +6,7 @@ from random import Random
 import pytest
 
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model import wording
 from learnetcd.view_model.layout.diagram.stories import in_context
 from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
 from learnetcd.view_model.target import Target
@@ -254,3 +255,80 @@ def test_inside_follows_the_member_and_the_write_of_the_caption():
             followed.add(writes[0])
             assert beat.board.rows[0].texts[0].text == f"put {writes[0]}", beat.caption
     assert (members, followed) == ({1, 2, 3}, {"x=1", "y=2"})
+
+
+def after_healed_partition():
+    """S1 has an entry to discard, and is about to hear from S2, which has a write to commit."""
+    controller = idle()
+    act(controller.run, "Isolate S1")
+    act(controller.run, "Write to S1", "x=1")
+    captions_until(controller, "commit-learned")
+    act(controller.run, f"Write to {controller.run.moment.leader}", "y=2")
+    captions_until(controller, "append", "y=2")
+    act(controller.run, "Heal the network")
+    return controller
+
+
+def test_an_overwrite_outranks_a_follower_that_learns_of_a_commit():
+    controller = after_healed_partition()
+    captions_until(controller, "overwrite", "x=1")
+    changes = {item.kind for item in controller.view().beat.occurrences}
+    assert {"discarded", "learned-commit"} <= changes
+
+
+@pytest.mark.parametrize("seed", [1, 2])
+def test_a_round_shows_counts_and_reasons_as_of_its_end(seed):
+    random = Random(seed)
+    controller = idle(seed=seed)
+    verbs = ("put", "put", "crash", "restart", "restart", "partition", "heal", "heal")
+    for _ in range(50):
+        verb = random.choice(verbs) if random.random() < 0.25 else ""
+        if actions := [action for action in controller.actions() if action.verb == verb]:
+            controller.perform(random.choice(actions))
+        controller.next()
+        beat, moment = controller.view().beat, controller.run.moment
+        assert moment.syncing or "waits for the fsync" not in beat.why
+        for meter in beat.after.meters:
+            owner = moment.states[beat.after.name(meter.owner)]
+            if meter.kind == "commit" and owner.role == "leader":
+                peers = {name for name, index in owner.match_index.items() if index >= meter.index}
+                assert peers <= set(map(beat.after.name, meter.yes)), beat.caption
+
+
+def test_a_request_waits_for_a_busy_member_only_behind_another_input():
+    controller = idle()
+    act(controller.run, "Write to S1", "x=1")
+    assert not controller.frame.needs
+    controller.press(KEYS_BY_NAME["full_stop"])
+    act(controller.run, "Write to S1", "y=2")
+    assert [need.client for need in controller.frame.needs if "busy" in need.wordings[0]] == [2]
+
+
+def test_a_commit_says_what_it_applies_and_what_its_messages_are_for():
+    controller = idle()
+    act(controller.run, "Write to S1", "x=1")
+    caption = captions_until(controller, "commit", "x=1")[-1]
+    beat = controller.view().beat
+    sent = [item for item in beat.occurrences if getattr(item, "phase", "") == "sent"]
+    assert {item.receiver: item.label for item in sent} == {2: "commit x=1", 3: "x=1"}
+    assert "applies" in caption
+    assert "has not counted S3" in beat.why
+
+
+def test_only_unedited_code_has_guarantees_and_a_known_heartbeat(tmp_path):
+    votes_twice = {"granted = can_vote and up_to_date": "granted = True"}
+    for folder in (None, copy_with(tmp_path, "raft.py", votes_twice)):
+        run = open_run(folder)
+        elected = play_until(run, "elected")
+        assert (wording.WHY_ONE_LEADER in elected.why) == (folder is None)
+        assert (wording.WHY_NEVER_LOST in play_until(run, "commit").why) == (folder is None)
+        assert elected.after.members[0].heartbeat_ms == (None if folder else 100)
+
+
+def test_a_crashed_leader_keeps_its_tag_until_it_restarts():
+    controller = idle()
+    act(controller.run, "Crash S1")
+    captions_until(controller, "elected")
+    assert [member.has_led for member in controller.frame.members] == [True, False, False]
+    act(controller.run, "Restart S1")
+    assert not any(member.has_led for member in controller.frame.members)

@@ -21,7 +21,7 @@ from learnetcd.tiny.raft import Entry, Message
 from learnetcd.view_model import model
 from learnetcd.view_model.labels import Label, option
 from learnetcd.view_model.labels.entries import brief_label
-from learnetcd.view_model.model.message_labels import arrow_label
+from learnetcd.view_model.model.message_labels import Gist, arrow_label
 from learnetcd.view_model.model.occurrences import (
     MAX_LISTED_ENTRIES,
     NO_CONTENT,
@@ -75,6 +75,8 @@ class Journal:
         """By member and index: the change that last appended or saved the entry."""
         self._commits: dict[tuple[str, str], str] = {}
         """By member and command."""
+        self._leader_commit: str | None = None
+        """The latest change in which a leader has committed."""
         self._faults: dict[object, str] = {}
         """By the ID of a member that is down, or by a link that is cut: the fault."""
 
@@ -104,6 +106,11 @@ class Journal:
         content = _content(kind, body)._replace(
             indexes=drawn.entry_indexes, is_broadcast=kind in ("vote-request", "entry")
         )
+        index = self.statuses[message.sender].commit_index
+        follows_commit = self._leader_commit in causes
+        if kind == "heartbeat" and follows_commit and getattr(body, "commit_index", 0) == index:
+            content = Content("commit", index)
+            label = Gist("commit", index).on_arrow
         self._depart(drawn.id, kind, link, label, causes, content, is_routine)
 
     def arrive(self, message_id: str, *, is_routine: bool = False) -> None:
@@ -281,6 +288,7 @@ class Journal:
             change = self._note_entries(name, "committed", entries, counted)
             self._add_tally(acknowledgments.values())
             causes.append(change)
+            self._leader_commit = change
         else:
             change = self._note_entries(name, "learned-commit", entries, causes)
         self._commits.update({(name, str(e.command)): change for e in entries if e.command})

@@ -24,9 +24,7 @@ STORY = (
 )
 """What happens to the first leader in each edition, and whether the cluster then settles."""
 
-OMISSIONS = {
-    "Member.heartbeat_ms": "A tiny leader has no heartbeat timer: it sends on every tick.",
-}
+OMISSIONS = {}
 NOT_APPLICABLE = {
     "Member.paused": "A tiny member cannot be paused.",
     "Member.membership": "The members never change.",

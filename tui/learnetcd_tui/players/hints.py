@@ -38,6 +38,8 @@ COMMAND_WIDTH = 78
 
 TOUR_ACTIONS = Counter({decisions.Submit: 2, decisions.Crash: 2, decisions.Restart: 1})
 """The most that the tour asks for, including its last hint."""
+FEW_DECISIONS = 100
+"""Enough for the first election and its no-op."""
 ROUTINE = (
     *(decisions.Deliver, decisions.Dispatch, decisions.FireTimer, decisions.PassTime),
     *(decisions.Sync, decisions.ApplyCommitted, decisions.FinishBackendCommit),
@@ -108,6 +110,13 @@ def has_only_steps(session: Session) -> bool:
 def _count_actions(session: Session) -> Counter[type]:
     kinds = map(type, session.history.timeline.decisions())
     return Counter(kind for kind in kinds if kind not in ROUTINE)
+
+
+def has_only_few_steps(session: Session) -> bool:
+    """Whether a few presses of Next would bring a run back."""
+    kinds = [type(decision) for decision in session.history.timeline.decisions()]
+    is_routine = all(kind in ROUTINE and kind is not decisions.Drop for kind in kinds)
+    return is_routine and len(kinds) <= FEW_DECISIONS and len(session.branches()) == 1
 
 
 def _offers_recovery(state: StageState) -> bool:

@@ -13,13 +13,10 @@ from learnetcd_tui.painters.state import StageState
 PREFERENCE = "has_seen_tour"
 
 COMPLETE = "Tour complete."
-FINISHED = (
-    f"{COMPLETE} Press space to let it run, then Shift-K to crash the leader.\n"
-    "Or press / and type tiny to step the trio code, or s for lessons."
-)
+COURSE = f"{COMPLETE} Next, take the course: quit, and run make lab or learnetcd lab."
+FINISHED = f"{COURSE}\nTo step through the trio code first, press / and type tiny."
 FINISHED_IN_TINY = (
-    f"{COMPLETE} Now press Shift-P and Enter, and then keep pressing e\n"
-    "to follow that write through the trio tasks, one call at a time."
+    f"{COURSE}\nTo follow a write through the trio tasks first, press Shift-P, Enter, then e."
 )
 SKIPPED = "The tour is closed. To take it later, press s and choose tour."
 NEXT_BOX = "Press → for the next box, or ? for the code behind this one."

@@ -8,12 +8,12 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.faults import describe_silence
+from learnetcd.view_model import wording
 from learnetcd.view_model.model.reason import Reason
 
 START = Reason(
     "start",
-    "Every member starts as a follower with a random election timeout. The first one to time out "
-    "starts an election, which begins a new term: a numbered period with at most one leader.",
+    wording.WHY_ELECTIONS_START,
     "Raft §5.1, §5.2",
 )
 LEADERLESS = Reason(
@@ -112,8 +112,7 @@ MAJORITY = Reason(
     "vote-counted",
     "A candidate needs votes from a majority of all voters, including those that are down.",
     "Raft §5.2",
-    guarantee="Any two majorities share a member, which votes only once, so a term has at most "
-    "one leader.",
+    guarantee=wording.WHY_ONE_LEADER,
 )
 OWN_VOTE = Reason(
     "own-vote",

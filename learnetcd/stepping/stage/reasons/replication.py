@@ -9,6 +9,7 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.disks import describe_slow_disks, is_saved, lying_disk
+from learnetcd.view_model import wording
 from learnetcd.view_model.facts.meters import shortfall
 from learnetcd.view_model.model.reason import Reason
 
@@ -49,8 +50,7 @@ COMMIT = Reason(
     "An entry is committed once the leader knows that a majority has it on disk.",
     "Raft §5.3, §5.4.1",
     states=("sync-before-counting", "sync-before-reply"),
-    guarantee="It can never be lost: every future leader needs a vote from that majority, and a "
-    "voter rejects a log that is behind its own.",
+    guarantee=wording.WHY_NEVER_LOST,
 )
 HELD_BACK = Reason(
     "held-back",

@@ -42,7 +42,7 @@ class BareRecorder(Recorder):
             why="",
             citation="",
             label="",
-            focus=(),
+            focus=(frames.IDS[step.name],) if step.name else (),
             waited_ms=0,
             before=frame,
             ready=frame,

@@ -6,6 +6,8 @@ from dataclasses import replace
 from functools import partial
 from itertools import combinations
 
+import trio
+
 from learnetcd.stepping.tiny_cluster.safety import Safety
 from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.world import World
@@ -56,8 +58,19 @@ def _member(animation: Animation, state: State, world: World, diverges_at: int) 
             for peer, id_ in animation.ids.items()
             if peer != state.name and peer in state.match_index and peer in state.next_index
         ]
-        return replace(member, progress=tuple(progress))
+        return replace(member, progress=tuple(progress), heartbeat_ms=_heartbeat_ms(state, world))
     return member
+
+
+def _heartbeat_ms(leader: State, world: World) -> int | None:
+    """The time until a leader's next tick. Edited code may not send on every tick."""
+    if leader.role != "leader" or not leader.match_index or not world.sources.is_ours:
+        return None
+    for task in world.machines[leader.name].tasks:
+        for frame, _ in task.iter_await_frames():
+            if task.name.endswith(".run_timer") and frame.f_code is trio.sleep_until.__code__:
+                return round(1000 * (float(frame.f_locals["deadline"]) - trio.current_time()))
+    return None
 
 
 def _with_lost_entries(safety: Safety, member: model.Member, old: model.Member) -> model.Member:
@@ -72,6 +85,8 @@ def _with_lost_entries(safety: Safety, member: model.Member, old: model.Member) 
 
 
 def _with_past(member: model.Member, old: model.Member) -> model.Member:
+    if not member.up and (old.role == "leader" or old.has_led):
+        member = replace(member, has_led=True)
     if (member.term, member.role) == (old.term, old.role):
         return member
     was_term = old.term if old.term != member.term else 0

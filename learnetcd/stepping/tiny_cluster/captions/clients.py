@@ -38,7 +38,7 @@ def describe_response(request: Request) -> Words:
         why = "The client has no result."
         ending = wording.READ_TIMES_OUT
         if request.method != "GET":
-            why += " The request may still take effect, or never."
+            why += " For all that it knows, the request may still take effect."
             ending = wording.WRITE_TIMES_OUT
         if response.text == TIMEOUT.text:
             template = wording.REQUEST + ending

@@ -25,6 +25,8 @@ from learnetcd.view_model.model.sentence import Actor, Noun
 
 OWN_VOTE = "{who} times out and votes for itself in term {term}."
 """The full edition has no such step. Here, the requests leave only after an fsync."""
+COMMITTED_AND_APPLIED = wording.COMMITTED.replace("commits", "commits and applies")
+"""In the full edition, applying is a later step."""
 
 
 def recognize(step: Step) -> Statement | None:
