@@ -24,13 +24,12 @@ STORY = (
 )
 """What happens to the first leader in each edition, and whether the cluster then settles."""
 
-OMISSIONS = {}
 NOT_APPLICABLE = {
     "Member.paused": "A tiny member cannot be paused.",
     "Member.membership": "The members never change.",
     "Member.is_new": "All members start at once.",
     "Member.notes": "Only a scene has labels.",
-    "Member.has_led": "A tiny leader steps down only for a later term.",
+    "Member.has_led": "No member crashes while it leads.",
     "Member.alarms": "Only an attached member reports them.",
     "Member.may_be_learner": "Only an attached member's role is uncertain.",
 }
@@ -85,13 +84,13 @@ def beat_about(run, topic):
 
 
 def test_both_editions_fill_the_same_fields_of_members_and_entries(story):
-    assert filled_fields(full_story()) ^ filled_fields(story) == OMISSIONS.keys()
+    assert filled_fields(full_story()) == filled_fields(story)
 
 
 def test_no_field_of_a_member_keeps_its_default_unnoticed(story):
     """`Animation.member` is a second constructor. Set a new field there, or say why it has none."""
     unfilled = {f"Member.{field.name}" for field in fields(Member)} - filled_fields(story)
-    assert unfilled == OMISSIONS.keys() | NOT_APPLICABLE.keys()
+    assert unfilled == NOT_APPLICABLE.keys()
 
 
 def test_no_step_omits_a_write_or_suggests_a_false_rule(story):
