@@ -80,7 +80,7 @@ FORWARD_TO_FORMER = replace(FORWARD, remark="is on its way to {peer}, which no l
 FSYNC = Need(("for an fsync", "fsync"), "It cannot go on until a disk has finished a write.")
 APPLY = Need(
     ("for {member} to apply", "on {member} to apply", "for {member}"),
-    "Its entry is committed, but {member} responds only once it knows that, and has applied it.",
+    "Its entry is committed, but {member} responds only after it has applied that entry.",
 )
 UNKNOWN_COMMIT = replace(APPLY, remark="is committed, but {member} has yet to learn that")
 RESUME = Need(

@@ -38,9 +38,9 @@ PALETTE = {
 }
 
 TERM_COLORS = (
-    Color("#f0c8f5", "#763a76"),
-    Color("#bfdcfd", "#1f4678"),
     Color("#ffdfae", "#774712"),
+    Color("#bfdcfd", "#1f4678"),
+    Color("#f0c8f5", "#763a76"),
     Color("#bdeee4", "#14564e"),
     Color("#fbcfdc", "#6e2a45"),
     Color("#dad1fb", "#4a3787"),

@@ -43,6 +43,9 @@ or timeout. Older ones are faint, unless the user has scrolled back to read them
 TWO_PAGES_HEIGHT = 17
 """From this height on, the previous page stays in sight."""
 
+SPACED_ROWS_PER_MEMBER = 7
+"""With this much room, a whole write stays in sight although a blank row precedes each message."""
+
 SHORT_LABEL = 6
 """A label of this length is not shortened, so its row does not depend on the other labels."""
 
@@ -60,6 +63,8 @@ class Viewport:
             step = state.selected.index or beat.last
         diagram = state.history.diagram(height + (state.scrolled or 0), step)
         self._lit = diagram.chain(mark) if mark else frozenset()
+        members = len(beat.after.members)
+        self._is_spaced = is_roomy and height >= SPACED_ROWS_PER_MEMBER * members
         self._past = self._past_rows(diagram)
         self._last_faint = _last_faint_step(state.view, diagram)
         self._pending = self._fit_pending(diagram.pending, beat)
@@ -105,7 +110,8 @@ class Viewport:
             repeats = state.history.repeats(diagram) if state.view.is_own else set()
             rows = [row for row in rows if not (row.marks and _ids(row) <= repeats)]
             rows = list(_count_unanswered(rows))
-        return list(_with_fewer_delays(rows))
+        rows = list(_with_fewer_delays(rows))
+        return list(_spaced(rows)) if self._is_spaced else rows
 
     def _drop_side_losses(self) -> None:
         """Leave out the lost messages that would push what the caption is about out of sight."""
@@ -262,6 +268,16 @@ def _count_unanswered(rows: Sequence[DiagramRow]) -> Iterator[DiagramRow]:
             )
             equal = [equal[0]._replace(marks=tuple(marks))]
         yield from equal
+
+
+def _spaced(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
+    """What a message causes stays directly below it."""
+    above = None
+    for row in rows:
+        if above and above.marks and row.marks and not isinstance(row.marks[0], Note):
+            yield DiagramRow(row.backdrop if row.arrows else above.backdrop, row.step)
+        yield row
+        above = row
 
 
 def _with_fewer_delays(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
