@@ -188,7 +188,7 @@ def test_progress_is_reported_only_after_the_events_of_a_watcher_that_catches_up
         await fill(driven)
         client = FakeWatchCall()
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(watch.watch, driven.driver, AnonymousAuth(), client)
+            nursery.start_soon(watch.watch, driven.driver, AnonymousAuth(driven.driver), client)
             with held(driven.gates.due):
                 await client.send_request(create_request=WatchCreateRequest(*ALL, start_revision=2))
                 await client.send_request(progress_request=WatchProgressRequest())
@@ -205,7 +205,7 @@ def test_progress_does_not_overtake_a_watcher_whose_request_was_held():
         await fill(driven)
         client = FakeWatchCall()
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(watch.watch, driven.driver, AnonymousAuth(), client)
+            nursery.start_soon(watch.watch, driven.driver, AnonymousAuth(driven.driver), client)
             with held(driven.gates.due), held(driven.gates.received):
                 await client.send_request(create_request=WatchCreateRequest(*ALL, start_revision=2))
                 await client.send_request(progress_request=WatchProgressRequest())
@@ -227,7 +227,7 @@ def test_a_watcher_without_events_gets_progress_from_its_start_revision_on(start
         await fill(driven)
         client = FakeWatchCall()
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(watch.watch, driven.driver, AnonymousAuth(), client)
+            nursery.start_soon(watch.watch, driven.driver, AnonymousAuth(driven.driver), client)
             await client.send_request(
                 create_request=WatchCreateRequest(b"other", start_revision=start)
             )
