@@ -266,7 +266,7 @@ FIRST_INDEX = Predict(
     title="The index of the first write",
     task="""
 A simulated cluster of one member starts with an empty log, whose first index is 1. The member
-elects itself, and then a client writes. Which Raft index does the last write get?
+elects itself, and a client writes once or twice. Which Raft index does the last write get?
 """,
     hints=Hints(
         question="Is the client's write the first entry in the log?",
