@@ -113,6 +113,19 @@ def test_the_menu_cuts_and_restores_the_power_of_all_members():
     use(RunApplication(open_run(), animates=False), scenario, SMALL)
 
 
+@pytest.mark.parametrize("animates", [True, False])
+def test_a_power_outage_is_one_round(animates):
+    async def scenario(user):
+        for command, caption in [("/power", "crash."), ("/restore the power", "restart,")]:
+            await user.type(command, "enter")
+            assert user.app.state.view.beat.caption.startswith(f"S1, S2 and S3 {caption}")
+            assert "Several things" not in user.screen
+        await user.type("left")
+        assert not any(member.up for member in user.app.state.view.beat.after.members)
+
+    use(RunApplication(open_run(), animates=animates), scenario, SMALL)
+
+
 @pytest.mark.parametrize("query", ["tiny", "trio", "wal code", "handler", "tasks"])
 def test_the_menu_offers_the_tiny_edition_first(query):
     assert Menu(new_app().controller, extra=[TINY_EDITION]).find(query)[0] is TINY_EDITION

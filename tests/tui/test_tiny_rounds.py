@@ -5,8 +5,10 @@ from random import Random
 
 import pytest
 
+from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.view_model import wording
+from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.view_model.layout.diagram.stories import in_context
 from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
 from learnetcd.view_model.target import Target
@@ -205,7 +207,7 @@ def test_inside_counts_copies_and_marks_an_overwritten_entry():
     captions_until(controller, "commit")
     act(controller.run, "Heal the network")
     captions_until(controller, "overwrite", "x=1")
-    assert notes() == ["overwritten, and never applied"]
+    assert notes() == ["x=1 was overwritten"]
     assert list(route(controller)) == ["HTTP server receive", "Raft append"]
 
 
@@ -288,6 +290,7 @@ def test_a_round_shows_counts_and_reasons_as_of_its_end(seed):
         controller.next()
         beat, moment = controller.view().beat, controller.run.moment
         assert moment.syncing or "waits for the fsync" not in beat.why
+        assert beat.topic not in ("stored", "overwrite") or "waits for the fsync" not in beat.why
         for meter in beat.after.meters:
             owner = moment.states[beat.after.name(meter.owner)]
             if meter.kind == "commit" and owner.role == "leader":
@@ -332,3 +335,59 @@ def test_a_crashed_leader_keeps_its_tag_until_it_restarts():
     assert [member.has_led for member in controller.frame.members] == [True, False, False]
     act(controller.run, "Restart S1")
     assert not any(member.has_led for member in controller.frame.members)
+
+
+def test_the_reason_fits_a_save_an_overwrite_and_an_obsolete_reply():
+    controller = idle()
+    act(controller.run, "Write to S1", "x=1")
+    captions_until(controller, "stored", "x=1")
+    assert "on disk" in controller.view().beat.why
+    assert "in memory" not in controller.view().beat.why
+    controller = after_healed_partition()
+    overwrite = play_until(controller.run, "overwrite", "x=1")
+    assert "steps down" in overwrite.caption
+    assert "must step down" in overwrite.why
+    assert "fsync" not in overwrite.why
+    controller = idle()
+    act(controller.run, "Write to S1", "x=1")
+    play_until(controller.run, "stored", "x=1", by="S2")
+    act(controller.run, "Time out S2")
+    play_until(controller.run, "own-vote")
+    (request,) = (
+        one for one in controller.frame.messages if (one.kind, one.receiver) == ("vote-request", 1)
+    )
+    controller.run.perform(Command("deliver", message=request.id))
+    assert "Only a leader" in play_until(controller.run, "obsolete").why
+
+
+def test_a_local_read_is_stale_only_if_it_misses_an_acknowledged_write():
+    controller = after_write(idle())
+
+    def read(member, topic="response"):
+        act(controller.run, f"Read {member}'s own store", "x")
+        captions_until(controller, topic)
+        return controller.frame.clients[-1].status
+
+    act(controller.run, "Isolate S1")
+    assert read("S1") == "✓ 1"
+    captions_until(controller, "elected")
+    leader = controller.run.moment.leader
+    act(controller.run, f"Write to {leader}", "x=2")
+    captions_until(controller, "response")
+    assert read(leader) == "✓ 2"
+    assert read("S1", "stale-read") == "stale: 1"
+    assert controller.view().beat.caption == "S1 returns 1, which is stale: it misses put x=2."
+    assert not controller.frame.violation
+    controller.show(INSIDE)
+    assert controller.view().beat.board.rows[0].texts[-1].text == "got a stale value"
+
+
+def test_a_round_has_no_note_about_a_queued_message():
+    controller = idle()
+    for value in range(3):
+        act(controller.run, "Write to S1", f"x={value}")
+    for _ in range(12):
+        controller.next()
+        rows = History(controller.run, controller.view()).diagram(40).rows
+        assert "queued" not in {mark.kind for row in rows for mark in row.marks}
+    assert any(beat.topic == "waiting" for beat in controller.run.beats())

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
@@ -64,6 +64,8 @@ class Request:
     response: Response = Response()
     command: str = ""
     """What its handler has put into the member's inbox."""
+    missed: str = ""
+    """The acknowledged write that makes a local read stale, such as `put x=2`."""
 
     @property
     def label(self) -> Label:
@@ -136,8 +138,33 @@ async def serve_request(machine: Machine, request: Request) -> None:
         request.response = _read_response(request, http)
     except (h11.ProtocolError, ValueError, LookupError, TypeError, AttributeError):
         request.response = Response("unknown", "malformed response")
-    if request.is_quorum_read and request.response.state == "ok":
-        machine.world.safety.check_read(request, acknowledged, _writes(machine, request.path))
+    if request.verb == "get" and request.response.state == "ok":
+        missed = [*_missed_writes(request.response, acknowledged, _writes(machine, request.path))]
+        if request.is_quorum_read:
+            machine.world.safety.check_read(request, missed)
+        elif missed:
+            request.missed = missed[0].label.without_options
+
+
+def _missed_writes(
+    seen: Response, acknowledged: Sequence[Request], writes: Sequence[Request]
+) -> Iterator[Request]:
+    """The writes that were acknowledged before a read, but that it lacks, the latest first."""
+    for write in reversed(acknowledged):
+        if seen.value is None:
+            is_older = not any(_may_remove(other, write) for other in writes)
+        else:
+            is_older = seen.index < write.response.index
+        if is_older and seen.value != write.response.value:
+            yield write
+
+
+def _may_remove(request: Request, write: Request) -> bool:
+    """Whether a delete, or a put with a TTL, can explain why an acknowledged write is gone."""
+    if request.verb != "delete" and "ttl" not in request.options:
+        return False
+    response = request.response
+    return response.state in ("waiting", "unknown") or response.index >= write.response.index
 
 
 def _writes(machine: Machine, path: str) -> list[Request]:

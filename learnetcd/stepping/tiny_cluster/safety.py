@@ -89,22 +89,14 @@ class Safety:
             self._check_vote(state)
             self._logs[state.name] = state.log
 
-    def check_read(
-        self, read: Request, acknowledged: Sequence[Request], writes: Sequence[Request]
-    ) -> None:
+    def check_read(self, read: Request, missed_writes: Sequence[Request]) -> None:
         """A quorum read must reflect those writes to its key that were acknowledged before it."""
-        seen = read.response
-        for write in reversed(acknowledged):
-            if seen.value is None:
-                is_older = not any(_may_remove(other, write) for other in writes)
-            else:
-                is_older = seen.index < write.response.index
-            if is_older and seen.value != write.response.value:
-                missed = f"write {write.key}={write.value}"
-                if write.verb == "delete":
-                    missed = f"delete of {write.key}"
-                reason = f"A quorum read missed the acknowledged {missed}."
-                self._report(read.name, "linearizability", reason)
+        for write in missed_writes:
+            missed = f"write {write.key}={write.value}"
+            if write.verb == "delete":
+                missed = f"delete of {write.key}"
+            reason = f"A quorum read missed the acknowledged {missed}."
+            self._report(read.name, "linearizability", reason)
 
     def _check_leader(self, state: State) -> None:
         if state.role != "leader":
@@ -202,14 +194,6 @@ def _first_difference(state: State, expected: State) -> str:
         if found != wanted:
             return f" It has {found}, but should have {wanted}."
     return ""
-
-
-def _may_remove(request: Request, write: Request) -> bool:
-    """Whether a delete, or a put with a TTL, can explain why an acknowledged write is gone."""
-    if request.verb != "delete" and "ttl" not in request.options:
-        return False
-    response = request.response
-    return response.state in ("waiting", "unknown") or response.index >= write.response.index
 
 
 def _is_write(entry: Entry) -> bool:

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.tiny_cluster import inside
 from learnetcd.stepping.tiny_cluster.moment import Moment
-from learnetcd.stepping.tiny_cluster.rounds import Round, round_of
+from learnetcd.stepping.tiny_cluster.rounds import Round, power_round, round_of
 from learnetcd.stepping.tiny_cluster.run import TinyRun
 from learnetcd.view_model.code.task_outline import TaskOutline
 from learnetcd.view_model.focus.logs import with_log_grid
@@ -147,6 +147,13 @@ class TinyController(RunController):
             self.round = replay.round
         else:
             self._next_round()
+
+    def perform(self, action: Action, answer: str = "") -> None:
+        """Members that crash or restart together do so in one round."""
+        start = self.run.number + 1
+        super().perform(action, answer)
+        if moments := self._moments[start:]:
+            self.round = power_round(moments)
 
     def _next_round(self) -> None:
         start = self.run.number + 1

@@ -71,8 +71,13 @@ class RunPlayer(Player):
         self._finish_race()
         number = self.run.view().number
         self.report_errors(lambda: self.controller.perform(action, answer))
-        if self.run.view().number > number + 1:
+        if self.run.view().number > number + 1 and not self._shows_round:
             self.notice = MANY_BEATS
+
+    @property
+    def _shows_round(self) -> bool:
+        """Whether the screen shows several steps as one."""
+        return False
 
     def back(self) -> None:
         """Go to the previous call, or else to the previous beat."""

@@ -43,6 +43,10 @@ class TinyPlayer(RunPlayer):
         """Inside may offer to replay a request."""
         return self.controller.remark if self.controller.offer else ""
 
+    @property
+    def _shows_round(self) -> bool:
+        return self.controller.round is not None
+
     def _view(self) -> StageView:
         return self.controller.view()
 

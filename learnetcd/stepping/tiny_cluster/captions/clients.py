@@ -46,6 +46,14 @@ def describe_response(request: Request) -> Words:
         why = "The watch's task has found a change to its key, and writes it to the socket."
         caption = _say(wording.NOTIFIES, request, "the watcher", notification=short(response.text))
         return Words(caption, why, topic="notify")
+    elif request.missed:
+        why = f"This read has consulted no other member, and {request.name}'s store is behind."
+        value = "no value" if response.value is None else short(response.text) or "an empty value"
+        result = Noun(value, "fault", (f"client-{request.id}",))
+        member = members(request.name)
+        change = short(request.missed)
+        caption = compose(wording.STALE_READ, member=member, result=result, change=change)
+        return Words(caption, why, "stale read", "stale-read")
     elif request.is_local:
         why = "This read has consulted no other member, so it may be stale."
     return Words(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from learnetcd.stepping.tiny_cluster.captions.words import command_noun
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.inside.route import CLIENT, Route
 from learnetcd.stepping.tiny_cluster.moment import Moment
@@ -59,6 +60,8 @@ def _client_row(request: Request | None) -> BoardRow:
     if request is None:
         return BoardRow(CLIENT, CLIENT, Card((Text("no request", "muted"),)))
     status = STATUSES.get(request.response.state, ())
+    if request.missed:
+        status = (Text("got a stale value", "bad"),)
     return BoardRow(CLIENT, CLIENT, Card((Text(request.label, style="code"), *status)))
 
 
@@ -148,7 +151,7 @@ def _fate(now: Moment, route: Route) -> tuple[Text, ...]:
     if entry is None or not state.is_up:
         return ()
     if state.log.last_index >= entry.index and not state.log.holds(entry):
-        return (Text("overwritten, and never applied", "bad"),)
+        return (Text(Label(command_noun(entry.command), " was overwritten"), "bad"),)
     if state.commit_index >= entry.index or state.match_index is None or state.term != entry.term:
         return ()
     copies = sum(index >= entry.index for index in state.match_index.values())

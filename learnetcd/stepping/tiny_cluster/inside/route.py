@@ -186,6 +186,8 @@ class Route:
             respond = self._add(HTTP, "respond")
             column = self.tiles[respond].first
             tone: Tone = "good" if request.response.state == "ok" else "plain"
+            if request.missed:
+                tone = "bad"
             text = request.response.text
             self.tiles[RESULT] = Tile(RESULT, CLIENT, column, column, text, tone, verb="result")
             self.arrows.append(BoardArrow(f"{respond} to {RESULT}", respond, RESULT))

@@ -11,6 +11,7 @@ from learnetcd.view_model.layout.diagram import stories
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop
 from learnetcd.view_model.layout.diagram.causes import condense
 from learnetcd.view_model.layout.diagram.delays import SENT_EARLIER
+from learnetcd.view_model.layout.diagram.notes import without_queuing
 from learnetcd.view_model.layout.diagram.order import describe_move, lane_order
 from learnetcd.view_model.layout.diagram.repeats import repeated_messages
 from learnetcd.view_model.layout.diagram.rows import BeatSection, SequenceDiagram, build_diagram
@@ -149,7 +150,8 @@ class History:
             section = self._section(beat, self._view.beat.first - 1)
             if beat.continues_round and sections:
                 start = sections.pop()
-                section = start._replace(occurrences=start.occurrences + section.occurrences)
+                occurrences = without_queuing(start.occurrences + section.occurrences)
+                section = start._replace(occurrences=occurrences)
                 beats.pop()
             sections.append(section)
             beats.append(beat)

@@ -129,6 +129,13 @@ def _has_other_entries(change: Change, beat: Sequence[Occurrence]) -> bool:
     return len({index for other in own for index in other.indexes}) > 1
 
 
+def without_queuing(occurrences: Sequence[Occurrence]) -> tuple[Occurrence, ...]:
+    """The occurrences of a round. That a message waits in an inbox shows only in a single step."""
+    return tuple(
+        item for item in occurrences if not (isinstance(item, Change) and item.kind == "queued")
+    )
+
+
 def implied_changes(beat: Sequence[Occurrence]) -> Iterator[str]:
     """The IDs of a beat's changes that need no note, because the member's others imply them."""
     latest: dict[Party, Change] = {}
