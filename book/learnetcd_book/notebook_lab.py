@@ -85,6 +85,9 @@ def install_jupyterlite(folder: Path, python: str, notebooks: dict[str, str]) ->
         result = run_program([sys.executable, "-m", "jupyterlite_core", *args], work)
         if result.returncode:
             raise UserError(f"JupyterLite could not be built:\n{result.stdout}{result.stderr}")
+    # Every browser that runs JupyterLab takes these fonts as WOFF2, and their SVG form has 1.8 MB.
+    for font in (folder / "build").glob("fa-*.svg"):
+        font.unlink()
     page = folder / "lab" / "index.html"
     write(page, page.read_text("utf-8").replace("</head>", f"{CLOSE_FILE_LIST}</head>"))
 

@@ -109,12 +109,14 @@ def test_a_caption_about_an_older_write_names_it_without_a_prefix():
 
 
 def test_a_remark_names_every_member_that_has_yet_to_save_an_entry():
-    run = open_run()
+    run = open_run(size=5)
     play_until(run, "idle")
     run.perform(Command("put", "S1", key="x", value="1"))
-    beat = [run.next().beat for _ in range(4)][-1]
-    assert [one.log[-1].state for one in beat.after.members] == ["disk", "memory", "memory"]
-    assert re.findall(r"S\d", Player(run).state().captioned_beat.aside) == ["S2", "S3"]
+    beats = (run.next().beat for _ in range(20))
+    beat = next(beat for beat in beats if beat.topic == "stored")
+    unsaved = [one.name for one in beat.after.members if one.log[-1].state == "memory"]
+    assert len(unsaved) == 3
+    assert re.findall(r"S\d", Player(run).state().captioned_beat.aside) == unsaved
 
 
 def test_the_tiny_editions_player_has_the_same_context_and_opens_on_the_logs():
