@@ -92,7 +92,7 @@ def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Pag
         run.act(command)
     view = StagePage(page, run)
     view.press("Pictures ▾")
-    view.press("Inside", *["Next"] * 9, "Type etcdctl", "Why?")
+    view.press("Inside", *["Next"] * 8, "Type etcdctl", "Why?")
     view.panel.get_by_text("S1 commits entry").click()
     expect(view.stage.locator(".board [data-subject]")).to_have_text(["4 commit"])
     view.press("Show its code")
