@@ -72,11 +72,12 @@ def summarize_log(last_index: int, commit_index: int, last_command: str) -> Summ
     pending = range(commit_index + 1, last_index + 1)
     if not pending:
         return Summary("log", (committed,))
-    brief = f"{committed} {_span(pending)}" if commit_index else _span(pending)
-    values = (brief, _span(range(1, last_index + 1)))
-    if len(pending) == 1:
-        return Summary("log", (Label(brief, ": ", last_command), *values))
-    return Summary("log", values)
+    # Uncommitted entries can differ between members, so the last one is named if it fits.
+    whole = _span(range(1, last_index + 1))
+    values = (Label(whole, ": ", last_command), whole)
+    if not commit_index:
+        return Summary("log", values)
+    return Summary("log", (Label(f"{committed} {_span(pending)}: ", last_command), *values))
 
 
 def summarize_keys(keys: Sequence[str]) -> Summary:

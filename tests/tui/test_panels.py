@@ -16,6 +16,7 @@ from learnetcd.views.pages.page import Code
 from learnetcd_tui.drawing import to_text
 from learnetcd_tui.guide import Guide, GuidePage
 from learnetcd_tui.painters.picture import draw_picture
+from learnetcd_tui.painters.tiles import draw_last_commit
 from learnetcd_tui.players.player import Player
 from learnetcd_tui.theme import to_ascii
 from tests.lectures.helpers import lecture_app, start_presentation
@@ -152,6 +153,19 @@ def test_a_count_stays_until_it_is_decided():
     assert (meter.heading, meter.text) == ("S1 counts copies of x=1", "1 of 3: needs 1 more")
 
 
+def test_a_deposed_leaders_count_says_that_its_entry_cannot_commit():
+    commands = ("elect S1", "settle", "cut 1|23", "put S1 x=1", "elect S2", "run 300 ms")
+    (meter,) = standing_meters(stage_right_after(*commands).view().beat.after)
+    assert (meter.owner, meter.text) == (1, "1 of 3: cannot commit")
+
+
+def test_a_candidates_count_stays_while_another_member_restarts():
+    keys = (*ELECTION, "P", "enter", *["right"] * 5, "K", "1", "K", "escape", "right", "1", "U")
+    screen = screen_after(new_app(), *keys, size=SMALL)
+    assert "S1 restarts" in screen
+    assert "S3 counts votes in term 2" in screen
+
+
 def test_a_timer_has_run_out_only_in_the_step_of_its_timeout():
     assert "was reset" in screen_after(new_app(), "right", size=LAPTOP)
     assert "was reset" not in screen_after(new_app(), "right", "right", size=LAPTOP)
@@ -179,6 +193,13 @@ def test_each_logs_last_commit_has_a_solid_mark():
     solid = (span.target for line in lines for span in line.spans if span.style == "commit-fill")
     entries = [(one.member, one.index) for one in solid if one and one.kind == "entry"]
     assert entries == [(1, 1), (2, 2), (3, 1)]
+
+
+@pytest.mark.parametrize("width", [6, 7, 12])
+def test_the_solid_mark_has_one_size(width):
+    line = draw_last_commit(" x=1 ✓", width, "", None)
+    assert [span.text for span in line.spans if span.style == "commit-fill"] == [" ✓"]
+    assert line.width == width
 
 
 def test_a_laptop_shows_a_whole_election_and_the_color_of_its_term():

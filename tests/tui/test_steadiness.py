@@ -88,6 +88,8 @@ def test_a_fill_is_a_term_on_every_member_and_in_every_step(run):
     for state in states_of(run):
         members = {member.id: member for member in state.frame.members}
         for span in (span for line in draw_logs(state, 200) for span in line.spans):
+            if (span.text, span.style) == (" ✓", "commit-fill"):
+                continue  # a mark on a tile, and not its fill
             if span.target and span.target.kind == "entry" and "…" not in span.text:
                 tile = members[span.target.member].tile_at(span.target.index)
                 fills[tile.term].add(span_style(span.style, False).bgcolor)

@@ -130,18 +130,17 @@ def _holds_entry(voter: Member, meter: Meter, frame: Frame) -> bool:
 
 
 def standing_meters(frame: Frame) -> list[Meter]:
-    """For a caption that counts nothing: the leader's open count, or what the next one needs."""
-    leaders = [
-        member for member in frame.members if member.status == "leader" and not member.outdated
-    ]
-    if not leaders:
-        return _needs(frame, "A leader needs {needed} of {voters} votes")
-    owner = max(leaders, key=lambda leader: leader.term).id
+    """For a caption that counts nothing: a leader's open count, or what the next one needs."""
+    leaders = [member for member in frame.members if member.status == "leader"]
     meters = with_commit_meters(replace(frame, meters=())).meters
-    own = [meter for meter in meters if meter.owner == owner]
-    if any(not meter.reached for meter in own):
-        return own
-    return _needs(frame, "The next commit needs {needed} of {voters} copies")
+    # A deposed leader comes last. Its count shows why its entry cannot commit.
+    for leader in sorted(leaders, key=lambda leader: -leader.term):
+        own = [meter for meter in meters if meter.owner == leader.id]
+        if any(not meter.reached for meter in own):
+            return own
+    if any(not leader.outdated for leader in leaders):
+        return _needs(frame, "The next commit needs {needed} of {voters} copies")
+    return _needs(frame, "A leader needs {needed} of {voters} votes")
 
 
 def _needs(frame: Frame, template: str) -> list[Meter]:

@@ -91,6 +91,8 @@ class _MeterChoice:
             return False
         if meter.kind == "commit":
             return self._is_relevant_commit(meter)
+        if self._beat.kind == "restart" and frame.follows_requests and not meter.is_decided:
+            return True  # the member that is back may decide the election
         # An election matters if a member in focus has just voted in it, or its owner takes part.
         return (meter.owner, meter.term) in self._new_votes or self._owner_takes_part(meter)
 

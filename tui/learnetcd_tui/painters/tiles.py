@@ -26,7 +26,6 @@ MISSING = " missing "
 MARKS: dict[TileState, str] = {"memory": "", "disk": "", "committed": "✓", "doomed": "✗"}
 MARK_STYLES = {"✓": "tile-commit", "✗": "tile-fault"}
 MAX_LEGEND_TERMS = 4
-BADGE_MARGIN = 3
 
 
 def style_of(term: int, *, is_subject: bool = False) -> str:
@@ -50,12 +49,11 @@ def draw_tile(text: str, mark: str, width: int, style: str, target: Target | Non
 
 
 def draw_last_commit(text: str, width: int, style: str, target: Target | None) -> Line:
-    """A log's last committed entry ends in solid green, so that a commit is seen to spread."""
+    """A log's last committed entry has a solid green mark, so that a commit is seen to spread."""
     before, mark, after = fit(text, width).rpartition(" ✓")
     if not mark:
         return draw_tile(text, "✓", width, style, target)
-    line = Line(before, style, target).add(mark + after[:BADGE_MARGIN], "commit-fill", target)
-    return line.add(after[BADGE_MARGIN:], style, target)
+    return Line(before, style, target).add(mark, "commit-fill", target).add(after, style, target)
 
 
 def command_text(

@@ -245,7 +245,7 @@ def check_wait(text, board, world, member):
         case "the backend commit":
             assert world.machine(member.id).backend
             assert "locked by the backend commit" in board.description
-        case "a log entry" | "a leader":
+        case "a log entry" | "a leader" | "an overwritten entry":
             assert own is None
         case "a read index":
             assert "local" not in request

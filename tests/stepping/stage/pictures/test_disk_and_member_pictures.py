@@ -211,4 +211,4 @@ def test_a_defragmentation_shows_no_earlier_request():
 def test_a_read_of_the_past_highlights_the_tombstone_that_it_finds():
     beats = Stage(played(chapter_by_number(23).scene("two-lives"))).beats()
     (beat,) = (beat for beat in beats if "tombstone" in beat.caption)
-    assert [tile.text for tile in beat.board.tiles if tile.id in beat.subjects] == ["deleted"]
+    assert [tile.text for tile in beat.board.tiles if tile.id in beat.subjects] == ["key deleted"]

@@ -117,9 +117,11 @@ def moved_requests(context: BeatContext, crowd: Crowd) -> list[ClientRecord]:
     if not (context.world.alive(crowd.member) and context.before.alive(crowd.member)):
         return []
     old, new = Backlog(context.before, crowd.member), Backlog(context.world, crowd.member)
+    pending = pending_at(context.world, crowd.member)
     return [
         record
-        for record in pending_at(context.world, crowd.member)
+        # The caption of a beat that confirms a read is about that read.
+        for record in contents.confirmed_reads(context, pending) or pending
         if record.asked_in > context.before.step or new.wait_of(record) != old.wait_of(record)
     ]
 
@@ -138,6 +140,7 @@ def subject_of(context: BeatContext, crowd: Crowd) -> ClientRecord | None:
     if moved and not is_about_commit(context, crowd, moved[-1]):
         return moved[-1]
     pending = pending_at(context.world, crowd.member)
+    pending = contents.confirmed_reads(context, pending) or pending
     events = [step.cause.event for step in context.steps if step.cause]
     commits = [event for event in events if isinstance(event, replication.EntryCommitted)]
     reported = (commits or events)[-1:]

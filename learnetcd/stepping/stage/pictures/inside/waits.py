@@ -12,12 +12,14 @@ from __future__ import annotations
 from functools import cached_property
 from typing import NamedTuple
 
+from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import ApplyCommitted
 from learnetcd.stepping.simulator.server.routing import is_locked_out
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.frames.wal import RECENT_RECORDS
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.view_model.inside import RAFT, WAL
@@ -83,7 +85,9 @@ class Backlog:
             return Wait(f"{name} to catch up")
         if index := self._index_by_request.get(id_):
             return Wait(self._next_need(index), index)
-        # Its proposal is held, on its way, lost or overwritten. The member cannot always tell.
+        if id_ in self._overwritten_requests:
+            return Wait("an overwritten entry")
+        # Its proposal is held, on its way or lost. The member cannot always tell.
         return Wait("a log entry" if member.raft.leader else "a leader")
 
     def _next_need(self, index: int) -> str:
@@ -98,6 +102,18 @@ class Backlog:
         log = self.member.raft.log
         # If the network has duplicated a proposal, the first copy answers its client.
         return {entry_request_id(log.entry(index)): index for index in reversed(self.indexes)}
+
+    @cached_property
+    def _overwritten_requests(self) -> set[int | None]:
+        """Those whose entries are still in the WAL's file, but no longer in the log."""
+        log = self.member.raft.log
+        records = self.world.disk(self.member.id).last_records(RECENT_RECORDS)
+        return {
+            entry_request_id(entry)
+            for _, entry in records
+            if isinstance(entry, Entry) and entry.index >= log.first_index
+            if entry.index > log.last_index or log.entry(entry.index).term != entry.term
+        }
 
 
 def has_slow_store(world: World, member: int) -> bool:

@@ -16,7 +16,8 @@ from learnetcd.view_model.model.board import Board, BoardRow, Card, Item, Text, 
 def with_lit_box(beat: Beat, boxes: Sequence[TracedStage], data: str, *, is_cut: bool) -> Beat:
     """Light the last of the beat's boxes so far. If `is_cut`, its board has later ones to hide."""
     assert beat.board is not None
-    board = _settled(_board_until(beat, boxes) if is_cut else beat.board, boxes)
+    before = _board_before(beat, boxes)
+    board = _settled(_board_until(before, beat.board, boxes) if is_cut else beat.board, boxes)
     lit = _lit_tiles(board, boxes[-1])
     rows = {row.id for row in board.rows}
     arrows = [arrow.id for arrow in board.arrows if arrow.target in lit]
@@ -25,7 +26,7 @@ def with_lit_box(beat: Beat, boxes: Sequence[TracedStage], data: str, *, is_cut:
     return replace(
         beat,
         board=_with_data(board, lit[-1], data),
-        board_before=_settled(_board_until(beat, boxes[:-1]), boxes),
+        board_before=_settled(_board_until(before, beat.board, boxes[:-1]), boxes),
         subjects=tuple(part.id for part in board.parts if part.id in subjects),
     )
 
@@ -67,13 +68,21 @@ def _with_data(board: Board, lit: str, data: str) -> Board:
     return replace(board, rows=tuple(rows))
 
 
-def _board_until(beat: Beat, boxes: Sequence[TracedStage]) -> Board:
+def _board_before(beat: Beat, boxes: Sequence[TracedStage]) -> Board:
+    """The previous beat's board, or a substitute if that was about another request."""
+    assert beat.board is not None
+    if beat.board_before and beat.board_before.request == beat.board.request:
+        return beat.board_before
+    board = _before_request(beat.board)
+    if any(box.name == "receive" for box in boxes):
+        return board
+    # The server has held the request since an earlier beat.
+    rows = (_with_request(row, board.rows[0]) if row.id == HTTP else row for row in board.rows)
+    return replace(board, rows=tuple(rows))
+
+
+def _board_until(before: Board, after: Board, boxes: Sequence[TracedStage]) -> Board:
     """The previous beat's board, with some of this beat's tiles."""
-    after = beat.board
-    assert after is not None
-    before = beat.board_before
-    if before is None or before.request != after.request:
-        before = _before_request(after)
     ids = {box.tile for box in boxes} | {RESULT for box in boxes if box.name == "respond"}
     ids |= _acks_of(after, ids)
     tiles = [tile for tile in after.tiles if tile.id in ids]

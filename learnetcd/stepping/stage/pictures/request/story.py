@@ -289,7 +289,7 @@ def _read_index(
     data = f"read index {event.read_index}"
     if stage.name == "catch up":
         caption = f"Raft lets the read continue once {name} has applied entry {event.read_index}."
-        aside = "That is the read index: the last entry that was committed when the read began."
+        aside = "That is the read index: the leader's last commit when it handled the read."
         return Story(caption, requests.LEASE_READ if facts.lease else requests.READ, data, aside)
     leader = member_name(stage.member)
     aside = ""
