@@ -78,6 +78,7 @@ MOVED = {
     "student_code.storm": "student_code.random_workload",
     "views.controller.desk": "views.controller.controller",
     "views.controller.sight": "views.controller.view_state",
+    "views.controller.target": "view_model.target",
     "stepping.session.anatomy": "stepping.session.dissector",
     "stepping.session.v3_views": "stepping.session.views.v3_store",
     "stepping.session.signs": "views.figures.canvas.symbols",

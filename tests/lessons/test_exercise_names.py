@@ -68,13 +68,12 @@ def test_an_assignment_accepts_names(tmp_path: Path):
     assert read_assignment(path).points == {"7.5": 1, "3.6": 2, "12.6": 3}
 
 
-def test_the_overview_lists_titles_and_names_in_reading_order():
-    chapter_7 = format_overview(None).partition("\n 7  ")[2]
-    rows = re.findall(r"^    \. (.+?) +(\S+)$", chapter_7, re.M)
+def test_the_overview_lists_titles_names_and_labels_in_reading_order():
+    rows = re.findall(r"^    \. (.+?) +(\S+) +(7\.\d)$", format_overview(None), re.M)
     assert rows[:3] == [
-        ("Make the longer log lose", "longer_log"),
-        ("Write the follower", "append"),
-        ("Count the rejections (optional)", "how_many_probes"),
+        ("Make the longer log lose", "longer_log", "7.3"),
+        ("Write the follower", "append", "7.5"),
+        ("Count the rejections (optional)", "how_many_probes", "7.1"),
     ]
 
 

@@ -35,6 +35,7 @@ from learnetcd_lessons.content.chapter import (
     exercise_or_none,
     heading_of,
     is_scene_exercise,
+    label_of,
     name_of,
     suffix,
     title_of,
@@ -57,7 +58,7 @@ from learnetcd_lessons.terminal.wrap import WIDTH, wrap_feedback, wrap_prose
 COLUMN = 28
 """The column at which the meaning of a command starts."""
 TITLE_WIDTH = 47
-"""What a row of the overview has left, after the longest name."""
+"""What a row of the overview has left, after the longest name and label."""
 READER_COMMANDS = {
     "Clients": [
         ("etcdctl put x 1", "any etcdctl command; --endpoints=S2 chooses the member"),
@@ -98,17 +99,16 @@ def format_entry(name: str, page: Chapter | unnumbered.UnnumberedPage) -> list[s
 
 
 def format_exercises(chapter: Chapter, progress: Progress | None) -> list[str]:
-    """List a chapter's exercises and incidents: each title, then its name.
-
-    Labels are left out, because they are fixed, and so no longer follow the reading order.
-    """
+    """List a chapter's exercises and incidents: each title, then its name and its label."""
     lessons_dir = progress.folder if progress else None
     progress = progress or Progress(Path())  # without a folder, nothing is done yet
     lines = []
     for id_ in progress.visible_ids(chapter):
         state = progress.for_exercise(id_)
         notes = optional_note(id_, lessons_dir) + progress_note(state)
-        lines += format_row(progress_symbol(state), title_of(id_), notes, name_of(id_))
+        name, label = name_of(id_), label_of(id_)
+        names = label if name == label else f"{name:<21} {label}"
+        lines += format_row(progress_symbol(state), title_of(id_), notes, names)
     for incident in chapter.incidents():
         symbol = "x" if incident.name in progress.incidents else "."
         name = incident.name.removeprefix("on-call-")
@@ -116,11 +116,11 @@ def format_exercises(chapter: Chapter, progress: Progress | None) -> list[str]:
     return lines
 
 
-def format_row(symbol: str, title: str, notes: str, name: str) -> list[str]:
+def format_row(symbol: str, title: str, notes: str, names: str) -> list[str]:
     """Format an exercise's row. Notes that do not fit beside the title go below it."""
     if len(title + notes) <= TITLE_WIDTH:
-        return [f"    {symbol} {title + notes:<{TITLE_WIDTH}} {name}"]
-    return [f"    {symbol} {title:<{TITLE_WIDTH}} {name}", f"        {notes.strip()}"]
+        return [f"    {symbol} {title + notes:<{TITLE_WIDTH}} {names}"]
+    return [f"    {symbol} {title:<{TITLE_WIDTH}} {names}", f"        {notes.strip()}"]
 
 
 def format_compact_overview(progress: Progress | None) -> str:
