@@ -406,10 +406,10 @@ def _changed_entries(beat: model.Beat) -> list[model.Tile]:
 
 
 def _acknowledged(beat: model.Beat) -> list[model.Tile]:
-    """The entries whose acknowledgments arrive in a beat."""
+    """The entries whose acknowledgments arrive in a beat, or leave an inbox."""
     members = {member.id: member for member in beat.after.members}
     arrived = (flight.message for flight in beat.flights if flight.fate == "arrives")
-    acks = (message for message in arrived if message.kind == "ack")
+    acks = (message for message in (*arrived, *beat.after.arrived) if message.kind == "ack")
     return [tile for ack in acks if (tile := members[ack.receiver].tile_at(ack.match_index))]
 
 

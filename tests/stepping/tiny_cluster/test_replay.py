@@ -4,9 +4,10 @@ from random import Random
 
 import pytest
 
-from learnetcd.stepping.tiny_cluster.replay import Replay
+from learnetcd.stepping.tiny_cluster.replay import Replay, changed_part
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.view_model import wording
 from tests.checks.raft_lab.designs import edit
 from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 from tests.stepping.tiny_cluster.test_mistakes import FSYNC, HASTE
@@ -49,14 +50,20 @@ def test_an_edit_decides_whether_the_write_survives(file, right, wrong, is_fix, 
     folder = copy_with(tmp_path, file, {right: wrong} if is_fix else {})
     watcher = Watcher(folder)
     write_crash_and_read(watcher.run)
-    old = captions(watcher)
+    old, old_timeout = captions(watcher), watcher.run.moments[1]
     save(folder, file, {wrong: right} if is_fix else {right: wrong})
     notice = replay(watcher)
     assert watcher.run.moment.responses[-1].value == ("1" if is_fix else None)
     assert ("violation is gone" in notice) == is_fix
     assert old[: watcher.difference] == captions(watcher)[: watcher.difference]
     # The requests for votes are the first messages that leave before their fsync.
-    assert (watcher.difference, watcher.changed_part) == (1, "what S1 sends")
+    timeout = watcher.run.moments[1]
+    assert (watcher.difference, changed_part(old_timeout, timeout)) == (1, "what S1 sends")
+    # The caption says so, and the notice therefore names no part.
+    hasty = old_timeout if is_fix else timeout
+    assert hasty.statement.template == wording.TIMEOUT
+    assert old_timeout.beat.caption != timeout.beat.caption
+    assert watcher.changed_part == ""
 
 
 def test_a_harmless_edit_repeats_any_run_and_keeps_the_place(tmp_path):
