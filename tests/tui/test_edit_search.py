@@ -41,6 +41,22 @@ def test_a_run_with_the_users_own_action_stays_until_they_ask(without_fsync):
     use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
 
 
+def test_a_step_before_the_first_poll_keeps_the_screen(without_fsync, monkeypatch):
+    monkeypatch.setattr(folder_application, "POLL_S", 3600)
+    watcher = Watcher(without_fsync)
+
+    async def scenario(user):
+        await user.type("right")
+        user.app._poll()
+        while not user.app._search.is_over:
+            user.app._poll()
+        await user.wait()
+        assert "times out" in user.screen
+        assert "Press Y" in user.screen
+
+    use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
+
+
 def test_undoing_an_edit_ends_its_search(tmp_path, monkeypatch):
     monkeypatch.setattr(folder_application, "SLICE_S", 0.01)
     folder = copy_with(tmp_path, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = 63"})
