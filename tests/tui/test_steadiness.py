@@ -12,7 +12,7 @@ from learnetcd.stepping.session.opening import default_setup, new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.view_model.model.palette import TERM_COLORS
+from learnetcd.view_model.model.palette import PALETTE
 from learnetcd_tui.painters.log_grid import draw_log_grid
 from learnetcd_tui.painters.logs import draw_logs
 from learnetcd_tui.painters.picture import draw_picture
@@ -83,25 +83,25 @@ def test_a_window_size_has_one_arrangement_from_the_first_frame_on(run):
 
 
 @pytest.mark.parametrize("run", ["full 3", "tiny 3", "cut-leader"])
-def test_a_fill_is_a_term_on_every_member_and_in_every_step(run):
-    fills = defaultdict(set)
+def test_a_fill_has_one_meaning_on_every_member_and_in_every_step(run):
+    meanings = defaultdict(set)
     for state in states_of(run):
         members = {member.id: member for member in state.frame.members}
         for span in (span for line in draw_logs(state, 200) for span in line.spans):
-            if (span.text, span.style) == (" ✓", "commit-fill"):
-                continue  # a mark on a tile, and not its fill
             if span.target and span.target.kind == "entry" and "…" not in span.text:
                 tile = members[span.target.member].tile_at(span.target.index)
-                fills[tile.term].add(span_style(span.style, False).bgcolor)
-    assert fills
-    assert all(len(colors) == 1 for colors in fills.values())
-    assert len(set.union(*fills.values())) == len(fills)
+                status = "conflicts" if tile.conflicts else tile.state
+                meaning = tile.term if span.text == f"t{tile.term}" else status
+                meanings[span_style(span.style, False).bgcolor].add(meaning)
+    assert set.union(*meanings.values()) >= {1, "disk", "committed"}
+    assert all(len(meaning) == 1 for meaning in meanings.values())
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
-def test_the_terms_differ_with_256_colors(theme):
-    colors = (Color.parse(getattr(color, theme)) for color in TERM_COLORS)
-    assert len({one.downgrade(ColorSystem.EIGHT_BIT).number for one in colors}) == len(TERM_COLORS)
+def test_the_terms_and_the_statuses_differ_with_256_colors(theme):
+    fills = [color for name, color in PALETTE.items() if name.startswith(("term-", "tile-"))]
+    colors = (Color.parse(getattr(color, theme)) for color in fills)
+    assert len({one.downgrade(ColorSystem.EIGHT_BIT).number for one in colors}) == len(fills) == 11
 
 
 @pytest.mark.parametrize(("width", "height"), [(78, 7), (78, 13), (110, 37)])

@@ -100,7 +100,11 @@ def colored(sentence: Sentence, looks: Mapping[str, Look]) -> Sentence:
         elements = tuple(element for element in part.elements if element in looks)
         if not elements:
             return part.text
-        return replace(part, look=looks[elements[0]], elements=elements)
+        # An entry is committed as soon as one member knows it to be.
+        is_committed = any(looks[element] == "committed" for element in elements)
+        return replace(
+            part, look="committed" if is_committed else looks[elements[0]], elements=elements
+        )
 
     return Sentence(*map(color, sentence.parts))
 
@@ -131,7 +135,10 @@ def _member_elements(frame: Frame) -> Iterator[Element]:
             yield Element(f"snapshot-{member.id}", "plain", [])
         for tile in member.log:
             names = [tile.text, tile.was, f"{member.name}'s {tile.text}", f"{member.name}'s log"]
-            yield Element(f"entry-{member.id}-{tile.index}", "plain", names)
+            look: Look = "committed" if tile.state == "committed" and not tile.was else "entry"
+            yield Element(
+                f"entry-{member.id}-{tile.index}", "fault" if tile.conflicts else look, names
+            )
 
 
 def _message_elements(frame: Frame) -> Iterator[Element]:

@@ -33,24 +33,27 @@ PALETTE = {
     "entry": Color("#1d5fbf", "#7db1f7"),  # in progress: a request, or an uncommitted entry
     "commit": Color("#1a7f37", "#6fd08c"),  # committed
     "fault": Color("#b3261e", "#f58f84"),  # a fault or a loss, and nothing else
+    # The fills behind an entry's command, by its status. `ink` is readable on them.
+    "tile-disk": Color("#bfdcfd", "#1f4678"),
+    "tile-committed": Color("#b9efc0", "#17562b"),
+    "tile-doomed": Color("#fbd3cf", "#702420"),
     "on-color": Color("#ffffff", "#10151c"),  # text on `vote`, `entry`, `commit` or `fault`
     "on-leader": Color("#1f2733", "#1f2733"),
 }
 
 TERM_COLORS = (
-    Color("#ffdfae", "#774712"),
-    Color("#bfdcfd", "#1f4678"),
-    Color("#f0c8f5", "#763a76"),
-    Color("#bdeee4", "#14564e"),
-    Color("#fbcfdc", "#6e2a45"),
-    Color("#dad1fb", "#4a3787"),
-    Color("#f6f0a6", "#57520f"),
+    Color("#c2eef2", "#1b5566"),
     Color("#e3e6ea", "#39424f"),
+    Color("#ffdfae", "#774712"),
+    Color("#f0c8f5", "#763a76"),
+    Color("#f6f0a6", "#57520f"),
+    Color("#dad1fb", "#4a3787"),
+    Color("#fbbcd6", "#7a2a55"),
+    Color("#a9e3d6", "#0f7a6e"),
 )
-"""The fill of a log entry is its term, so the entry has one color wherever it is drawn.
+"""The fills behind a term's number. Later terms repeat them.
 
-`ink` is readable on all of them, and they still differ in a terminal with 256 colors. Later terms
-repeat them.
+`ink` is readable on all of them, and they still differ in a terminal with 256 colors.
 """
 
 

@@ -11,12 +11,13 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass
+from functools import partial
 
 from learnetcd.view_model.focus.logs import CONFLICT, TERM_LEGEND
 from learnetcd.view_model.model.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
 from learnetcd.view_model.model.palette import term_color
 from learnetcd.view_model.target import Target
-from learnetcd_tui.canvas import Line, fill, width_of
+from learnetcd_tui.canvas import Line, fill, fit, width_of
 from learnetcd_tui.painters import tiles
 from learnetcd_tui.painters.grid import Grid, center_text, clip_text
 
@@ -140,23 +141,25 @@ def _draw_tile(
     target = Target("entry", member=row.member, index=cell.index)
     state = _state(cell)
     is_subject = cell.is_outlined or f"entry-{row.member}-{cell.index}" in subjects
-    style = tiles.style_of(cell.term, is_subject=is_subject)
     mark = tiles.MARKS["committed" if cell.is_underlined else state]
     tag = f"t{cell.term}"
     room = width if layout.rows_per_log > 2 else width - len(tag)
     text = mark
     if room > len("  ✓"):
         text = tiles.command_text(cell.text, state, mark, room, layout.labels)
-    rows = [tag, text.strip()] if layout.rows_per_log > 2 else [tag + text]
-    if layout.rows_per_log > TALL_TILE_ROWS:
-        rows = ["", *rows, ""]
-    lines = [tiles.draw_tile(center_text(row, width), mark, width, style, target) for row in rows]
-    grid.paste(x, y, lines)
+    draw_command = partial(tiles.draw_command, state=state, target=target, is_subject=is_subject)
+    if layout.rows_per_log > 2:
+        texts = ["", text.strip(), ""] if layout.rows_per_log > TALL_TILE_ROWS else [text.strip()]
+        rows = [tiles.draw_tag(center_text(tag, width), cell.term, target)]
+        rows += [draw_command(center_text(text, width)) for text in texts]
+    else:
+        rows = [tiles.draw_tag(tag, cell.term, target).append(draw_command(fit(text, room)))]
+    grid.paste(x, y, rows)
     marks = cell.marks.replace(CONFLICT, "")
     if layout.rows_per_log == 1:
         _draw_marks(grid, x + width, y, marks[:1])
         return
-    grid.put(x, y + len(rows), tiles.FOOT * width, tiles.foot_style(cell.term, state), target)
+    grid.put(x, y + len(rows), tiles.FOOT * width, tiles.FEET[state], target)
     _draw_marks(grid, x + (width - len(marks)) // 2, y + layout.rows_per_log - 1, marks)
 
 
@@ -227,9 +230,9 @@ def _draw_legend(logs: LogGrid, width: int, layout: _Layout) -> Line:
     line = Line()
     symbols = dict(logs.legend)
     if layout.has_tiles:
-        states = {_state(cell) for row in logs.rows for cell in row.cells}
-        terms = {cell.term for row in logs.rows for cell in row.cells if cell.term}
-        line.append(tiles.draw_legend(states, terms)).add("   ")
+        cells = [cell for row in logs.rows for cell in row.cells if cell.term]
+        legend = tiles.draw_legend({_state(cell) for cell in cells}, {cell.term for cell in cells})
+        line.append(legend).add("   ")
         for symbol in (TERM_LEGEND[0], UNDERLINE, CONFLICT):
             symbols.pop(symbol, None)
     for symbol, meaning in symbols.items():

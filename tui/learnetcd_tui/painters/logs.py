@@ -32,7 +32,7 @@ from learnetcd.view_model.layout.diagram.order import lane_of
 from learnetcd.view_model.model import Frame, Member, Tile
 from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.view_model.target import Target
-from learnetcd_tui.canvas import Line, width_of
+from learnetcd_tui.canvas import Line, fit, width_of
 from learnetcd_tui.painters import stores, tiles
 from learnetcd_tui.painters.grid import Grid, center_text, clip_text
 from learnetcd_tui.painters.panel import Section, draw_panel, with_note
@@ -272,8 +272,7 @@ def _draw_feet(member: Member, frame: Frame, columns: Sequence[Column]) -> Line:
     for column in columns:
         if column.kind != "fold" and (tile := member.tile_at(column.first)):
             target = Target("entry", member=member.id, index=tile.index)
-            style = tiles.foot_style(_term(tile, frame), _state(tile))
-            line.add(tiles.FOOT * (column.width - 1), style, target)
+            line.add(tiles.FOOT * (column.width - 1), tiles.FEET[_state(tile)], target)
         else:
             line.add(" " * (column.width - 1))
         line.add(" ")
@@ -294,10 +293,6 @@ def _draw_fold(member: Member, fold: Column) -> Line:
     text = fold_text(member, fold)
     target = Target("entry", member=member.id, index=min(fold.last, member.last_index))
     return Line(center_text(text, fold.width - 1), "dim", target if text else None)
-
-
-def _term(tile: Tile, frame: Frame) -> int:
-    return tile.term if frame.shows_terms else 1
 
 
 def _tag(tile: Tile, frame: Frame) -> str:
@@ -447,16 +442,13 @@ def _draw_cell(tile: Tile, member: Member, column: Column, frame: Frame, is_subj
     is_committed = state == "memory" and tile.index <= member.commit_index
     mark = tiles.MARKS["committed" if is_committed else state]
     tag = _tag(tile, frame) if column.has_tag else ""
-    style = tiles.style_of(_term(tile, frame), is_subject=is_subject)
     width = column.width - 1
     if column.kind == "term":
-        if state == "memory":
-            mark = "?"
-        return tiles.draw_tile(center_text(tag + mark or "·", width), mark, width, style, target)
+        text = center_text(tag + ("?" if state == "memory" else mark) or "·", width)
+        if not tag:
+            return tiles.draw_command(text, state, target, is_subject=is_subject)
+        return tiles.draw_tag(text, tile.term, target, is_subject=is_subject)
     room = width - len(tag)
     text = tiles.command_text(Label(tile.text).abbreviated, state, mark, room, frame.labels)
-    if tag and width_of(text) + (not mark) < room:
-        tag = f" {tag}"
-    if state == "committed" and tile.index == member.marked_index:
-        return tiles.draw_last_commit(tag + text, width, style, target)
-    return tiles.draw_tile(tag + text, mark, width, style, target)
+    command = tiles.draw_command(fit(text, room), state, target, is_subject=is_subject)
+    return tiles.draw_tag(tag, tile.term, target).append(command)

@@ -19,8 +19,7 @@ from learnetcd.view_model.layout.member_map.formats import MAX_COLUMNS, MIN_COLU
 from learnetcd.view_model.layout.member_map.plan import MapFrame, MapTile, Plan, plan_map
 from learnetcd.view_model.layout.member_map.wires import Point
 from learnetcd.view_model.layout.member_map.words import ROAD, Word
-from learnetcd.view_model.model.board import COMMITTED_MARK, Board, BoardArrow, Tile
-from learnetcd.view_model.model.palette import term_color
+from learnetcd.view_model.model.board import Board, BoardArrow, Tile
 from learnetcd.view_model.target import Target
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.painters.board_arrows import (
@@ -168,14 +167,13 @@ def _draw_word(grid: Grid, word: Word, *, is_on_line: bool) -> None:
 
 
 def _draw_item(grid: Grid, word: Word) -> None:
-    """As in Logs, an entry has the color of its term, and is in parentheses until it is synced."""
-    is_entry = bool(word.term) and word.tone != "muted"
-    style = term_color(word.term) if is_entry else ITEMS[word.tone]
+    """As in Logs, an entry is in parentheses until it is synced, and green once it is committed."""
     is_unsynced = (word.owner, word.tone) == (WAL, "active")
+    style = ITEMS[word.tone]
+    if word.term and word.tone != "muted" and not is_unsynced:
+        style = "tile-committed" if word.tone == "good" else "tile-disk"
     grid.put(word.x, word.y, " " * word.width, style)
-    end = grid.put(word.x, word.y, f"({word.text})" if is_unsynced else f" {word.text}", style)
-    if is_entry and word.tone == "good":
-        grid.put(end - len(COMMITTED_MARK), word.y, COMMITTED_MARK, f"{style} committed")
+    grid.put(word.x, word.y, f"({word.text})" if is_unsynced else f" {word.text}", style)
 
 
 def _draw_tile(grid: Grid, tile: Tile, place: MapTile, *, is_lit: bool) -> None:

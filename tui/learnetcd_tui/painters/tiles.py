@@ -1,10 +1,10 @@
-"""How a log entry looks, wherever it is drawn: a tile in the color of its term.
+"""How a log entry looks, wherever it is drawn: a tag in its term's color, and then its command.
 
     t1 (x=1)     t1 x=1      t1 x=1 ✓     t1 x=1 ✗
     in memory    on disk     committed    conflicts
+    no fill      blue        green        red
 
-The rest is in the marks and the weight, so an entry has one color on all members. Where there is a
-row for it, a tile has a *foot*, which repeats the color of its mark.
+Where there is a row for it, a tile has a *foot*, which repeats the color of its command.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from typing import Literal
 
 from learnetcd.view_model.model.palette import term_color
 from learnetcd.view_model.target import Target
-from learnetcd_tui.canvas import Line, fit
+from learnetcd_tui.canvas import Line
 from learnetcd_tui.painters.grid import center_text, clip_text
 
 TileState = Literal["memory", "disk", "committed", "doomed"]
@@ -22,38 +22,35 @@ TileState = Literal["memory", "disk", "committed", "doomed"]
 FOOT = "▀"
 MISSING = " missing "
 
-
 MARKS: dict[TileState, str] = {"memory": "", "disk": "", "committed": "✓", "doomed": "✗"}
-MARK_STYLES = {"✓": "tile-commit", "✗": "tile-fault"}
-MAX_LEGEND_TERMS = 4
+FILLS: dict[TileState, tuple[str, str]] = {
+    "memory": ("", "strong"),
+    "disk": ("tile-disk", "entry-fill"),
+    "committed": ("tile-committed", "commit-fill"),
+    "doomed": ("tile-doomed", "bad"),
+}
+"""Usually, and if the caption is about the entry: one row has no room for an outline."""
+FEET: dict[TileState, str] = {
+    "memory": "rule",
+    "disk": "past-entry",
+    "committed": "past-committed",
+    "doomed": "cut",
+}
+LEGEND: dict[TileState, str] = {
+    "disk": " on disk ",
+    "committed": " committed ✓ ",
+    "doomed": " conflicts ✗ ",
+}
 
 
-def style_of(term: int, *, is_subject: bool = False) -> str:
-    """The entry that the caption is about is bold."""
-    return term_color(term) + (" strong" if is_subject else "")
+def draw_tag(text: str, term: int, target: Target | None, *, is_subject: bool = False) -> Line:
+    """The part of a tile that names its term."""
+    return Line(text, term_color(term) + (" strong" if is_subject else ""), target)
 
 
-def foot_style(term: int, state: TileState) -> str:
-    """Without a mark, the foot is just the lower part of its tile."""
-    return {"committed": "past-committed", "doomed": "cut"}.get(state, f"{term_color(term)}-foot")
-
-
-def draw_tile(text: str, mark: str, width: int, style: str, target: Target | None) -> Line:
-    """One row of a tile, whose text may end in a mark."""
-    text = fit(text, width)
-    if mark not in MARK_STYLES or mark not in text:
-        return Line(text, style, target)
-    before, _, after = text.rpartition(mark)
-    line = Line(before, style, target).add(mark, f"{style} {MARK_STYLES[mark]}", target)
-    return line.add(after, style, target)
-
-
-def draw_last_commit(text: str, width: int, style: str, target: Target | None) -> Line:
-    """A log's last committed entry has a solid green mark, so that a commit is seen to spread."""
-    before, mark, after = fit(text, width).rpartition(" ✓")
-    if not mark:
-        return draw_tile(text, "✓", width, style, target)
-    return Line(before, style, target).add(mark, "commit-fill", target).add(after, style, target)
+def draw_command(text: str, state: TileState, target: Target, *, is_subject: bool) -> Line:
+    """The part of a tile that has its command and its mark."""
+    return Line(text, FILLS[state][is_subject], target)
 
 
 def command_text(
@@ -73,18 +70,14 @@ def missing_text(width: int) -> str:
 
 
 def draw_legend(states: Collection[TileState], terms: Collection[int]) -> Line:
-    """What the colors of the latest terms mean, and the marks that are on the screen."""
-    keys = [
-        Line("▆▆", foot_style(term, "disk")).add(f" term {term}", "dim")
-        for term in sorted(terms)[-MAX_LEGEND_TERMS:]
-    ]
-    if "memory" in states:
-        keys.append(Line("(in memory)", "dim"))
-    if "committed" in states:
-        keys.append(Line("✓", "committed").add(" committed", "dim"))
-    if "doomed" in states:
-        keys.append(Line("✗", "wall").add(" conflicts", "dim"))
+    """What the latest tag means, and the looks that are on the screen."""
     line = Line()
-    for key in keys:
-        line.add("  " if line.width else "").append(key)
+    if terms:
+        term = max(terms)
+        line.append(draw_tag(f"t{term}", term, None)).add(f" term {term}", "dim")
+    if "memory" in states:
+        line.add("  " if line.width else "").add("(in memory)", "dim")
+    for state, meaning in LEGEND.items():
+        if state in states:
+            line.add("  " if line.width else "").add(meaning, FILLS[state][0])
     return line
