@@ -15,7 +15,6 @@ on:
 
 permissions:
   contents: read
-  pages: read
 
 jobs:
   check:
@@ -30,10 +29,15 @@ jobs:
     container:
       image: node:22-bookworm # Debian 12, which has etcd 3.4
       options: --init --privileged --shm-size=2g # for orphaned processes, bubblewrap and Chromium
+    permissions:
+      contents: read
+      pages: read # for the site's address
     outputs:
       site: ${{ steps.upload.outputs.artifact_id }}
     steps:
       - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v3
       - id: pages
@@ -68,6 +72,8 @@ jobs:
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
       - uses: actions/setup-python@v6
         with:
           python-version: "3.11"
@@ -106,8 +112,10 @@ jobs:
         with:
           name: release
       # The wheel's name contains the version, so a tag that differs from it publishes nothing.
+      # Versions before 1.0 are betas.
       - run: >-
           gh release create "$GITHUB_REF_NAME" --verify-tag
+          --prerelease=${{ startsWith(github.ref_name, 'v0.') }}
           --title "learnetcd ${GITHUB_REF_NAME#v}" --notes "CHANGELOG.md lists the changes."
           "build/wheel/learnetcd-${GITHUB_REF_NAME#v}-py3-none-any.whl" book/how-etcd-works.pdf
         env:
