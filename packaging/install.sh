@@ -114,7 +114,10 @@ run_installer() {
 }
 
 install_packages() {
-    echo "Installing learnetcd${extra:+ with the extra '$extra'} into $venv. This may take a few minutes."
+    duration="about 20 seconds" # see "The first run" in docs/performance.md
+    if [ -n "$extra" ]; then duration="up to a few minutes"; fi
+    if [ "$extra" = lab ]; then duration="about a minute"; fi
+    echo "Installing learnetcd${extra:+ with the extra '$extra'} into $venv. This takes $duration, plus the download."
     echo $$ >"$in_progress"
     trap 'exit 130' INT # pip handles Ctrl+C and exits with 1, after which bash would continue
     status=0
