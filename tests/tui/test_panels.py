@@ -16,7 +16,6 @@ from learnetcd.views.pages.page import Code
 from learnetcd_tui.drawing import to_text
 from learnetcd_tui.guide import Guide, GuidePage
 from learnetcd_tui.painters.picture import draw_picture
-from learnetcd_tui.painters.tiles import draw_last_commit
 from learnetcd_tui.players.player import Player
 from learnetcd_tui.theme import to_ascii
 from tests.lectures.helpers import lecture_app, start_presentation
@@ -186,27 +185,20 @@ def test_a_vote_that_still_counts_is_not_said_to_be_of_an_earlier_term():
     assert "earlier term" not in picture(stage, 160, 44)
 
 
-def test_each_logs_last_commit_has_a_solid_mark():
+def test_a_commit_turns_only_the_leaders_copy_solid_green():
     stage = stage_right_after("elect S2", "settle", "put S2 x=1")
     assert any(stage.next().beat.kind == "commit" for _ in range(4))
     lines = draw_picture(Player(stage, animates=False).state(), 80, 19, 19)
     solid = (span.target for line in lines for span in line.spans if span.style == "commit-fill")
     entries = [(one.member, one.index) for one in solid if one and one.kind == "entry"]
-    assert entries == [(1, 1), (2, 2), (3, 1)]
-
-
-@pytest.mark.parametrize("width", [6, 7, 12])
-def test_the_solid_mark_has_one_size(width):
-    line = draw_last_commit(" x=1 ✓", width, "", None)
-    assert [span.text for span in line.spans if span.style == "commit-fill"] == [" ✓"]
-    assert line.width == width
+    assert entries == [(2, 2)]
 
 
 def test_a_laptop_shows_a_whole_election_and_the_color_of_its_term():
     screen = screen_after(new_app(), *ELECTION, "K", *["right"] * 6, size=LAPTOP)
     assert "times out: term 2" in screen
     assert "learns ✓ no-op" in screen
-    assert "▆▆ term 2" in screen
+    assert "t2 term 2" in screen
 
 
 def test_a_one_way_cut_leaves_only_the_deaf_follower_unled():
@@ -230,7 +222,7 @@ def test_an_entry_reads_the_same_in_cluster_and_logs():
 
     for screen in use(new_app(), scenario, LAPTOP):
         assert screen.count("x=1 ✓") == 3
-        assert "▆▆ term 1  ✓ committed" in screen
+        assert "t1 term 1   committed ✓" in screen
 
 
 def test_messages_above_the_code_leave_the_stores_alone():

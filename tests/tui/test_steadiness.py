@@ -109,5 +109,5 @@ def test_a_long_log_has_fewer_tiles_and_each_has_its_key(width, height):
     stage = stage_after("elect S1", *puts("S1", 14))
     stage.show("logs")
     lines = draw_log_grid(stage.view().beat.after.log_grid, width, height)
-    text = "\n".join(line.text for line in lines[:-3])
+    text = "\n".join(line.text for line in lines[:-3] if "committed" not in line.text)
     assert text.count("t1") == len(re.findall(r"(x=\d+|no-op) ✓", text)) >= 3 * 4
