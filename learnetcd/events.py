@@ -12,16 +12,17 @@ from __future__ import annotations
 from dataclasses import dataclass, field, fields
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
+import learnetcd  # loads `learnetcd.Member` on first use, so the tiny edition runs without it
 from learnetcd.errors import unknown_name_error
 from learnetcd.stepping.cluster.entry import Entry
+from learnetcd.stepping.cluster.literals import Kind, Status
 from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.util.text import printable
 
 if TYPE_CHECKING:
     from learnetcd.etcd.tracing import TraceEvent
-    from learnetcd.stepping.cluster.member import Member
-    from learnetcd.stepping.cluster.message import Kind, Message
-    from learnetcd.stepping.cluster.request import Request, Status
+else:
+    TraceEvent = object  # for `typing.get_type_hints`, without loading the full edition
 
 __all__ = [
     "AppendRejected",
@@ -86,7 +87,7 @@ class Event:
     time_ms: int
     step: int
     """The number of its step, starting at 1. One step can have several events."""
-    member: Member
+    member: learnetcd.Member
     """Where it happened."""
     _origin: TraceEvent | Origin = field(compare=False)
 
@@ -139,12 +140,10 @@ class Event:
 
 def _plain(value: object) -> object:
     """Convert a field's value to strings, numbers and lists."""
-    from learnetcd.stepping.cluster.request import Request  # lazy, like `event_sentence`
-
     match value:
         case Entry():
             return value.command
-        case Request():
+        case learnetcd.Request():
             return f"{value.name} {value.command}"
         case tuple():
             return [_plain(item) for item in value]
@@ -164,7 +163,7 @@ class HttpRequestReceived(Event):
     component = "http"
     method: str
     path: str
-    request: Request[Any]
+    request: learnetcd.Request[Any]
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -172,7 +171,7 @@ class RequestReceived(Event):
     """A member receives a client's request."""
 
     component = "api"
-    request: Request[Any]
+    request: learnetcd.Request[Any]
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -180,7 +179,7 @@ class ProposalForwarded(Event):
     """A follower forwards a write to its leader."""
 
     component = "raft"
-    leader: Member
+    leader: learnetcd.Member
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -196,7 +195,7 @@ class WatchNotified(Event):
     """A member sends changes to a watch."""
 
     component = "api"
-    request: Request[Any]
+    request: learnetcd.Request[Any]
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -204,7 +203,7 @@ class RequestCompleted(Event):
     """A request is done, with a result or without one."""
 
     component = "api"
-    request: Request[Any]
+    request: learnetcd.Request[Any]
     status: Status
     latency_ms: int
 
@@ -234,7 +233,7 @@ class VoteGranted(Event):
     """A member votes for another one."""
 
     component = "raft"
-    candidate: Member
+    candidate: learnetcd.Member
     term: int
     pre_vote: bool
     reason: str
@@ -245,7 +244,7 @@ class VoteRejected(Event):
     """A member has voted for another candidate, or finds this one's log behind."""
 
     component = "raft"
-    candidate: Member
+    candidate: learnetcd.Member
     term: int
     pre_vote: bool
     reason: str
@@ -257,7 +256,7 @@ class BecameLeader(Event):
 
     component = "raft"
     term: int
-    voters: tuple[Member, ...]
+    voters: tuple[learnetcd.Member, ...]
     """The members whose votes it has counted, including itself."""
 
 
@@ -266,7 +265,7 @@ class LeaderLearned(Event):
     """A member learns who leads its term."""
 
     component = "raft"
-    leader: Member
+    leader: learnetcd.Member
     term: int
 
 
@@ -299,7 +298,7 @@ class AppendRejected(Event):
     """A follower rejects entries because it lacks the one before them."""
 
     component = "raft"
-    leader: Member
+    leader: learnetcd.Member
     previous_index: int
     reason: str
 
@@ -337,8 +336,8 @@ class MembershipChanged(Event):
     """A member applies a membership change."""
 
     component = "raft"
-    voters: tuple[Member, ...]
-    learners: tuple[Member, ...]
+    voters: tuple[learnetcd.Member, ...]
+    learners: tuple[learnetcd.Member, ...]
 
 
 # --- the WAL --------------------------------------------------------------------------------------
@@ -435,7 +434,7 @@ class SnapshotSent(Event):
     """A leader sends a snapshot to a follower that needs compacted entries."""
 
     component = "snapshot"
-    follower: Member
+    follower: learnetcd.Member
     index: int
 
 
@@ -457,9 +456,9 @@ class MessageSent(Event):
     component = "network"
     kind: Kind
     """The message's type, such as `AppendEntries`."""
-    sender: Member
-    receiver: Member
-    message: Message
+    sender: learnetcd.Member
+    receiver: learnetcd.Member
+    message: learnetcd.Message
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -469,9 +468,9 @@ class MessageDelivered(Event):
     component = "network"
     kind: Kind
     """The message's type, such as `AppendEntries`."""
-    sender: Member
-    receiver: Member
-    message: Message
+    sender: learnetcd.Member
+    receiver: learnetcd.Member
+    message: learnetcd.Message
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -481,9 +480,9 @@ class MessageDropped(Event):
     component = "network"
     kind: Kind
     """The message's type, such as `AppendEntries`."""
-    sender: Member
-    receiver: Member
-    message: Message
+    sender: learnetcd.Member
+    receiver: learnetcd.Member
+    message: learnetcd.Message
 
 
 # --- faults ---------------------------------------------------------------------------------------
@@ -524,7 +523,7 @@ class LinkCut(Event):
     """A member's messages no longer reach a peer."""
 
     component = "fault"
-    peer: Member
+    peer: learnetcd.Member
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -532,7 +531,7 @@ class LinkHealed(Event):
     """A member's messages reach a peer again."""
 
     component = "fault"
-    peer: Member
+    peer: learnetcd.Member
 
 
 @dataclass(frozen=True, slots=True, repr=False)

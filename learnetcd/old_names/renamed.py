@@ -575,6 +575,7 @@ RENAMED: dict[str, dict[str, str]] = {
     "learnetcd.views.controller.view_state": {
         "Source": "SourceExcerpt",
         "Answer": "Explanation",
+        "Card": "PredictionCard",
         "Sight": "ViewState",
         "Standing": "ClusterMode",
         "WhyAnswer": "Explanation",

@@ -10,7 +10,8 @@ Programs import these classes from `learnetcd`, and the events from `learnetcd.e
 `docs/python.md` is their manual.
 
 Modules, in reading order: `cluster`, `base`, `member`, `client`, `request`, `message`, `entry`,
-`decoding`, `runner`, `hooks`, `observer`, `event_table`, `leaders`, `command_lines`, `commands`,
-`membership`, `explanations`, `script`, `settings`, `arguments`, `wrong_attributes`, `results`,
-`notebook`, `live`, `breakpoints`, `transaction`, and the packages `programs` and `guesses`.
+`literals`, `decoding`, `runner`, `hooks`, `observer`, `event_table`, `leaders`, `command_lines`,
+`commands`, `membership`, `explanations`, `script`, `settings`, `arguments`, `wrong_attributes`,
+`results`, `notebook`, `live`, `breakpoints`, `transaction`, and the packages `programs` and
+`guesses`.
 """

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal, TypeAlias, cast
+from typing import TYPE_CHECKING, cast
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft import messages
 from learnetcd.stepping.cluster.decoding import decode_entry
 from learnetcd.stepping.cluster.entry import Entry
+from learnetcd.stepping.cluster.literals import Kind
 from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stepping.simulator.network import Packet
@@ -15,23 +16,6 @@ from learnetcd.stepping.simulator.network import Packet
 if TYPE_CHECKING:
     from learnetcd.stepping.cluster.member import Member
     from learnetcd.stepping.cluster.runner import Runner
-
-Kind: TypeAlias = Literal[
-    "RequestVote",
-    "RequestVoteReply",
-    "RequestPreVote",
-    "RequestPreVoteReply",
-    "AppendEntries",
-    "AppendEntriesReply",
-    "Heartbeat",
-    "HeartbeatReply",
-    "InstallSnapshot",
-    "TimeoutNow",
-    "ForwardProposal",
-    "ForwardTransfer",
-    "ForwardRead",
-    "ForwardReadReply",
-]
 
 
 class Message:

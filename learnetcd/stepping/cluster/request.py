@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Generic, Literal, Self, TypeAlias, TypeVar, cast
+from typing import TYPE_CHECKING, Generic, Self, TypeVar, cast
 
 from learnetcd.errors import (
     NoSpaceError,
@@ -19,6 +19,7 @@ from learnetcd.etcd.wire.rpcpb.errors import NO_SPACE
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
 from learnetcd.stepping.cluster.decoding import decode_change
 from learnetcd.stepping.cluster.entry import Change
+from learnetcd.stepping.cluster.literals import Status
 from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Cancel
@@ -30,8 +31,6 @@ if TYPE_CHECKING:
     from learnetcd.stepping.cluster.runner import Runner
 
 Result = TypeVar("Result", covariant=True)
-Status: TypeAlias = Literal["pending", "ok", "rejected", "unknown", "closed"]
-
 LIMIT_MS = 60_000
 """How much simulated time a wait may take, unless the caller says otherwise."""
 

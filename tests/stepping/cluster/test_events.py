@@ -4,12 +4,13 @@ import json
 import random
 from collections import defaultdict
 from contextlib import suppress
-from dataclasses import FrozenInstanceError, fields
+from dataclasses import FrozenInstanceError
 from functools import cache
+from typing import Any, get_args, get_type_hints
 
 import pytest
 
-from learnetcd import Cluster, RequestError, UserError, events
+from learnetcd import Cluster, Member, Message, Request, RequestError, UserError, events
 from learnetcd.stepping.cluster.hooks import EVENT_TYPES
 from learnetcd.util.source_lookup import source_of
 
@@ -151,10 +152,17 @@ def test_every_type_of_event_occurs_and_describes_itself():
         assert cluster.why(event).title == event.sentence
         with pytest.raises(FrozenInstanceError):
             event.time_ms = 0
-        for field in fields(event):
-            if field.type == "Member":
-                value = getattr(event, field.name)
-                assert not isinstance(value, int), f"{event.name}.{field.name} is still an ID"
+        for name, hint in get_type_hints(type(event)).items():
+            if hint is Member:
+                assert not isinstance(getattr(event, name), int), f"{event.name}.{name} is an ID"
+
+
+def test_the_type_hints_of_every_event_resolve():
+    hints = {name: get_type_hints(getattr(events, name)) for name in events.__all__}
+    assert hints["MessageSent"]["message"] is Message
+    assert "RequestVote" in get_args(hints["MessageSent"]["kind"])
+    assert hints["RequestCompleted"]["request"] == Request[Any]
+    assert hints["BecameLeader"]["voters"] == tuple[Member, ...]
 
 
 def test_every_event_is_an_exported_dataclass():
