@@ -49,8 +49,6 @@ class Flight:
     """With "travels" it is still in flight in the frame after the beat."""
     step: int = 0
     """The step in which it arrived or was lost, which orders the flights of one hop."""
-    repeats: int = 1
-    """A heartbeat also stands for the idle ones before it on its link, which are left out."""
 
     def moves_in(self, hops: int) -> list[int]:
         """The hops in which it moves. If others lie between them, it waits halfway."""

@@ -139,7 +139,6 @@ def _flights(journeys: Sequence[Journey], shown: Sequence[HopPlan]) -> Iterator[
             journey.end,
             journey.fate,
             step=journey.ended_in or journey.sent_in or 0,
-            repeats=journey.repeats,
         )
 
 

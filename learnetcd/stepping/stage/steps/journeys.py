@@ -5,7 +5,6 @@ Heartbeats that change nothing are left out, except for the last round of a wait
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 
@@ -41,8 +40,6 @@ class Journey:
     fate: Fate = "arrives"
     is_routine: bool = False
     """It is a heartbeat that changes nothing, or the reply to one."""
-    repeats: int = 1
-    """How many messages it stands for: itself, and the routine ones that were left out."""
 
 
 def journeys_in(span: Span, before: Frame, after: Frame) -> list[Journey]:
@@ -55,7 +52,6 @@ def _member_journeys(span: Span, before: Frame, after: Frame) -> Iterator[Journe
     resting = {message.id: message for message in after.messages}
     journeys = [Journey(message, start=message.position) for message in before.messages]
     last_round = _last_round(span)
-    left_out: Counter[tuple[int, int]] = Counter()
     for step in span.steps:
         for packet in step.sent:
             start = LOST_AT if packet.copy else 0.0  # the network made the copy, not the sender
@@ -63,15 +59,8 @@ def _member_journeys(span: Span, before: Frame, after: Frame) -> Iterator[Journe
             ending = endings.get(journey.message.id)
             if ending and not journey.message.label:
                 journey.is_routine = not (ending.cause or ending.changes_member)
-            link = packet.sender, packet.receiver
-            if not journey.is_routine:
-                del left_out[link]
+            if not journey.is_routine or step.number in last_round:
                 journeys.append(journey)
-            elif step.number in last_round:
-                journey.repeats += left_out.pop(link, 0)
-                journeys.append(journey)
-            else:
-                left_out[link] += 1
     for journey in journeys:
         ending = endings.get(journey.message.id)
         if message := resting.get(journey.message.id):

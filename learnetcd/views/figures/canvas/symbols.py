@@ -95,7 +95,7 @@ def role_label(member: MemberView) -> str:
     return "pre-vote" if member.role == "pre-candidate" else member.role
 
 
-def timer_text(member: MemberView, *, short: bool = False) -> str:
+def timer_text(member: MemberView) -> str:
     """The next timer: `election fires in 820 ms`."""
     if not member.alive:
         return CRASHED
@@ -103,8 +103,7 @@ def timer_text(member: MemberView, *, short: bool = False) -> str:
         return PAUSED
     if member.timer is None:
         return "no timer"
-    left = format_ms(member.timer.fires_in_ms)
-    return left if short else f"{member.timer.kind} fires in {left}"
+    return f"{member.timer.kind} fires in {format_ms(member.timer.fires_in_ms)}"
 
 
 def votes_text(member: MemberView) -> str:
