@@ -15,7 +15,7 @@ from learnetcd.stepping.stage.captions.phrases import Caption
 from learnetcd.stepping.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stepping.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stepping.stage.pictures.keys.captions import build_caption
-from learnetcd.stepping.stage.pictures.keys.cards import lease_rows
+from learnetcd.stepping.stage.pictures.keys.cards import lease_row
 from learnetcd.stepping.stage.pictures.keys.clients import (
     StoreClient,
     StoreRun,
@@ -62,7 +62,9 @@ def draw(context: BeatContext) -> Board:
     tiles = {part.id for part in parts}
     for client in clients:
         parts += ClientActivityDrawing(run, axis, tiles, client).parts
-    parts += lease_rows(run)
+    has_room = len(run.clients) < card_rows
+    if has_room and (lease := lease_row(run)):
+        parts.append(lease)
     if hidden := len(run.clients) - len(clients):
         parts.append(
             BoardRow("more clients", "…", notes=(Text(count(hidden, "more client"), "muted"),))

@@ -214,6 +214,17 @@ def test_lease_countdown_ring_shrinks_and_resets_on_renewal(play):
     assert fraction("run 3 s") == 0
 
 
+def test_etcd_counts_down_the_most_urgent_of_several_leases(play):
+    both = f"Bob: v3 lease S1 grant 60 id:8; {ANN_LOCKS}"
+    board = last_board(play(f"{both}; run 1 s"))
+    assert [part.label for part in board.rows if part.card and part.card.ring] == ["etcd"]
+    assert card(board, "etcd") == ("plain", "Ann's lease", "time left")
+    beats = play(f"{both}; run 3 s; Bob: {LOCK.format('bob', 8)}").beats()
+    (expiry,) = (beat for beat in beats if "Lease 7 ends" in beat.caption)
+    assert card(expiry.board, "etcd") == ("plain", "Ann's lease", "ended")
+    assert card(beats[-1].board, "etcd") == ("plain", "Bob's lease", "time left")
+
+
 def test_a_fenced_write_shows_both_tokens_and_the_skipped_branch(play):
     taken = f"{ANN_LOCKS}; run 3 s; Bob: v3 lease S1 grant 60 id:8; Bob: {LOCK.format('bob', 8)}"
     board = last_board(play(taken))

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from operator import itemgetter
 
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
 from learnetcd.stepping.simulator.histories.v3_operation import leased_puts
@@ -43,21 +44,32 @@ def build_client_card(run: StoreRun, client: StoreClient) -> Card:
     for topic in TOPICS:
         if lines := topic(run, client):
             break
-    # Cards for the leases of several clients would not fit, so each ring is beside its holder.
-    return build_card(*lines, ring=lease_countdown(run, client) if len(run.clients) > 1 else None)
+    return build_card(*lines)
 
 
-def lease_rows(run: StoreRun) -> list[BoardRow]:
-    """A card for the lease of a run's only client. etcd counts it down, and the client does not."""
-    if len(run.clients) != 1 or not (ring := lease_countdown(run, run.clients[0])):
-        return []
-    lease = beliefs.assumed_lease_id(run.clients[0])
-    has_ended = lease not in run.store.member.v3.store.leases
-    lines = (
-        _code("lease ", key_label(lease_label(lease))),
-        Text("ended" if has_ended else "time left"),
-    )
-    return [BoardRow("lease", "etcd", Card(lines, ring=ring))]
+def lease_row(run: StoreRun) -> BoardRow | None:
+    """Etcd's card, since it is etcd that counts a lease down. It has the most urgent lease."""
+    leases = run.store.member.v3.store.leases
+    before = run.context.before
+    candidates = []
+    for client in run.clients:
+        if ring := lease_countdown(run, client):
+            lease = beliefs.assumed_lease_id(client)
+            is_recent = lease in leases or any(
+                lease in before.member(member).v3.store.leases for member in before.alive_ids
+            )
+            live = leases.by_id.get(lease)
+            left_s = ring.fraction * live.TTL if live else 0
+            urgency = (not is_recent, left_s)
+            candidates.append((urgency, client, lease, ring))
+    if not candidates:
+        return None
+    _, client, lease, ring = min(candidates, key=itemgetter(0))
+    name = _code("lease ", key_label(lease_label(lease)))
+    if len(run.clients) > 1 and client.is_named:
+        name = Text(Label(key_label(client.name), "'s lease"))
+    state = Text("time left" if lease in leases else "ended")
+    return BoardRow(f"lease {lease}", "etcd", Card((name, state), ring=ring))
 
 
 # --- topics ---------------------------------------------------------------------------------------
