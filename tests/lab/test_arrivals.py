@@ -81,16 +81,16 @@ def test_a_vote_of_an_earlier_term_names_it(page):
 
 def test_only_the_messages_of_this_step_are_bold(page):
     run = busy_run()
-    play_until(run, "own-vote")
+    play_until(run, "stored")
     beat = run.view().beat
     sent = {flight.message.id for flight in beat.flights if flight.start == 0}
-    assert sent < {message.id for message in beat.after.messages}
+    assert set() < sent < {message.id for message in beat.after.messages}
     stage = open_tiny(page, run).stage
     for message in beat.after.messages:
         label = stage.locator(f'[data-element="message-{message.id}"] text')
         if message.label:
             expect(label).to_have_css("font-weight", "700" if message.id in sent else "400")
-    expect(stage.locator("[data-receded]:not(.message)")).to_have_count(0)
+    expect(stage.locator("[data-receded]:not(.message, .link, .client)")).to_have_count(0)
 
 
 def test_identical_messages_share_a_place_and_the_keyboard_reaches_each(page):
