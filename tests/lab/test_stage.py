@@ -391,6 +391,14 @@ def test_the_end_of_a_scene_offers_to_repeat_it_break_it_or_go_on(still_page: Pa
     assert PAGE_ERRORS == []
 
 
+def test_the_logs_have_a_legend_on_a_phone(still_page: Page):
+    still_page.set_viewport_size({"width": 390, "height": 800})
+    view = StagePage(still_page, scene("one-write"))
+    view.stage.press("End")
+    view.wait()
+    expect(view.stage.locator(".legend")).to_contain_text("✓ committed")
+
+
 def test_next_stops_at_the_end_of_a_scene_until_the_reader_changes_the_run(still_page: Page):
     view = StagePage(still_page, scene("first-leader"))
     view.stage.press("End")

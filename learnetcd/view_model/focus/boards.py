@@ -1,4 +1,4 @@
-"""The subjects of a board: the parts that are drawn at full strength while the rest recedes.
+"""The subjects of a board: the parts that are drawn with a heavy outline.
 
 One rule serves every picture: a beat is about the parts that say something new, and those that its
 caption names. They bring their context with them, such as the row of a tile. Evidence that did not

@@ -1,5 +1,6 @@
 """Boards as SVG: complete, without overlaps, and in every exported picture."""
 
+import re
 from itertools import combinations
 from pathlib import Path
 from xml.etree import ElementTree
@@ -12,11 +13,13 @@ from learnetcd.views.figures.images.board_labels import fit_boards
 from learnetcd.views.figures.images.board_layout import lay_out_boards
 from learnetcd.views.figures.images.board_routes import place_labels, route_arrows
 from learnetcd.views.figures.images.board_sprites import board_sprites
-from learnetcd.views.figures.images.stage_still import assemble, image
+from learnetcd.views.figures.images.colors import term_fill
+from learnetcd.views.figures.images.stage_still import assemble, image, still_image
 from learnetcd.views.figures.previews import animation, film_strip, select_key_beats, thumbnail
 from tests.samples.boards import SAMPLES, open_lost_update, texts_on, with_every_text
 
 SVG = "{http://www.w3.org/2000/svg}"
+FILL = re.compile(r'fill="(#\w+)"')
 
 
 def texts_in(svg: str) -> list[str]:
@@ -36,12 +39,28 @@ def test_an_image_has_every_text_of_its_board(name: str):
 
 
 @pytest.mark.parametrize("name", SAMPLES)
-def test_only_the_subject_keeps_its_strength(name: str):
+def test_a_subject_gets_an_outline_and_no_fill_changes(name: str):
     board = SAMPLES[name]
-    (layout,), subject = lay_out_boards([board], 720), board.rows[0].id
+    (layout,), subject = lay_out_boards([board], 720), board.tiles[0].id
     plain, focused = (board_sprites(board, layout, None, ids) for ids in ((), (subject,)))
     parts = [part.id for part in (*board.rows, *board.tiles)]
-    assert [part for part in parts if plain[part] == focused[part]] == [subject]
+    assert [part for part in parts if plain[part] != focused[part]] == [subject]
+    assert FILL.findall(plain[subject].markup) == FILL.findall(focused[subject].markup)
+
+
+def test_an_entry_has_its_terms_color_in_memory_and_on_the_ring():
+    stage = Stage.open("snapshot-keeps-tail", api="scene")
+    beat = stage.beats()[-1]
+    (layout,) = lay_out_boards([beat.board], 720)
+    sprites = board_sprites(beat.board, layout, None, beat.subjects)
+    ring = still_image(beat.after, "")
+    records = [tile for tile in beat.board.tiles if tile.row == "WAL" and tile.style == "filled"]
+    assert records
+    for tile in records:
+        fill = term_fill(tile.entry_term)
+        assert FILL.findall(sprites[tile.id].markup)[0] == fill
+        assert fill in FILL.findall(ring)
+    assert "✓ committed · color: term" in texts_in(ring)
 
 
 @pytest.mark.parametrize("width", [320, 560, 800])

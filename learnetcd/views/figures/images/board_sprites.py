@@ -28,7 +28,6 @@ from learnetcd.views.figures.images.board_layout import (
     AXIS_Y,
     GROUP_TITLE,
     MARGIN,
-    ON_PAPER,
     RING_WIDTH,
     Spacing,
     SvgBoardLayout,
@@ -71,6 +70,8 @@ BADGE_COLORS = {"leader": colors.LEADER, "candidate": colors.VOTE}
 # Sizes and places, in pixels.
 PROSE_SIZE = 14
 CORNER_RADIUS = 8
+OUTLINE = 1.5
+SUBJECT_OUTLINE = 3.5
 CARD_PADDING = 12
 """From the left edge of a card, or of framed notes, to the text."""
 GROUP_OVERHANG = 8
@@ -109,20 +110,24 @@ def board_sprites(
         shapes[route.arrow.id] = Sprite(Level.ARROW, draw_arrow(route))
     for row in board.rows:
         place = layout.rows[row.id]
-        shapes[row.id] = Sprite(
-            Level.ROW, draw_row_header(row, place.head, layout.spacing), place.head
-        )
+        markup = draw_row_header(row, place.head, layout.spacing, is_subject=row.id in subjects)
+        shapes[row.id] = Sprite(Level.ROW, markup, place.head)
         if place.notes:
             markup = draw_notes(row, place.notes, layout.spacing)
-            shapes[_notes_id(row.id)] = Sprite(Level.ROW, markup, place.notes)
-    # On paper, a key says what a fill means, so it must not vary with the focus.
-    for tile in board.tiles if layout.spacing is ON_PAPER else board.tiles_in_focus(subjects):
-        shapes[tile.id] = Sprite(Level.TILE, draw_tile(tile, layout.tile(tile)), layout.tile(tile))
+            shapes[f"notes of {row.id}"] = Sprite(Level.ROW, markup, place.notes)
+    for tile in board.tiles:
+        box = layout.tile(tile)
+        markup = draw_tile(tile, box, is_subject=tile.id in subjects)
+        shapes[tile.id] = Sprite(Level.TILE, markup, box)
     for marker in board.markers:
         shapes[marker.id] = _marker_sprite(marker, board, layout)
     for part, markup in _draw_labels(board, labels):
         shapes[label_id(part)] = Sprite(Level.LABEL, markup, labels[part])
-    return _dim_other_parts(shapes, board, subjects)
+    for arrow in board.arrows:
+        for key in shapes.keys() & {arrow.id, label_id(arrow.id)}:
+            markup = in_focus(shapes[key].markup, arrow.id, subjects)
+            shapes[key] = shapes[key]._replace(markup=markup)
+    return shapes
 
 
 def _map_sprites(
@@ -152,27 +157,9 @@ def _marker_sprite(marker: Marker, board: Board, layout: SvgBoardLayout) -> Spri
     return Sprite(Level.MARKER, draw_marker(marker, layout.spacing, is_on_tile=is_on_tile), at)
 
 
-def _dim_other_parts(
-    shapes: dict[str, Sprite], board: Board, subjects: Collection[str]
-) -> dict[str, Sprite]:
-    """Return a copy in which parts other than `subjects` are dim, with their labels and notes."""
-    dimmed = dict(shapes)
-    for part in board.parts:
-        if isinstance(part, ColumnBand) and part.style == "tinted":
-            continue  # the band that marks the present is never dimmed
-        for key in shapes.keys() & {part.id, label_id(part.id), _notes_id(part.id)}:
-            markup = in_focus(dimmed[key].markup, part.id, subjects)
-            dimmed[key] = dimmed[key]._replace(markup=markup)
-    return dimmed
-
-
 def label_id(part: str) -> str:
     """The ID of the sprite for the label of a band, marker or arrow."""
     return f"label of {part}"
-
-
-def _notes_id(row: str) -> str:
-    return f"notes of {row}"
 
 
 def _draw_background(board: Board, layout: SvgBoardLayout) -> Iterator[tuple[str, Sprite]]:
@@ -341,7 +328,7 @@ def _point_toward(start: Point, goal: Point, distance: float) -> Point:
     return interpolate(start, goal, min(1, distance / (math.dist(start, goal) or 1)))
 
 
-def draw_row_header(row: BoardRow, box: PixelBox, spacing: Spacing) -> Markup:
+def draw_row_header(row: BoardRow, box: PixelBox, spacing: Spacing, *, is_subject: bool) -> Markup:
     """The label of a row, or its card."""
     font: dict[str, str | float] = {"font_size": 16, "font_weight": BOLD}
     if row.is_code:
@@ -352,9 +339,8 @@ def draw_row_header(row: BoardRow, box: PixelBox, spacing: Spacing) -> Markup:
     left = CARD_PADDING - box.width / 2
     top = -spacing.line * len(card.lines) / 2
     frame = draw_rectangle(box, CORNER_RADIUS, WHITE, TONES[card.tone])
-    frame_width = 3 if card.tone == "bad" else 2
     parts = [
-        element("g", frame, stroke_width=frame_width),
+        element("g", frame, stroke_width=SUBJECT_OUTLINE if is_subject else OUTLINE),
         text(left, top - 1, row.label, INK, text_anchor="start", **font),
         draw_lines(card.lines, left, top + spacing.line, spacing),
     ]
@@ -420,15 +406,21 @@ def _draw_refusal(words: str, left: float, y: float, height: float) -> Markup:
     return Markup(bar + fitted_text(left, y, words, WHITE, PROSE_SIZE, is_bold=True))
 
 
-def draw_tile(tile: Tile, box: PixelBox) -> Markup:
+def draw_tile(tile: Tile, box: PixelBox, *, is_subject: bool) -> Markup:
     """A filled, outlined or dashed value."""
-    color = TONES[tile.tone]
-    fill, ink = (color, WHITE) if tile.style == "filled" else (WHITE, color)
+    edge = TONES[tile.tone]
+    fill, ink = (edge, WHITE) if tile.style == "filled" else (WHITE, edge)
+    if tile.has_term_color:
+        fill = colors.term_fill(tile.entry_term) if tile.style == "filled" else WHITE
+        ink = INK
+        edge = WIRE
+    if is_subject and (tile.style == "filled" or tile.has_term_color):
+        edge = INK
     dashes = "5 4" if tile.style == "dashed" else None
     frame = element(
         "g",
-        draw_rectangle(box, rx=7, fill=fill, stroke=color),
-        stroke_width=2,
+        draw_rectangle(box, rx=7, fill=fill, stroke=edge),
+        stroke_width=SUBJECT_OUTLINE if is_subject else OUTLINE,
         stroke_dasharray=dashes,
     )
     return Markup(frame + value(PixelBox(0, 0), tile.text, tile.was, ink))

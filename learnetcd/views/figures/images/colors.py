@@ -1,8 +1,8 @@
 """The palette as SVG attributes, which any program can display, and how a shape recedes.
 
-An image is drawn in the light colors at full strength. Shapes that the caption is not about
-*recede*: they get paler colors, except members and entries. Receding and the dark theme both
-replace one value of `fill` or `stroke` with another.
+An image is drawn in the light colors at full strength. Messages and links that the caption is not
+about *recede*: they get paler colors. Receding and the dark theme both replace one value of `fill`
+or `stroke` with another.
 """
 
 from __future__ import annotations
@@ -51,6 +51,11 @@ AREAS = OUTLINES | {
 AREAS[INK] = PALETTE["follower-receded"]  # so that text on it stays readable
 DARK = dict([*PALETTE.values(), *OUTLINES.values(), PALETTE["ink"], PALETTE["surface"]])
 """Maps light colors to dark ones. Each `Color` is such a pair, and later pairs take precedence."""
+
+
+def term_fill(term: int) -> str:
+    """The color of a log entry."""
+    return LIGHT[palette.term_color(term)]
 
 
 def dark_theme(drawing: Markup, css_class: str, *extra: palette.Color) -> Markup:

@@ -17,11 +17,11 @@ from learnetcd.view_model.facts.log_columns import (
 )
 from learnetcd.view_model.labels import fit_label, width_in_cells, wrap_label
 from learnetcd.view_model.model import Frame, Member, Tile
-from learnetcd.view_model.model.palette import term_color
 from learnetcd.views.figures.images import colors
 from learnetcd.views.figures.images.colors import DIM, INK, RULE, WHITE, WIRE
 from learnetcd.views.figures.images.stage_layout import (
     CHARACTER_WIDTH,
+    METER_PITCH,
     PixelBox,
     RingLayout,
     cells_in,
@@ -53,6 +53,7 @@ MAX_EVEN_COLUMNS = 4
 """A short log has equal columns, and empty slots up to this number."""
 NARROW_GAP = 4
 ROW_GAP = 5
+LEGEND_HEIGHT = 20
 
 REMOVED_OPACITY = 0.35
 SUBJECT_OUTLINE = 3
@@ -80,6 +81,27 @@ def entry_sprites(
     named = named_indexes(end, subjects, subject_index)
     yield from column_sprites(frame, layout, choose_columns(end, named, layout.first_log), subjects)
     yield from store_sprites(frame.stores, layout)
+    area = layout.meters
+    if area.height - METER_PITCH * len(frame.meters) >= 2 * LEGEND_HEIGHT:  # they are centered
+        row = layout.first_log
+        at = PixelBox(row.x - row.width / 2, area.y - (area.height - LEGEND_HEIGHT) / 2)
+        legend = text(0, 0, _legend(frame, row.width), DIM, text_anchor="start")
+        yield Sprite(Layer.BACKDROP, legend, at)
+
+
+def _legend(frame: Frame, width: float) -> str:
+    """As much as fits of what the tiles mean."""
+    states = {tile.state for member in frame.members for tile in member.log}
+    parts = []
+    if "committed" in states:
+        parts.append("✓ committed")
+    if "memory" in states:
+        parts.append("hollow: not on disk")
+    if states:
+        parts.append("color: term" if frame.shows_terms else "filled: on disk")
+    while prose_width(" · ".join(parts)) > width:
+        parts.pop()
+    return " · ".join(parts)
 
 
 def choose_columns(frame: Frame, named: Sequence[int], row: PixelBox) -> list[Column]:
@@ -148,7 +170,7 @@ def column_sprites(
             elif entry := member.tile_at(column.first):
                 is_subject = f"entry-{member.id}-{entry.index}" in subjects
                 term = entry.term if frame.shows_terms else 1
-                fill = WHITE if entry.state == "memory" else colors.LIGHT[term_color(term)]
+                fill = WHITE if entry.state == "memory" else colors.term_fill(term)
                 markup = Markup(
                     _draw_face(box, fill, is_subject=is_subject)
                     + _draw_tile(entry, column, box, layout.labels, shows_term=frame.shows_terms)

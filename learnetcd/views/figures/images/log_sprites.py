@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 
 from learnetcd.view_model.labels import fit_label, width_in_cells
 from learnetcd.view_model.model.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
-from learnetcd.view_model.model.palette import term_color
 from learnetcd.views.figures.images import colors
 from learnetcd.views.figures.images.colors import DIM, INK
 from learnetcd.views.figures.images.stage_layout import (
@@ -123,7 +122,7 @@ def _draw_cell(cell: LogCell, box: PixelBox, *, is_outlined: bool) -> Markup:
         return Markup(draw_rectangle(box, 5, colors.BAND) + label)
     if not cell.term:
         return draw_rectangle(box, 5, "none", colors.RULE)
-    fill = colors.WHITE if cell.state == "memory" else colors.LIGHT[term_color(cell.term)]
+    fill = colors.WHITE if cell.state == "memory" else colors.term_fill(cell.term)
     face = draw_rectangle(box, 5, fill, INK if is_outlined else colors.WIRE)
     weight = BOLD if is_outlined else None
     if not cell.text or box.width < MIN_COMMAND_WIDTH:

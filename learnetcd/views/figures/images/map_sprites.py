@@ -7,17 +7,16 @@ from learnetcd.view_model.layout.member_map.plan import MapFrame, MapTile
 from learnetcd.view_model.layout.member_map.wires import Area
 from learnetcd.view_model.layout.member_map.words import Word
 from learnetcd.view_model.model.board import Tile
-from learnetcd.view_model.model.palette import term_color
 from learnetcd.views.figures.images.board_layout import between
 from learnetcd.views.figures.images.colors import (
     COMMITTED,
     ENTRY,
     FAULT,
     FOLLOWER,
-    LIGHT,
     TONES,
     WHITE,
     WIRE,
+    term_fill,
 )
 from learnetcd.views.figures.images.stage_layout import prose_width
 from learnetcd.views.figures.images.stage_sprites import BOLD, MONO, draw_rectangle, text
@@ -56,7 +55,7 @@ def draw_word(word: Word) -> Markup:
         if word.term and edge:  # an entry has the color of its term, and is hollow until synced
             color = edge = TONES["plain"]
             if (word.owner, word.tone) != (WAL, "active"):
-                fill = LIGHT[term_color(word.term)]
+                fill = term_fill(word.term)
         label = text(area.middle, word.y, word.text, color, font_family=MONO, font_size=12.5)
         shape = _rectangle(area, 3, fill, edge)
         return Markup(element("g", shape, stroke_width=1, stroke_opacity=0.3) + label)

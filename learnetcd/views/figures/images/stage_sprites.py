@@ -119,7 +119,8 @@ def build_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -
         yield Sprite(Layer.CLIENT, markup, layout.positions[CLIENT])
         if latest and latest.member in layout.positions:
             yield Sprite(Layer.BACKDROP, _draw_client_line(latest.member, layout))
-    yield from _meter_sprites(frame, layout, subjects)
+    for count, at in stack_meters(frame, layout):
+        yield Sprite(Layer.METER, meter(count, frame, layout), at, count.owner)
 
 
 def obstacles(frame: Frame, layout: RingLayout) -> Iterator[PixelBox]:
@@ -198,13 +199,6 @@ def _draw_client_line(member: int, layout: RingLayout) -> Markup:
     control = max(filter(layout.cluster.contains, controls), key=clearance)
     path = f"M{start.x:.0f},{start.y:.0f}Q{control.x:.0f},{control.y:.0f} {end.x:.0f},{end.y:.0f}"
     return element("path", d=path, fill="none", stroke=colors.ENTRY)
-
-
-def _meter_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -> Iterator[Sprite]:
-    for count, at in stack_meters(frame, layout):
-        name = f"meter-{count.kind}-{count.owner}"
-        markup = in_focus(meter(count, frame, layout), name, subjects)
-        yield Sprite(Layer.METER, markup, at, count.owner)
 
 
 def stack_meters(frame: Frame, layout: RingLayout) -> Iterator[tuple[Meter, PixelBox]]:

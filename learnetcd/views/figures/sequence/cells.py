@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+
 from learnetcd.view_model.model import Frame
-from learnetcd.views.figures.images.colors import COMMITTED, WHITE, WIRE
+from learnetcd.views.figures.images.colors import COMMITTED, WHITE, WIRE, term_fill
 from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.shapes import rectangle
 from learnetcd.views.figures.sequence.sheet import Sheet
@@ -22,6 +24,12 @@ def draw_cell(box: PixelBox, fill: str, *, is_marked: bool) -> Markup:
     if is_marked:
         return rectangle(box, fill, COMMITTED, stroke_width=1.5)
     return rectangle(box, fill, WIRE)
+
+
+def term_key(terms: Iterable[int]) -> Iterator[tuple[str, Markup]]:
+    """A sample of each term's color, after its meaning."""
+    for term in sorted(set(terms)):
+        yield f"term {term}", draw_cell(SAMPLE, term_fill(term), is_marked=False)
 
 
 def explain_commit_marks(sheet: Sheet, frame: Frame) -> None:

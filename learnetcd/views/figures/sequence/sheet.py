@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from learnetcd.view_model.model.palette import PALETTE, recede
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.images.board_layout import between
-from learnetcd.views.figures.images.colors import DIM, ENTRY, INK, RULE, WHITE, dark_theme
+from learnetcd.views.figures.images.colors import DIM, INK, RULE, WHITE, dark_theme
 from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.images.stage_sprites import SANS
 from learnetcd.views.figures.images.stage_still import placed
@@ -84,7 +84,7 @@ class Sheet:
         y, bold = top + LEADING / 2, step.is_decisive
         is_numbered = self.shows_numbers or step.is_current
         if bold and is_numbered:
-            self._captions.append(element("circle", cx=8.5, cy=y, r=5.8, fill=ENTRY))
+            self._captions.append(element("circle", cx=8.5, cy=y, r=5.8, fill=INK))
         if step.number and is_numbered:
             ink = WHITE if bold else DIM
             self._captions.append(text((8.5, y), str(step.number), ink, size=8, bold=True))

@@ -9,16 +9,15 @@ from learnetcd.view_model.focus.logs import MATCH, NEXT, REPLIES, incoming_label
 from learnetcd.view_model.labels import Label, fit_label
 from learnetcd.view_model.model import Beat, Frame
 from learnetcd.view_model.model.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
-from learnetcd.view_model.model.palette import term_color
 from learnetcd.views.figures.images.colors import (
     DIM,
     FAULT,
     INK,
     LEADER,
-    LIGHT,
     ON_LEADER,
     RULE,
     WHITE,
+    term_fill,
 )
 from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.cells import (
@@ -28,6 +27,7 @@ from learnetcd.views.figures.sequence.cells import (
     SAMPLE,
     draw_cell,
     explain_commit_marks,
+    term_key,
 )
 from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.sequence.lanes import Lanes
@@ -121,9 +121,7 @@ def _add_cells(sheet: Sheet, row: LogRow, grid: LogGrid, columns: Mapping[int, P
             sheet.shapes.append(rectangle(box, "none", RULE))
             continue
         words = _fit_entry(sheet, cell, box.width - 2)
-        sheet.shapes.append(
-            draw_cell(box, LIGHT[term_color(cell.term)], is_marked=cell.is_underlined)
-        )
+        sheet.shapes.append(draw_cell(box, term_fill(cell.term), is_marked=cell.is_underlined))
         sheet.shapes.append(text((box.x, box.y), words))
         if cell.is_underlined:
             meaning = dict(grid.legend)[UNDERLINE] if grid.is_table else KNOWN_COMMITTED
@@ -233,7 +231,9 @@ def add_logs(sheet: Sheet, when: str, frame: Frame, lanes: Lanes) -> None:
                 words = _short_command(tile.text)
                 if width_of(words, SMALL_SIZE) > lanes.width:
                     words = fit_label(tile.text, box.width, frame.labels, width_of)
-                sheet.shapes.append(draw_cell(box, WHITE, is_marked=tile.state == "committed"))
+                fill = WHITE if tile.state == "memory" else term_fill(tile.term)
+                sheet.shapes.append(draw_cell(box, fill, is_marked=tile.state == "committed"))
+                sheet.key.update(term_key([tile.term]))
                 sheet.shapes.append(text((box.x, box.y), words, size=SMALL_SIZE))
                 sheet.glosses.update(entry_glosses(tile.text))
         sheet.y += ROW_HEIGHT

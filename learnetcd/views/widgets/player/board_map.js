@@ -1,10 +1,10 @@
 // The layout of a member's map. Python has placed everything (`member_map/plan.py`), and this only fits it to the width.
 
+import { TERM_COLORS } from "./board_grid.js";
 import { clamp } from "./geometry.js";
 import { LINE, widthOf } from "./typesetting.js";
 
 const FONTS = { title: "title", heading: "bold", prose: "", code: "code", item: "code", label: "" };
-const TERM_COLORS = 8;
 const SMALL_FONT_SIZE = 12;
 /** The wide plan may be narrowed this far, as beside the code, before the tall one takes its place. */
 const MIN_SCALE = 0.8;
@@ -45,10 +45,11 @@ export function projectMap(maps, room) {
 function fitted(board, plan, width, height, fontSize) {
   const [planWidth, planHeight, frames, arrows, words, tiles, roads] = plan;
   const scale = Math.min(1, width / planWidth);
-  const yScale = clamp(height / planHeight, MIN_Y_SCALE, 1);
+  const above = fontSize ? 0 : BELOW_BUTTON;
+  const yScale = clamp((height - above) / planHeight, MIN_Y_SCALE, 1);
   const size = fontSize ?? (scale < 0.95 ? SMALL_FONT_SIZE : undefined);
   const dx = Math.max(0, width - planWidth) / 2;
-  const dy = Math.max(fontSize ? 0 : BELOW_BUTTON, (height - planHeight) / 3);
+  const dy = Math.max(above, (height - planHeight) / 3);
   /** @param {number[]} area */
   const placed = ([left, top, right, bottom]) => ({
     x: dx + (scale * (left + right)) / 2,

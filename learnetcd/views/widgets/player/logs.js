@@ -8,7 +8,7 @@ import { termColor } from "./log_grid.js";
 import { roleOf } from "./members.js";
 import { CHANGE_MS, find, frameOf, LAND_MS, nameOf, progress } from "./schedule.js";
 import { cross, fitted, group, place, rectangle, shape, text } from "./shapes.js";
-import { fitLines, widthOf } from "./typesetting.js";
+import { fitLines, LINE, widthOf } from "./typesetting.js";
 
 const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 
@@ -58,8 +58,13 @@ export function logsPanel(moment, id, indexes) {
   const { footer } = layout;
   const box = { x: left - 6, y: top - 24, width: width + 11, height: rows + footer + 27 };
   const border = shape("rect", { class: "logs-panel", rx: 9, ...box });
-  if (!footer) return [border];
   const frame = frameOf(moment);
+  if (!footer) {
+    // A small picture has room for the legend only in the place of the meters.
+    const hasMeters = frame.meters.length + moment.beat.after.meters.length > 0;
+    if (hasMeters || layout.meters.height < LINE) return [border];
+    return [border, text(left, layout.meters.top + LINE / 2, legend(frame, width), "legend dim")];
+  }
   const y = top + rows + footer / 2;
   if (!indexes) return [border, text(left, y, legend(frame, width), "legend dim")];
   return [border, text(left + width / 2, y, `${nameOf(frame, id)}: ${indexes}`, "indexes")];

@@ -51,10 +51,10 @@ const COLUMN_WITH_LOGS = 380;
 /** On a projector, the cluster's share of the window. It leaves room for the logs and for a question. */
 const STEADY_SHARE = 0.42;
 
-/** These never recede. A member's color is its role and an entry's is its term, whatever the caption is about.
- * On a projector, a pale meter, response or message cannot be read from the back row. */
-const STEADY =
-  ".member, .owner, .tile, .slot, .flying, .lost, :has(> .is-lost), .log-grid *, .steady :is(.meter, .client, .message)";
+/** Only traffic recedes, which would crowd the picture: what holds a state keeps its color.
+ * On a projector, a pale response or message cannot be read from the back row. */
+const RECEDES = ".link, .client, .message, .route, .pill, .step";
+const STEADY = ".flying, .lost, :has(> .is-lost), .log-grid *, .steady :is(.client, .message)";
 
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -385,7 +385,7 @@ export class Picture {
       const id = element.getAttribute("data-element") ?? "";
       const isPointed = element.toggleAttribute("data-pointed", pointed.includes(id));
       const isSubject = element.toggleAttribute("data-subject", subjects.includes(id));
-      const isLoud = isSubject || isPointed || element.matches(STEADY);
+      const isLoud = isSubject || isPointed || !element.matches(RECEDES) || element.matches(STEADY);
       const rivals = element.matches(".message") ? subjects : named;
       element.toggleAttribute("data-receded", rivals.length > 0 && !isLoud);
     }

@@ -272,6 +272,7 @@ interface BoardTile {
   tone: Tone;
   style: "filled" | "outline" | "dashed";
   was?: string;
+  entry_term?: number;
 }
 
 interface BoardLine {
