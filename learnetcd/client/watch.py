@@ -17,9 +17,11 @@ Each member retains the last 1,000 changes across all keys. A request that start
 `HistoryCompactedError`, and the program must read the current state again. An open request never
 falls behind, so once many other keys have changed, an idle watch keeps its request open. Every
 10 s, it checks with a linearizable read that its member is connected and its keys look unchanged.
+If it must reconnect and its start index is gone, it resumes from the latest such read.
 
-**Not guaranteed**: that read does not reveal every change. If the open request's connection has
-failed silently, the watch may notice only at a later change.
+**Not guaranteed**: that read does not reveal every change, such as a key that came and went. If
+the open request's connection has also failed silently, the watch may report that change late, or,
+once it has left the history, not at all.
 
 Source: etcd's Documentation/v2/api.md, "Watch from cleared event index".
 """
@@ -33,7 +35,13 @@ from typing import Self
 import trio
 
 from learnetcd.client.failover import Body, Members, etcd_index, parse_response
-from learnetcd.client.results import Change, ClientError, KeyNotFoundError, Node
+from learnetcd.client.results import (
+    Change,
+    ClientError,
+    HistoryCompactedError,
+    KeyNotFoundError,
+    Node,
+)
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.net.http_client import NoResponseError
 
@@ -54,6 +62,8 @@ class Watch:
     def __init__(self, members: Members, address: str, after: int, recursive: bool) -> None:
         """Watch for changes after the etcd index `after`. `address` is the key's URL path."""
         self.after = after
+        self._idle_until = after
+        """The index of the latest read that showed no change, and that no event has followed."""
         self._members = members
         self._key_path = address
         self._recursive = "true" if recursive else "false"
@@ -65,7 +75,13 @@ class Watch:
     async def __anext__(self) -> Change:
         """Wait for the next change. If cancelled, iteration can resume without losing events."""
         while True:
-            change = await self._members.try_members(self._receive_from, inf, idempotent=True)
+            try:
+                change = await self._members.try_members(self._receive_from, inf, idempotent=True)
+            except HistoryCompactedError:
+                if self._idle_until <= self.after:
+                    raise
+                self.after = self._idle_until
+                continue
             if change is not None:
                 self.after = change.node.modified_index
                 return change
@@ -93,22 +109,24 @@ class Watch:
     async def _keep_waiting(self, url: str, body: Body, content: bytearray) -> bool:
         """Like `_read_body`, but give up only if the member fails, or has not reported a change."""
         with suppress(ClientError, NoResponseError):
-            first = files = await self._read_files(url)
+            index, files = await self._read_files(url)
+            first = files
             while files == first and all(file.created_index <= self.after for file in files):
                 if await _read_body(body, content, POLL_TIMEOUT_S):
                     return True
-                files = await self._read_files(url)
+                self._idle_until = index
+                index, files = await self._read_files(url)
         return await _read_body(body, content, GRACE_S)
 
-    async def _read_files(self, url: str) -> list[Node]:
-        """Read the watched files, without the fields that a refresh changes without an event."""
+    async def _read_files(self, url: str) -> tuple[int, list[Node]]:
+        """The etcd index, and the watched files without the fields that a refresh changes."""
         path = f"{self._key_path}?quorum=true&sorted=true&recursive={self._recursive}"
         try:
             read = parse_response(url, await self._members.transport.request(url, "GET", path))
-        except KeyNotFoundError:
-            return []
+        except KeyNotFoundError as error:
+            return error.etcd_index, []
         files = read.node.files() if self._recursive == "true" else [read.node]
-        return [Node(file.key, file.value, file.created_index) for file in files]
+        return read.etcd_index, [Node(file.key, file.value, file.created_index) for file in files]
 
 
 async def _read_body(body: Body, content: bytearray, timeout_s: float) -> bool:

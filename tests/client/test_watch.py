@@ -105,6 +105,30 @@ def test_idle_watch_gives_up_an_open_request_that_has_missed_a_deletion(fault):
     run_on_cluster(program)
 
 
+@pytest.mark.parametrize("exists", [False, True])
+def test_idle_watch_survives_its_members_crash_after_its_start_has_left_the_history(exists):
+    async def program(cluster, nursery):
+        etcd = Client(urls_of(cluster), new_transport(cluster))
+        writer = Client(urls_of(cluster)[1:], new_transport(cluster))
+        if exists:
+            await writer.set("/x", "old")
+        changes = etcd.watch("/x", after=await writer.now())
+
+        async def write_other_keys_and_crash():
+            for _ in range(2):
+                for _ in range(520):
+                    await writer.set("/busy", "")
+                await trio.sleep(2 * POLL_TIMEOUT_S)
+            cluster["S1"].crash()
+            await trio.sleep(5)
+            await writer.set("/x", "new")
+
+        nursery.start_soon(write_other_keys_and_crash)
+        assert (await anext(changes)).node.value == "new"
+
+    run_on_cluster(program)
+
+
 def test_watch_fails_over_from_a_partitioned_member():
     async def program(cluster, nursery):
         transport = new_transport(cluster)
