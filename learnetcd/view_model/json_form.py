@@ -53,7 +53,7 @@ _SOURCE_FIELDS = (
 )
 """A browser gets what is built from these: the meters, the diagram's rows, and a status."""
 
-_OPTIONAL_FIELDS = ("stores", "needs", "follows_requests", "aside", "lead_in", "entry_term")
+_OPTIONAL_FIELDS = ("stores", "needs", "follows_requests", "aside", "lead_in")
 """A browser gets these only if they are set, so that the page of a scene does not grow."""
 
 _JSON_PROPERTIES: dict[type, tuple[str, ...]] = {

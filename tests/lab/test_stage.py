@@ -396,7 +396,7 @@ def test_the_logs_have_a_legend_on_a_phone(still_page: Page):
     view = StagePage(still_page, scene("one-write"))
     view.stage.press("End")
     view.wait()
-    expect(view.stage.locator(".legend")).to_contain_text("✓ committed")
+    expect(view.stage.locator(".legend")).to_contain_text("green ✓: committed")
 
 
 def test_next_stops_at_the_end_of_a_scene_until_the_reader_changes_the_run(still_page: Page):

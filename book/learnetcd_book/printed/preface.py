@@ -85,9 +85,9 @@ be left out. A line in italics gives the members' roles when they change.
 
 A picture that a listing draws shows a single moment. Where it has circles, those are the members,
 and the leader wears a crown. An arc is what is left of an election timer, and a label on a link is
-a message. Each row of boxes is a log. An entry is hollow until it is on disk, and then has the
-color of its term. It gets a check mark once that member knows that it is committed, and the member
-then applies it to its store. What the moment is about has a heavy outline.
+a message. Each row of boxes is a log. An entry is hollow until it is on disk, and blue until that
+member knows that it is committed. Then it is green, and the member applies it to its store.
+What the moment is about has a heavy outline.
 """
 
 

@@ -85,10 +85,9 @@ def names_on_board(board: Board) -> Names:
                 words.add(brief)
         if (label := Label(tile.text)).verb == "got":  # a read has a value
             words.add(Label(*label.parts[1:]))
-        look = "plain" if tile.has_term_color else TONE_LOOKS.get(tile.tone, "plain")
         for word in words:
             others = names[word].elements if word in names else ()
-            names[word] = Noun(word, look, (*others, tile.id))
+            names[word] = Noun(word, TONE_LOOKS.get(tile.tone, "plain"), (*others, tile.id))
     return names
 
 

@@ -194,13 +194,6 @@ class Tile:
     """Whether it continues to the middle of the column after its last."""
     verb: StepVerb | None = None
     """On a map, its step. Its text may be something else, such as a lost entry."""
-    entry_term: int = 0
-    """For a log entry, its term."""
-
-    @property
-    def has_term_color(self) -> bool:
-        """Whether it is drawn as in the logs: an entry that is neither lost nor gone."""
-        return self.entry_term > 0 and self.tone not in ("bad", "muted")
 
     def column_shares(self, column_count: int) -> dict[int, float]:
         """The fraction of each column that counts as room for its text."""

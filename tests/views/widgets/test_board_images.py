@@ -13,7 +13,7 @@ from learnetcd.views.figures.images.board_labels import fit_boards
 from learnetcd.views.figures.images.board_layout import lay_out_boards
 from learnetcd.views.figures.images.board_routes import place_labels, route_arrows
 from learnetcd.views.figures.images.board_sprites import board_sprites
-from learnetcd.views.figures.images.colors import term_fill
+from learnetcd.views.figures.images.colors import ENTRY_FILLS
 from learnetcd.views.figures.images.stage_still import assemble, image, still_image
 from learnetcd.views.figures.previews import animation, film_strip, select_key_beats, thumbnail
 from tests.samples.boards import SAMPLES, open_lost_update, texts_on, with_every_text
@@ -48,19 +48,16 @@ def test_a_subject_gets_an_outline_and_no_fill_changes(name: str):
     assert FILL.findall(plain[subject].markup) == FILL.findall(focused[subject].markup)
 
 
-def test_an_entry_has_its_terms_color_in_memory_and_on_the_ring():
-    stage = Stage.open("snapshot-keeps-tail", api="scene")
-    beat = stage.beats()[-1]
-    (layout,) = lay_out_boards([beat.board], 720)
-    sprites = board_sprites(beat.board, layout, None, beat.subjects)
-    ring = still_image(beat.after, "")
-    records = [tile for tile in beat.board.tiles if tile.row == "WAL" and tile.style == "filled"]
-    assert records
-    for tile in records:
-        fill = term_fill(tile.entry_term)
-        assert FILL.findall(sprites[tile.id].markup)[0] == fill
-        assert fill in FILL.findall(ring)
-    assert "✓ committed · color: term" in texts_in(ring)
+def test_a_still_fills_and_explains_just_the_states_that_its_entries_have():
+    seen = set()
+    for beat in Stage.open("one-write", api="scene").beats():
+        still = still_image(beat.after, "")
+        states = {tile.state for member in beat.after.members for tile in member.log}
+        for state in ("disk", "committed"):
+            assert (ENTRY_FILLS[state] in FILL.findall(still)) == (state in states)
+        assert ("blue: on disk" in still) == ("disk" in states)
+        seen |= states
+    assert seen >= {"disk", "committed"}
 
 
 @pytest.mark.parametrize("width", [320, 560, 800])

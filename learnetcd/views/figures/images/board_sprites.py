@@ -410,11 +410,7 @@ def draw_tile(tile: Tile, box: PixelBox, *, is_subject: bool) -> Markup:
     """A filled, outlined or dashed value."""
     edge = TONES[tile.tone]
     fill, ink = (edge, WHITE) if tile.style == "filled" else (WHITE, edge)
-    if tile.has_term_color:
-        fill = colors.term_fill(tile.entry_term) if tile.style == "filled" else WHITE
-        ink = INK
-        edge = WIRE
-    if is_subject and (tile.style == "filled" or tile.has_term_color):
+    if is_subject and tile.style == "filled":
         edge = INK
     dashes = "5 4" if tile.style == "dashed" else None
     frame = element(

@@ -34,6 +34,9 @@ ON_LEADER = LIGHT["on-leader"].upper()
 TONES = {"plain": INK, "muted": DIM, "good": COMMITTED, "active": ENTRY, "bad": FAULT}
 """The colors of a board."""
 
+ENTRY_FILLS = {"memory": WHITE, "disk": LIGHT["tile-disk"], "committed": LIGHT["tile-committed"]}
+"""The color behind an entry's command, by its state."""
+
 SIDES = ("#0e9aa7", "#a08a3c", WIRE)
 """The tints of the sides of a partition."""
 
@@ -54,7 +57,7 @@ DARK = dict([*PALETTE.values(), *OUTLINES.values(), PALETTE["ink"], PALETTE["sur
 
 
 def term_fill(term: int) -> str:
-    """The color of a log entry."""
+    """The color behind a term's number."""
     return LIGHT[palette.term_color(term)]
 
 

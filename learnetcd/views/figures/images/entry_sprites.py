@@ -54,7 +54,9 @@ MAX_EVEN_COLUMNS = 4
 NARROW_GAP = 4
 ROW_GAP = 5
 LEGEND_HEIGHT = 20
+LEGEND = {"memory": "hollow: in memory", "disk": "blue: on disk", "committed": "green ✓: committed"}
 
+CONFLICT_FILL = colors.LIGHT["tile-doomed"]
 REMOVED_OPACITY = 0.35
 SUBJECT_OUTLINE = 3
 TILE_PADDING = 2
@@ -92,13 +94,9 @@ def entry_sprites(
 def _legend(frame: Frame, width: float) -> str:
     """As much as fits of what the tiles mean."""
     states = {tile.state for member in frame.members for tile in member.log}
-    parts = []
-    if "committed" in states:
-        parts.append("✓ committed")
-    if "memory" in states:
-        parts.append("hollow: not on disk")
-    if states:
-        parts.append("color: term" if frame.shows_terms else "filled: on disk")
+    parts = [words for state, words in LEGEND.items() if state in states]
+    if any(tile.conflicts for member in frame.members for tile in member.log):
+        parts.insert(0, "red ✗: conflicts")
     while prose_width(" · ".join(parts)) > width:
         parts.pop()
     return " · ".join(parts)
@@ -169,8 +167,7 @@ def column_sprites(
                     yield Sprite(Layer.TILE, _draw_fold(words, box), box)
             elif entry := member.tile_at(column.first):
                 is_subject = f"entry-{member.id}-{entry.index}" in subjects
-                term = entry.term if frame.shows_terms else 1
-                fill = WHITE if entry.state == "memory" else colors.term_fill(term)
+                fill = CONFLICT_FILL if entry.conflicts else colors.ENTRY_FILLS[entry.state]
                 markup = Markup(
                     _draw_face(box, fill, is_subject=is_subject)
                     + _draw_tile(entry, column, box, layout.labels, shows_term=frame.shows_terms)
@@ -254,7 +251,9 @@ def _draw_narrow_face(entry: Tile, box: PixelBox, *, shows_term: bool) -> Iterat
     """Only the state, above the term."""
     offset = min(ROW_HEIGHT / 2, box.height / 4) if shows_term else 0
     if shows_term:
-        yield text(0, offset, f"t{entry.term}")
+        height = min(TERM_BAND, box.height / 2 - TILE_PADDING)
+        band = PixelBox(0, offset, box.width - 2 * TILE_PADDING, height)
+        yield _draw_term_tag(entry, band, f"t{entry.term}")
     if entry.conflicts:
         yield text(0, -offset, "✗", colors.FAULT, font_weight=BOLD)
     elif entry.state == "committed":
@@ -294,7 +293,12 @@ def _draw_term_band(entry: Tile, box: PixelBox) -> tuple[Markup, PixelBox]:
         # A bare number could be an index, but the band has room for only two characters.
         label = f"t{entry.term}" if entry.term < 10 else str(entry.term)
         room = PixelBox(TERM_BAND / 2, 0, inner_width - TERM_BAND)
-    return text(band.x, band.y, label), room
+    return _draw_term_tag(entry, band, label), room
+
+
+def _draw_term_tag(entry: Tile, band: PixelBox, label: str) -> Markup:
+    face = draw_rectangle(band, 4, colors.term_fill(entry.term), at=band)
+    return Markup(face + text(band.x, band.y, label))
 
 
 def _draw_badge(entry: Tile, box: PixelBox) -> Markup:

@@ -11,12 +11,12 @@ from learnetcd.views.figures.images.board_layout import between
 from learnetcd.views.figures.images.colors import (
     COMMITTED,
     ENTRY,
+    ENTRY_FILLS,
     FAULT,
     FOLLOWER,
     TONES,
     WHITE,
     WIRE,
-    term_fill,
 )
 from learnetcd.views.figures.images.stage_layout import prose_width
 from learnetcd.views.figures.images.stage_sprites import BOLD, MONO, draw_rectangle, text
@@ -52,10 +52,10 @@ def draw_word(word: Word) -> Markup:
         area = Area(word.x, word.y - 9, word.x + word.width, word.y + 9)
         edge = "" if word.tone == "muted" else color
         fill = WHITE
-        if word.term and edge:  # an entry has the color of its term, and is hollow until synced
+        if word.term and edge:  # an entry, which is drawn as in the logs
             color = edge = TONES["plain"]
             if (word.owner, word.tone) != (WAL, "active"):
-                fill = term_fill(word.term)
+                fill = ENTRY_FILLS["committed" if word.tone == "good" else "disk"]
         label = text(area.middle, word.y, word.text, color, font_family=MONO, font_size=12.5)
         shape = _rectangle(area, 3, fill, edge)
         return Markup(element("g", shape, stroke_width=1, stroke_opacity=0.3) + label)

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-
 from learnetcd.view_model.model import Frame
-from learnetcd.views.figures.images.colors import COMMITTED, WHITE, WIRE, term_fill
+from learnetcd.views.figures.images.colors import COMMITTED, ENTRY_FILLS, WIRE
 from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.shapes import rectangle
 from learnetcd.views.figures.sequence.sheet import Sheet
@@ -26,14 +24,8 @@ def draw_cell(box: PixelBox, fill: str, *, is_marked: bool) -> Markup:
     return rectangle(box, fill, WIRE)
 
 
-def term_key(terms: Iterable[int]) -> Iterator[tuple[str, Markup]]:
-    """A sample of each term's color, after its meaning."""
-    for term in sorted(set(terms)):
-        yield f"term {term}", draw_cell(SAMPLE, term_fill(term), is_marked=False)
-
-
 def explain_commit_marks(sheet: Sheet, frame: Frame) -> None:
     """Add the marked box of an entry to the key."""
     has_forgotten = any(member.marked_index > member.commit_index for member in frame.members)
     meaning = ONCE_KNOWN if has_forgotten else KNOWN_COMMITTED
-    sheet.key[meaning] = draw_cell(SAMPLE, WHITE, is_marked=True)
+    sheet.key[meaning] = draw_cell(SAMPLE, ENTRY_FILLS["committed"], is_marked=True)

@@ -1,6 +1,7 @@
 """The key to the symbols on a board. Paper has no help to ask for, so a figure explains them all.
 
-Which symbols there are depends on the kind of board, which its axis reveals.
+What a color means depends on the kind of board, which its axis reveals: green is a committed entry
+in a log, but the current version in a store.
 """
 
 from __future__ import annotations
@@ -11,7 +12,6 @@ from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW
 from learnetcd.view_model.inside import RAFT, stage_id
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.board import (
-    COMMITTED_MARK,
     RECORD_AXIS,
     RESOURCE_VERSION_AXIS,
     REVISION_AXIS,
@@ -20,7 +20,7 @@ from learnetcd.view_model.model.board import (
 )
 from learnetcd.view_model.pictures import AXIS as LOG_AXIS
 from learnetcd.views.figures.images.colors import COMMITTED, DIM, ENTRY, INK, WHITE
-from learnetcd.views.figures.sequence.cells import SAMPLE, term_key
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.sequence.shapes import line, rectangle
 from learnetcd.views.figures.svg import Markup, element
@@ -28,6 +28,7 @@ from learnetcd.views.figures.svg import Markup, element
 Key = Iterator[tuple[str, Markup]]
 """Some symbols, each after its meaning. A remark has an empty symbol."""
 
+SAMPLE = PixelBox(0, 0, 10, 7)
 VERSION_AXES = (REVISION_AXIS, RESOURCE_VERSION_AXIS)
 PART_GLOSSES = {
     stage_id(RAFT, "catch up"): Gloss.CATCH_UP,
@@ -81,9 +82,8 @@ def _colors(board: Board) -> Key:
 
 
 def _log_colors(board: Board) -> Key:
-    yield from term_key(tile.entry_term for tile in board.tiles if tile.entry_term)
-    if any(tile.text.endswith(COMMITTED_MARK) for tile in board.tiles):
-        yield "✓: known to be committed", Markup()
+    yield "known to be committed", rectangle(SAMPLE, COMMITTED)
+    yield "not known yet, or not since a crash", rectangle(SAMPLE, ENTRY)
     yield "hollow: not on disk, or the store in memory", rectangle(SAMPLE, WHITE, INK)
     rows_with_entries = {tile.row for tile in board.tiles if tile.first == tile.last}
     if rows_with_entries & {row.id for row in board.rows if row.card}:

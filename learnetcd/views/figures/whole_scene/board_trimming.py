@@ -13,9 +13,10 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from learnetcd.view_model.labels import join_labels
+from learnetcd.view_model.labels import Label, join_labels
 from learnetcd.view_model.model import Beat
 from learnetcd.view_model.model.board import (
+    COMMITTED_MARK,
     Board,
     BoardArrow,
     BoardRow,
@@ -23,6 +24,7 @@ from learnetcd.view_model.model.board import (
     Line,
     Part,
     Text,
+    Tile,
 )
 from learnetcd.views.figures.sequence.mentions import mentions_name
 from learnetcd.views.figures.sequence.steps import Step
@@ -87,7 +89,7 @@ def _with_only(rows: tuple[BoardRow, ...], board: Board) -> Board:
     return replace(
         board,
         rows=rows,
-        tiles=tuple(tile for tile in board.tiles if tile.row in kept),
+        tiles=tuple(_without_tick(tile) for tile in board.tiles if tile.row in kept),
         lines=tuple(part for line in lines for part in _with_gap(line, board)),
         markers=tuple(marker for marker in board.markers if marker.row in kept),
         arrows=tuple(arrow for arrow in board.arrows if _rows_of([arrow], board) <= kept),
@@ -108,6 +110,14 @@ def _with_gap(line: Line, board: Board) -> Iterator[Line]:
     if any(marker.column < min(missed) for marker in markers):
         yield replace(line, id=f"{line.id} before", last=min(missed) - 1)
     yield replace(line, first=max(missed))
+
+
+def _without_tick(tile: Tile) -> Tile:
+    """Remove an entry's tick. Only some steps have it, so panels would seem to differ."""
+    if not tile.text.endswith(COMMITTED_MARK):
+        return tile
+    words = tile.text.removesuffix(COMMITTED_MARK)
+    return replace(tile, text=Label(words, verb=Label(tile.text).verb))
 
 
 def _on_one_line(row: BoardRow, board: Board) -> BoardRow:

@@ -11,6 +11,7 @@ from learnetcd.view_model.model import Beat, Frame
 from learnetcd.view_model.model.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
 from learnetcd.views.figures.images.colors import (
     DIM,
+    ENTRY_FILLS,
     FAULT,
     INK,
     LEADER,
@@ -27,7 +28,6 @@ from learnetcd.views.figures.sequence.cells import (
     SAMPLE,
     draw_cell,
     explain_commit_marks,
-    term_key,
 )
 from learnetcd.views.figures.sequence.glosses import Gloss, entry_glosses
 from learnetcd.views.figures.sequence.lanes import Lanes
@@ -231,9 +231,10 @@ def add_logs(sheet: Sheet, when: str, frame: Frame, lanes: Lanes) -> None:
                 words = _short_command(tile.text)
                 if width_of(words, SMALL_SIZE) > lanes.width:
                     words = fit_label(tile.text, box.width, frame.labels, width_of)
-                fill = WHITE if tile.state == "memory" else term_fill(tile.term)
+                fill = ENTRY_FILLS[tile.state]
                 sheet.shapes.append(draw_cell(box, fill, is_marked=tile.state == "committed"))
-                sheet.key.update(term_key([tile.term]))
+                if tile.state == "disk":
+                    sheet.key["on disk"] = draw_cell(SAMPLE, fill, is_marked=False)
                 sheet.shapes.append(text((box.x, box.y), words, size=SMALL_SIZE))
                 sheet.glosses.update(entry_glosses(tile.text))
         sheet.y += ROW_HEIGHT

@@ -10,7 +10,6 @@ import { NARROW } from "./layout.js";
 import { block, LINE, widest, widthOf, wrap, wrapAll } from "./typesetting.js";
 
 export const TILE_TEXT = "code bold";
-export const TERM_COLORS = 8;
 export const RING = 54;
 const ROOMY_COLUMN = 104;
 /** A board with more rows has no height for a second line of a label on each card. */
@@ -88,14 +87,12 @@ export function gridOf(board, width, isNarrow, cardLimit = isNarrow ? 204 : Math
         ? margin + (cards.get(row) ?? labels.get(row) ?? axis).width
         : margin + headWidth,
     /** @param {BoardTile} tile */
-    tile({ id, first, last, text, tone, style, was = "", entry_term }) {
+    tile({ id, first, last, text, tone, style, was = "" }) {
       const span = edge(last + 1) - edge(first);
       const gap = clamp((widths[first] ?? 0) - (needs[first] ?? 0) + 4, 4, 18);
       const spans = [...wrap(was, "code was", span - gap - 6), ...wrap(text, TILE_TEXT, span - gap - 6)];
       const x = edge(first) + span / 2;
-      const isEntry = entry_term && tone !== "bad" && tone !== "muted";
-      const look = isEntry ? `plain of-term-${entry_term % TERM_COLORS}` : tone;
-      return { ...block(`tile ${id}`, `value ${look} ${style}`, spans), element: id, x, width: span - gap };
+      return { ...block(`tile ${id}`, `value ${tone} ${style}`, spans), element: id, x, width: span - gap };
     },
   };
 }

@@ -1,6 +1,5 @@
 // The layout of a member's map. Python has placed everything (`member_map/plan.py`), and this only fits it to the width.
 
-import { TERM_COLORS } from "./board_grid.js";
 import { clamp } from "./geometry.js";
 import { LINE, widthOf } from "./typesetting.js";
 
@@ -88,9 +87,10 @@ function fitted(board, plan, width, height, fontSize) {
     const spans = [span(text, FONTS[font], scale * room - padding, ownSize)];
     const id = `${font} ${owner} ${x} ${y}`;
     if (font === "item") {
-      // As in the logs, an entry has the color of its term, and is hollow until it is synced.
+      // As in the logs, an entry is hollow until it is synced, and green once it is committed.
       const isFilled = term && tone !== "muted" && !(owner === "WAL" && tone === "active");
-      const look = isFilled ? `held plain of-term-${term % TERM_COLORS}` : `held ${tone}`;
+      const state = tone === "good" ? "committed" : "stored";
+      const look = isFilled ? `held plain ${state}` : `held ${tone}`;
       return { id, look, spans, ...placed([x, y - 9, x + room, y + 9]) };
     }
     if (font === "label")

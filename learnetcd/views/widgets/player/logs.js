@@ -1,5 +1,5 @@
-// The logs: one row of tiles for each member. A tile's color is its entry's term. A hollow tile is in memory,
-// and one with a check mark is committed. A new tile grows in its slot.
+// The logs: one row of tiles for each member. A hollow tile is in memory, a blue one is on disk, and a green
+// one is committed. Its tag has the color of its term. A new tile grows in its slot.
 // Entries for which there is no room share one gray tile, a fold.
 
 import { mix } from "./geometry.js";
@@ -11,6 +11,7 @@ import { cross, fitted, group, place, rectangle, shape, text } from "./shapes.js
 import { fitLines, LINE, widthOf } from "./typesetting.js";
 
 const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
+const LEGEND = { memory: "hollow: in memory", disk: "blue: on disk", committed: "green ✓: committed" };
 
 /** @typedef {import("./log_columns.js").Column} Column */
 /** @typedef {Column & Box} LogSlot One column of one log. */
@@ -71,20 +72,14 @@ export function logsPanel(moment, id, indexes) {
 }
 
 /** As much as fits of what the tiles on the screen mean. @type {(frame: Frame, width: number) => string} */
-function legend({ members, shows_terms }, width) {
-  const states = members.flatMap(({ log }) => log.map(({ state }) => state));
-  const parts = [
-    states.includes("committed") && "✓ committed",
-    states.includes("memory") && "hollow: not on disk",
-    states.length > 0 && (shows_terms === false ? "filled: on disk" : "color: term"),
-  ].filter(Boolean);
+function legend({ members }, width) {
+  const parts = Object.entries(LEGEND)
+    .filter(([shown]) => members.some(({ log }) => log.some(({ state }) => state === shown)))
+    .map(([, words]) => words);
+  if (members.some(({ log }) => log.some(({ conflicts }) => conflicts))) parts.unshift("red ✗: conflicts");
   while (widthOf(parts.join(" · ")) > width) parts.pop();
   return parts.join(" · ");
 }
-
-/** The style that gives a tile its color. @type {(entry: Tile, frame: Frame) => string} */
-export const tileStyle = ({ term }, { shows_terms }) =>
-  `color: ${termColor(shows_terms === false ? 1 : term)}`;
 
 /** One member's log. @type {(moment: Moment, id: number, columns: Column[], y: number) => Shape[]} */
 function entries(moment, id, columns, y) {
@@ -195,8 +190,7 @@ function cell(moment, id, index, box) {
 function tile(moment, id, entry, box, scale, opacity) {
   const look = `tile ${entry.state}${entry.conflicts ? " conflicts" : ""}`;
   const face = box.kind === "term" ? narrowFace : wideFace;
-  const style = tileStyle(entry, moment.beat.after);
-  return entryButton(moment, id, entry, { class: look, style, transform: place(box, scale), opacity }, [
+  return entryButton(moment, id, entry, { class: look, transform: place(box, scale), opacity }, [
     rectangle(box.width, box.height, 6, "face"),
     ...face(entry, box, moment.beat),
   ]);
@@ -215,10 +209,11 @@ function entryButton({ beat, button }, id, entry, attributes, parts) {
 }
 
 /** Only the state, above the term. @type {(entry: Tile, box: Box, beat: Beat) => (Shape | false)[]} */
-function narrowFace(entry, { height }, beat) {
+function narrowFace(entry, { width, height }, beat) {
   if (beat.after.shows_terms === false) return [badge(entry, { x: 0, y: 0 }, "inset")];
   const offset = Math.min(9, height / 4);
-  return [text(0, offset, `t${entry.term}`), badge(entry, { x: 0, y: -8 }, "inset")];
+  const band = { x: 0, y: offset, width: width - 4, height: Math.min(16, height / 2 - 2) };
+  return [termTag(entry, band, `t${entry.term}`), badge(entry, { x: 0, y: -8 }, "inset")];
 }
 
 /** @type {(entry: Tile, box: Box, beat: Beat) => (Shape | false)[]} */
@@ -238,7 +233,9 @@ function wideFace(entry, { width, height }, beat) {
   const rows = showsLoss
     ? [fitted(entry.was ?? "", room - lossMargin), fitted(entry.text, room)]
     : fitLines(entry.text, "code bold", room, hasTwoLines ? 2 : 1);
-  const band = isBandBelow ? { x: 0, y: height / 2 - 10 } : { x: 10 - width / 2, y: 0 };
+  const band = isBandBelow
+    ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
+    : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
   const x = hasBand && !isBandBelow ? 8 : 0;
   const term = width < TIGHT_TILE ? `t${entry.term}` : `term ${entry.term}`;
   const inset = width < TIGHT_TILE ? 1 : 4; // there, the text reaches the corner
@@ -250,7 +247,7 @@ function wideFace(entry, { width, height }, beat) {
       const isShort = hasTwoLines && widthOf(words, "code bold") < 0.5 * room; // a projector enlarges it
       return text(x, y, words, isShort && !isLong ? `${look} short` : look);
     }),
-    hasBand && group(band, "band", [text(0, 0, isBandBelow ? term : briefTerm(entry))]),
+    hasBand && termTag(entry, band, isBandBelow ? term : briefTerm(entry)),
     // On a flat tile, a badge of the usual size would cover the value.
     hasTwoLines
       ? badge(entry, corner)
@@ -259,6 +256,13 @@ function wideFace(entry, { width, height }, beat) {
         ]),
   ];
 }
+
+/** @type {(entry: Tile, box: Box, words: string) => Shape} */
+const termTag = ({ term }, box, words) =>
+  shape("g", { class: "band", style: `fill: ${termColor(term)}`, transform: place(box) }, [
+    rectangle(box.width, box.height, 4),
+    text(0, 0, words),
+  ]);
 
 /** A bare number could be an index, but a narrow band has room for only two characters. @param {Tile} entry */
 const briefTerm = ({ term }) => (term < 10 ? `t${term}` : String(term));

@@ -272,7 +272,6 @@ interface BoardTile {
   tone: Tone;
   style: "filled" | "outline" | "dashed";
   was?: string;
-  entry_term?: number;
 }
 
 interface BoardLine {

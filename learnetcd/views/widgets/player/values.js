@@ -1,6 +1,6 @@
 // The layer "values": each member's latest write beside it, for a picture without logs.
 
-import { badge, tileStyle } from "./logs.js";
+import { badge } from "./logs.js";
 import { find, frameOf, LAND_MS, progress } from "./schedule.js";
 import { CHARACTER, place, rectangle, shape, text } from "./shapes.js";
 
@@ -20,8 +20,7 @@ export function values(moment) {
     const at = number ? { x, y: y + below } : { x: x + layout.reach + width / 2, y };
     const look = `tile latest ${entry.state}${isStale ? " stale" : ""}`;
     const element = `entry-${id}-${entry.index}`;
-    const style = tileStyle(entry, beat.after);
-    return shape("g", { key: id, class: look, style, transform: place(at, scale), "data-element": element }, [
+    return shape("g", { key: id, class: look, transform: place(at, scale), "data-element": element }, [
       rectangle(width, 30, 7, "face"),
       text(0, 0, entry.text, "code"),
       !isStale && badge(entry, { x: width / 2 - 2, y: -13 }),

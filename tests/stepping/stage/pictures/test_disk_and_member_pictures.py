@@ -78,22 +78,21 @@ def test_a_crash_erases_the_memory_and_the_entries_after_the_last_fsync():
     assert [(marker.style, marker.column) for marker in board.markers] == [("divider", 1)]
 
 
-def marked_entries(board: Board, row: str) -> str:
-    return "".join(tile.text[0] for tile in board.tiles if tile.row == row and "✓" in tile.text)
+def green_entries(board: Board, row: str) -> list[str]:
+    return [tile.text for tile in board.tiles if tile.row == row and tile.tone == "good"]
 
 
-def test_an_entry_is_marked_only_when_its_member_learns_of_the_commit():
+def test_an_entry_turns_green_only_when_its_member_learns_of_the_commit():
     beats = Stage.open("snapshot-keeps-tail", api="scene").beats()[-3:]
-    assert [marked_entries(beat.board, "log") for beat in beats] == ["", "abc", "abcd"]
-    assert marked_entries(beats[-1].board, "WAL") == ""
+    for row in ("log", "WAL"):
+        assert ["".join(green_entries(beat.board, row)) for beat in beats] == ["", "abc", "abcd"]
 
 
 def test_a_crash_and_a_restart_keep_the_columns_and_the_crash_keeps_the_colors():
     beats = Stage(played(chapter_by_number(6).scene("torn-write"))).beats()[1:]
     assert len({beat.board.columns for beat in beats}) == 1
-    for beat in beats[:2]:
-        records = [tile for tile in beat.board.tiles if tile.row == "WAL" and tile.tone == "good"]
-        assert [tile.text for tile in records] == ["f=1", "g=1", "h=1", "i=1", "j=1"]
+    running, crashed = (green_entries(beat.board, "WAL") for beat in beats[:2])
+    assert running == crashed == ["f=1", "g=1", "h=1", "i=1", "j=1"]
 
 
 def test_only_a_record_that_is_incomplete_in_the_file_is_shown_as_torn():

@@ -185,7 +185,7 @@ class DiskDrawing:
         return self.truth.status(entry, self.id) in (EntryStatus.COMMITTED, EntryStatus.LOST)
 
     def entry_tile(self, row: str, entry: Entry) -> Tile:
-        """An entry. Its tone is what the row's member knows about its commit."""
+        """An entry, in the color of what the row's member knows about its commit."""
         column = entry.index - self.first
         old = self.wal_before.entries.get(entry.index, entry)
         was = "" if old.term == entry.term else entry_tile_text(old, self.world, self.id)
@@ -199,9 +199,14 @@ class DiskDrawing:
             tone = "plain"
         id_ = f"{row} {entry.index}"
         text = entry_tile_text(entry, self.world, self.id)
-        if tone == "good" and row != "WAL":  # a record does not say whether it is committed
-            text = Label(text, COMMITTED_MARK)
-        return Tile(id_, row, column, column, text, tone, "filled", was, entry_term=entry.term)
+        return Tile(id_, row, column, column, text, tone, "filled", was)
+
+    def with_mark(self, tile: Tile) -> Tile:
+        """In a recovery, a committed entry also has a ✓."""
+        has_marks = self.shows_recovery or (self.is_missing_entries and tile.row == "peer")
+        if has_marks and tile.tone == "good":
+            return replace(tile, text=Label(tile.text, COMMITTED_MARK))
+        return tile
 
     def prefix_tile(self, row: str, index: int, *words: str) -> Tile:
         """A tile that represents all entries up to an index, with as many words as fit."""

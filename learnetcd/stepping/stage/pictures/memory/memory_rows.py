@@ -27,7 +27,7 @@ def draw_log(drawing: DiskDrawing) -> None:
         return
     log = drawing.memory.raft.log
     for entry in log.entries(max(drawing.first, log.first_index), log.last_index):
-        tile = drawing.entry_tile("log", entry)
+        tile = drawing.with_mark(drawing.entry_tile("log", entry))
         if drawing.member is None:
             tile = as_gone(tile)
         elif entry.index > drawing.wal.synced_index:

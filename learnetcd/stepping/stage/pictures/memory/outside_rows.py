@@ -97,7 +97,7 @@ def _draw_peer_entries(drawing: DiskDrawing, peer: Member) -> None:
     synced = world_queries.synced_index(drawing.world, peer.id)
     for index in range(max(drawing.first, covered + 1), min(log.last_index, drawing.last) + 1):
         entry = log.entry(index)
-        tile = drawing.entry_tile("peer", entry)
+        tile = drawing.with_mark(drawing.entry_tile("peer", entry))
         drawing.parts.append(replace(tile, was="", style="outline" if index > synced else "filled"))
 
 
