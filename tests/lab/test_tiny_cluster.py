@@ -67,7 +67,7 @@ def test_a_class_from_a_cell_is_stepped_and_broken_on_the_stage(page, tmp_path):
         page.keyboard.type("1i")
         expect(details).to_contain_text("member's loop: waits in run")
         choose(1, "Write")
-        expect(stage).to_contain_text("A client sends put x=2")
+        expect(stage).to_contain_text("You send put x=2")
         stage.focus()
         page.keyboard.press("e")
         expect(stage.locator(".decisive")).to_contain_text("wakes the loop")

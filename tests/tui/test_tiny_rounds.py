@@ -15,7 +15,8 @@ from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.tiny_controller import TinyController
 from learnetcd_tui.players.tiny_player import TinyPlayer
-from tests.stepping.tiny_cluster.copies import act, copy_with, is_about, play_until
+from tests.stepping.tiny_cluster.copies import act, copy_with, is_worded, play_until
+from tests.tui.tiny_rounds import after_healed_partition, after_write, captions_until, idle
 
 SEND_FIRST = {
     "await self.save_records()\n                self.send_messages()": (
@@ -23,27 +24,6 @@ SEND_FIRST = {
     )
 }
 NO_FSYNC = {"os.fsync(file.fileno())": "pass"}
-
-
-def captions_until(controller, topic, *nouns):
-    beats = []
-    while not beats or not is_about(beats[-1], topic, *nouns):
-        assert len(beats) < 30, [beat.caption for beat in beats]
-        controller.next()
-        beats.append(controller.view().beat)
-    return [beat.caption for beat in beats]
-
-
-def idle(folder=None, **options):
-    run = open_run(folder, **options)
-    play_until(run, "idle")
-    return TinyController(run)
-
-
-def after_write(controller, member="S1"):
-    act(controller.run, f"Write to {member}", "x=1")
-    captions_until(controller, "response")
-    return controller
 
 
 def route(controller):
@@ -259,18 +239,6 @@ def test_inside_follows_the_member_and_the_write_of_the_caption():
     assert (members, followed) == ({1, 2, 3}, {"x=1", "y=2"})
 
 
-def after_healed_partition():
-    """S1 has an entry to discard, and is about to hear from S2, which has a write to commit."""
-    controller = idle()
-    act(controller.run, "Isolate S1")
-    act(controller.run, "Write to S1", "x=1")
-    captions_until(controller, "commit-learned")
-    act(controller.run, f"Write to {controller.run.moment.leader}", "y=2")
-    captions_until(controller, "append", "y=2")
-    act(controller.run, "Heal the network")
-    return controller
-
-
 def test_an_overwrite_outranks_a_follower_that_learns_of_a_commit():
     controller = after_healed_partition()
     captions_until(controller, "overwrite", "x=1")
@@ -313,7 +281,7 @@ def test_a_commit_says_what_it_applies_and_what_its_messages_are_for():
     caption = captions_until(controller, "commit", "x=1")[-1]
     beat = controller.view().beat
     sent = [item for item in beat.occurrences if getattr(item, "phase", "") == "sent"]
-    assert {item.receiver: item.label for item in sent} == {2: "commit x=1", 3: "x=1"}
+    assert {item.receiver: item.label for item in sent} == {2: "commit x=1", 3: "commit x=1"}
     assert "applies" in caption
     assert "has not counted S3" in beat.why
 
@@ -345,7 +313,7 @@ def test_the_reason_fits_a_save_an_overwrite_and_an_obsolete_reply():
     assert "in memory" not in controller.view().beat.why
     controller = after_healed_partition()
     overwrite = play_until(controller.run, "overwrite", "x=1")
-    assert "steps down" in overwrite.caption
+    assert is_worded(overwrite.caption, wording.OVERWRITE_OF_LEADER)
     assert "must step down" in overwrite.why
     assert "fsync" not in overwrite.why
     controller = idle()
@@ -376,7 +344,8 @@ def test_a_local_read_is_stale_only_if_it_misses_an_acknowledged_write():
     captions_until(controller, "response")
     assert read(leader) == "✓ 2"
     assert read("S1", "stale-read") == "stale: 1"
-    assert controller.view().beat.caption == "S1 returns 1, which is stale: it misses put x=2."
+    stale = wording.STALE_READ.format(member="S1", result=1, change="put x=2")
+    assert controller.view().beat.caption == stale
     assert not controller.frame.violation
     controller.show(INSIDE)
     assert controller.view().beat.board.rows[0].texts[-1].text == "got a stale value"

@@ -23,6 +23,8 @@ from learnetcd.view_model.model import ClientState
 KEY_NOT_FOUND = 100
 TIMED_OUT = 300
 
+CLIENT = "client"
+
 RequestVerb = Literal["put", "get", "delete", "watch"]
 
 
@@ -66,6 +68,8 @@ class Request:
     """What its handler has put into the member's inbox."""
     missed: str = ""
     """The acknowledged write that makes a local read stale, such as `put x=2`."""
+    client: str = CLIENT
+    """Its sender. What the user sends with a key or a click is from "You"."""
 
     @property
     def label(self) -> Label:

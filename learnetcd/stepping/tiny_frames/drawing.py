@@ -87,9 +87,9 @@ class Animation:
         after = replace(frame, step=len(self.beats))
         before = self.beats[-1].after if self.beats else after
         if kind == "violation" and self.beats:  # the verdict keeps the previous step's evidence
-            after = _with_replaced_entries(after, self.beats[-1].before)
+            after = with_replaced_entries(after, self.beats[-1].before)
         else:
-            after = _with_replaced_entries(after, before)
+            after = with_replaced_entries(after, before)
         moving = {flight.message.id for flight in flights}
         resting = (
             model.Flight(message, departs=0, arrives=0.5, start=MIDWAY, end=MIDWAY, fate="travels")
@@ -254,7 +254,7 @@ class Animation:
             message.term,
             MIDWAY,
             match_index=index_in(message.body) if kind == "ack" else 0,
-            entry_indexes=_indexes_in(message.body) if kind == "entry" else range(0),
+            entry_indexes=indexes_in(message.body) if kind == "entry" else range(0),
             purpose="old-term" if is_old_term else "",
         )
 
@@ -333,7 +333,8 @@ def index_in(value: object) -> int:
     return index if isinstance(index, int) else 0
 
 
-def _indexes_in(append: Any) -> range:  # noqa: ANN401 (a student's class)
+def indexes_in(append: Any) -> range:  # noqa: ANN401 (a student's class)
+    """The indexes of the entries in an AppendEntries that has some."""
     first = index_in(next(iter(append.entries)))
     return range(first, first + len(append.entries)) if first else range(0)
 
@@ -413,7 +414,7 @@ def _acknowledged(beat: model.Beat) -> list[model.Tile]:
     return [tile for ack in acks if (tile := members[ack.receiver].tile_at(ack.match_index))]
 
 
-def _with_replaced_entries(frame: model.Frame, earlier: model.Frame) -> model.Frame:
+def with_replaced_entries(frame: model.Frame, earlier: model.Frame) -> model.Frame:
     """Annotate each entry that has overwritten another with the old entry's text."""
     old_tiles = {(member.id, tile.index): tile for member in earlier.members for tile in member.log}
     members = []

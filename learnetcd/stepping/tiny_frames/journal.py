@@ -94,8 +94,8 @@ class Journal:
         body: Any = message.body
         causes = list(self._causes[message.sender])
         kind = drawn.kind
-        inputs = [self._sent[cause].kind for cause in causes if cause in self._sent]
-        if kind == "ack" and inputs == ["heartbeat"]:
+        inputs = [self._sent[cause] for cause in causes if cause in self._sent]
+        if kind == "ack" and len(inputs) == 1 and _is_empty_heartbeat(inputs[0]):
             kind = "heartbeat-reply"
         if drawn.kind in ("entry", "ack"):
             subject = body.entries[-1] if drawn.kind == "entry" else body
@@ -108,10 +108,20 @@ class Journal:
         )
         index = self.statuses[message.sender].commit_index
         follows_commit = self._leader_commit in causes
-        if kind == "heartbeat" and follows_commit and getattr(body, "commit_index", 0) == index:
-            content = Content("commit", index)
+        # A leader resends what is not acknowledged yet, but then only the commit index is news.
+        is_repeat = kind == "entry" and self._has_entries(message, drawn.entry_indexes)
+        tells_commit = follows_commit and getattr(body, "commit_index", 0) == index
+        if tells_commit and (kind == "heartbeat" or is_repeat):
+            kind = "heartbeat"
+            content = content._replace(purpose="commit", log_index=index, is_broadcast=True)
             label = Gist("commit", index).on_arrow
         self._depart(drawn.id, kind, link, label, causes, content, is_routine)
+
+    def _has_entries(self, message: Message, indexes: range) -> bool:
+        """Whether the receiver of a message already has its sender's entries at some indexes."""
+        own, theirs = (self.statuses[name].entries for name in (message.sender, message.receiver))
+        shared = [entry for entry in own if entry.index in indexes and entry in theirs]
+        return len(shared) == len(indexes) > 0
 
     def arrive(self, message_id: str, *, is_routine: bool = False) -> None:
         """A message reaches its receiver. If it has done so before, this is a duplicate."""
@@ -341,6 +351,10 @@ def _content(kind: MessageKind, body: Any) -> Content:  # noqa: ANN401 (a studen
     if kind == "ack":
         return Content(log_index=index_in(body))
     return Content("forward") if type(body).__name__ == "ForwardProposal" else NO_CONTENT
+
+
+def _is_empty_heartbeat(message: Transit) -> bool:
+    return message.kind == "heartbeat" and not message.content.indexes
 
 
 def _labels(entries: Sequence[Entry]) -> tuple[str, ...]:

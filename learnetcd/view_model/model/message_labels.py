@@ -66,7 +66,7 @@ FORMS = {
     "commit": Forms("commit {n}", named=Label("commit ", _TEXT), spelled="committed"),
     "probe": Forms("have {n}?", named=Label("have ", _TEXT, "?"), spelled="have entry {n}?"),
     "read-check": Forms(
-        Label("♥", abbreviation(" leader?", "?")), named=abbreviation("still leader?", "confirm?")
+        Label("♥", abbreviation(" leader?", "?")), named=abbreviation("still leader?", "leader?")
     ),
     # What a follower passes on.
     "forward": Forms(Label(abbreviation("forward ", "fwd "), _TEXT), ring=_TEXT),

@@ -61,6 +61,8 @@ class TinyController(RunController):
         self.replay: Replay | None = None
         self._watched: Moment | None = None
         """The latest response that Inside has shown. Its request needs no replay."""
+        self._power_rounds: list[tuple[Moment, Round]] = []
+        """Each crash or restart of several members at once, with its last step."""
 
     # -- looking -----------------------------------------------------------------------------------
 
@@ -154,6 +156,8 @@ class TinyController(RunController):
         super().perform(action, answer)
         if moments := self._moments[start:]:
             self.round = power_round(moments)
+            if self.round:
+                self._power_rounds.append((moments[-1], self.round))
 
     def _next_round(self) -> None:
         start = self.run.number + 1
@@ -189,6 +193,9 @@ class TinyController(RunController):
         start = max(since, self.run.moment.round_start)
         moments = self.run.moments[start : self.run.number + 1]
         self.round = round_of(moments) if moments and self.picture != INSIDE else None
+        for last, whole in self._power_rounds:
+            if last is self.run.moment and since <= whole.start:
+                self.round = whole
 
     def _travel(self, change: Callable[[], object]) -> None:
         before = self.run.moment

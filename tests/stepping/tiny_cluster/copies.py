@@ -1,5 +1,6 @@
 """Edited copies of the tiny edition, and what a user does with a run."""
 
+import re
 import shutil
 from pathlib import Path
 
@@ -36,6 +37,11 @@ def is_about(beat: Beat, topic: str, *nouns: str, by: str = "") -> bool:
     named = {part.text for part in beat.sentence if isinstance(part, Noun)}
     is_own = not by or by in map(beat.after.name, beat.focus)
     return beat.topic == topic and named.issuperset(nouns) and is_own
+
+
+def is_worded(caption: str, template: str) -> bool:
+    """Whether a caption has a sentence from `wording`, whatever is filled in."""
+    return bool(re.search(".+".join(map(re.escape, re.split(r"{.*?}", template))), caption))
 
 
 def play_until(run: Run, topic: str, *nouns: str, by: str = "") -> Beat:

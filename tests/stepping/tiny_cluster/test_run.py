@@ -8,6 +8,7 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model.facts.losses import describe_forgotten_commits
 from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import chapter_by_number
 from tests.checks.raft_lab.designs import DESIGNS, SOLUTIONS
@@ -221,7 +222,7 @@ def test_check_marks_survive_a_crash_but_not_the_restart():
         act(run, action)
         member = run.view().beat.after.members[1]
         assert (member.marked_index, member.commit_index) == (marked, 0)
-    assert "Entry 1 is still committed" in run.view().beat.caption
+    assert describe_forgotten_commits(range(1, 2)) in run.view().beat.caption
 
 
 def test_why_says_that_a_message_to_an_isolated_member_is_lost():

@@ -28,7 +28,7 @@ def draw_members(animation: Animation, world: World) -> list[model.Member]:
     earlier = animation.beats[-1].after.members
     if world.safety.violations:
         members = list(map(partial(_with_lost_entries, world.safety), members, earlier))
-    return list(map(_with_past, members, earlier))
+    return list(map(with_past, members, earlier))
 
 
 def _member(animation: Animation, state: State, world: World, diverges_at: int) -> model.Member:
@@ -84,7 +84,8 @@ def _with_lost_entries(safety: Safety, member: model.Member, old: model.Member) 
     return replace(member, log=tuple(log))
 
 
-def _with_past(member: model.Member, old: model.Member) -> model.Member:
+def with_past(member: model.Member, old: model.Member) -> model.Member:
+    """Mark the role and the term that a member has had until now."""
     if not member.up and (old.role == "leader" or old.has_led):
         member = replace(member, has_led=True)
     if (member.term, member.role) == (old.term, old.role):

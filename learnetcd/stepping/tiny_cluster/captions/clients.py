@@ -7,7 +7,7 @@ from learnetcd.stepping.tiny_cluster.captions.changes import clauses, joined
 from learnetcd.stepping.tiny_cluster.captions.words import Words, first_that_fits, members, short
 from learnetcd.stepping.tiny_cluster.client import TIMEOUT, Request
 from learnetcd.view_model import wording
-from learnetcd.view_model.model.sentence import Actor, Noun, compose
+from learnetcd.view_model.model.sentence import READER, Actor, Noun, compose
 
 
 def describe_request(step: Step, request: Request) -> Words:
@@ -62,7 +62,7 @@ def describe_response(request: Request) -> Words:
 
 
 def _say(template: str, request: Request, client: str, **values: str) -> str:
-    actor = Actor(client, (f"client-{request.id}",))
+    actor = Actor(READER if request.client == READER else client, (f"client-{request.id}",))
     noun = Noun(short(request.label), "plain", actor.elements)
     member = members(request.name)
     return compose(template, client=actor, watcher=actor, request=noun, member=member, **values)

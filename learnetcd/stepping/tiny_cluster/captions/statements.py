@@ -18,6 +18,7 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     receivers_of,
     writes_among,
 )
+from learnetcd.stepping.tiny_frames.drawing import indexes_in
 from learnetcd.tiny.raft import Entry
 from learnetcd.view_model import wording
 from learnetcd.view_model.labels import Label
@@ -45,6 +46,22 @@ def recognize(step: Step) -> Statement | None:
     if step.packet and step.new.role == "follower" and step.new.term == step.packet.message.term:
         return _as_follower(step, step.packet.message.sender)
     return None
+
+
+def unacknowledged(step: Step) -> Statement | None:
+    """The sentence for a leader's tick, if it sends all who lag the same entries."""
+    messages = [packet.message for packet in step.shown if kind_of(packet) == "entry"]
+    matches = step.new.match_index
+    if not messages or not matches:
+        return None
+    first, *others = (indexes_in(message.body) for message in messages)
+    entries = [entry for entry in step.new.log.entries if entry.index in first]
+    if not entries or any(other != first for other in others):
+        return None
+    names = [message.receiver for message in messages]
+    if any(matches.get(name, 0) >= entries[0].index for name in names):
+        return None
+    return Statement("", wording.UNACKNOWLEDGED, {"receivers": members(*names)}, (), entries)
 
 
 def _timeout(step: Step) -> Statement | None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.stepping.tiny_cluster.captions.words import command_noun
-from learnetcd.stepping.tiny_cluster.client import Request
-from learnetcd.stepping.tiny_cluster.inside.route import CLIENT, Route
+from learnetcd.stepping.tiny_cluster.client import CLIENT, Request
+from learnetcd.stepping.tiny_cluster.inside.route import Route
 from learnetcd.stepping.tiny_cluster.moment import Moment
 from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_frames.drawing import command_text
@@ -32,7 +32,7 @@ from learnetcd.view_model.inside import (
     summarize_log,
     summarize_wal,
 )
-from learnetcd.view_model.labels import Label, pair_label
+from learnetcd.view_model.labels import Label, option, pair_label
 from learnetcd.view_model.model.board import (
     COMMITTED_MARK,
     BoardRow,
@@ -62,7 +62,7 @@ def _client_row(request: Request | None) -> BoardRow:
     status = STATUSES.get(request.response.state, ())
     if request.missed:
         status = (Text("got a stale value", "bad"),)
-    return BoardRow(CLIENT, CLIENT, Card((Text(request.label, style="code"), *status)))
+    return BoardRow(CLIENT, request.client, Card((Text(request.label, style="code"), *status)))
 
 
 def _part_rows(now: Moment, route: Route, request: Request | None) -> list[BoardRow]:
@@ -122,6 +122,10 @@ def _wal(state: State, own: Entry | None) -> Holding:
     durable = state.durable
     unsynced = [entry for entry in state.log.entries if not durable.holds(entry)]
     items = [_item(entry, "plain", own) for entry in durable.entries]
+    for position, entry in enumerate(durable.entries):
+        if unsynced and entry.index >= unsynced[0].index:  # two entries would have one index
+            text = Label(items[position].text, option("being replaced"))
+            items[position] = replace(items[position], text=text)
     items += (_item(entry, "active", own) for entry in unsynced)
     return Holding(
         tuple(items[-MAX_ENTRIES:]),

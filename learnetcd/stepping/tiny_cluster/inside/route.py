@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.client import CLIENT, Request
 from learnetcd.stepping.tiny_cluster.moment import Moment
 from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_frames.drawing import command_text
@@ -27,8 +27,6 @@ from learnetcd.view_model.inside import (
     stage_id,
 )
 from learnetcd.view_model.model.board import BoardArrow, StepVerb, Tile, Tone
-
-CLIENT = "client"
 
 
 def latest_request(moment: Moment, member: str = "") -> Request | None:

@@ -73,7 +73,8 @@ class History:
     def repeats(self, diagram: SequenceDiagram) -> set[str]:
         """The messages that get no row when they arrive. One that had a caption keeps its row."""
         view = self._view
-        subjects = {subject for beat in (*self._earlier, view.beat) for subject in beat.subjects}
+        captioned = [*(beat for beat in self._earlier if not beat.continues_round), view.beat]
+        subjects = {subject for beat in captioned for subject in beat.subjects}
         stepped = {item.id for item in diagram.occurrences if item.step in view.single_steps}
         repeats = repeated_messages(diagram.occurrences) - stepped
         return {id_ for id_ in repeats if f"message-{id_}" not in subjects}

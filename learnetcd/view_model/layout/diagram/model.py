@@ -47,6 +47,8 @@ class Arrow(NamedTuple):
     obstacle: str = "blocked"
     """Why it cannot arrive, if it is doomed."""
     content: Content = NO_CONTENT
+    is_lost_at_once: bool = False
+    """Whether it is lost as it leaves. It has then never been drawn as doomed."""
 
     @property
     def remark(self) -> str:
@@ -55,7 +57,7 @@ class Arrow(NamedTuple):
             return f"×{self.repeats}"
         if self.origin == "duplicate":
             return "(copy)"
-        return f"({self.obstacle})" if self.ending == "doomed" else ""
+        return f"({self.obstacle})" if self.ending == "doomed" or self.is_lost_at_once else ""
 
     def with_ending(self, ending: Ending) -> Arrow:
         """The arrow with its fate."""

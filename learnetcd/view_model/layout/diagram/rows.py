@@ -218,6 +218,8 @@ class _Builder:
         if arrow is None:
             arrow = _arrow(end, self._delays.get(end.id, SENT_EARLIER))
         ending: Ending = "lost" if end.phase == "lost" else "arrives"
+        if ending == "lost" and (arrow.step, arrow.origin) == (end.step, "dot"):
+            arrow = self._with_obstacle(arrow) if end.id in self._needed else arrow
         arrow = arrow.with_ending(ending)._replace(step=end.step, repeats=end.repeats)
         if ending == "arrives" and end.kind not in ELECTION_MESSAGES:
             self._leaderless.discard(end.receiver)
@@ -227,6 +229,18 @@ class _Builder:
             self._draw(arrow, end.at_ms, self._backdrop)
         elif shows_reply or ending == "lost" or not self._is_idle_reply(end):
             self._fold(arrow)
+
+    def _with_obstacle(self, arrow: Arrow) -> Arrow:
+        """Say why a message is lost in the step that has sent it, if a fault explains that."""
+        backdrop = self._backdrop
+        sender, receiver = arrow.sender, arrow.receiver
+        if isinstance(sender, str) or isinstance(receiver, str):
+            return arrow
+        if (sender, receiver) in backdrop.cuts:
+            return arrow._replace(is_lost_at_once=True)
+        if backdrop.can_deliver(sender, receiver):
+            return arrow
+        return arrow._replace(is_lost_at_once=True, obstacle=f"{backdrop.name(receiver)} down")
 
     def _is_idle_reply(self, transit: Transit) -> bool:
         return transit.kind in REPLIES and transit.id not in self._needed

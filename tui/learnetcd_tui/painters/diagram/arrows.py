@@ -97,12 +97,38 @@ class PlacedArrow:
             ending = "travels" if ending in UNDER_WAY else "arrives"
         grid.put(self.tip, 0, HEADS[ending][self._direction > 0], style, self._target)
 
-    def draw_receiver(self, grid: Grid, style: str) -> None:
-        """If a wall stops it on its way to a distant receiver, name that beyond the wall."""
-        if self._is_complete and (name := self._distant_receiver()):
-            text = clip_text(f"to {name}", self._lanes.pitch)
-            x = self.tip + 2 if self._direction > 0 else self.tip - 1 - width_of(text)
-            grid.put(x, 0, text, style, self._target)
+    def draw_beyond_wall(self, grid: Grid, style: str, *, is_alone: bool) -> None:
+        """If a wall stops it, name a distant receiver, and say what its label has no room for."""
+        arrow = self._arrow
+        is_stopped = arrow.ending != "arrives" and self.tip in self._lanes.walls(self._backdrop)
+        if not (self._is_complete and is_stopped and isinstance(arrow.receiver, int)):
+            return
+        words = []
+        if is_alone and abs(self._start - self._lanes.x(arrow.receiver)) > self._lanes.pitch:
+            words.append(f"to {self._backdrop.name(arrow.receiver)}")
+        if arrow.is_lost_at_once and not _fits(arrow.remark, arrow.label, self.room):
+            words.append(arrow.remark)
+        text = clip_text(" ".join(words), self._lanes.pitch)
+        x = self.tip + 2 if self._direction > 0 else self.tip - 1 - width_of(text)
+        grid.put(x, 0, text, style, self._target)
+
+    @property
+    def route(self) -> str:
+        """`S1→S3`; empty for a client's message."""
+        sender, receiver = self._arrow.sender, self._arrow.receiver
+        if isinstance(sender, str) or isinstance(receiver, str):
+            return ""
+        return f"{self._backdrop.name(sender)}→{self._backdrop.name(receiver)}"
+
+    def draw_route(self, grid: Grid, style: str, previous_tip: int) -> None:
+        """Label the part of a shared line that leads on from another message's head."""
+        room = abs(self.tip - previous_tip) - 1
+        label = " ".join(filter(None, (self._arrow.label, self._arrow.remark)))
+        for text in (f" {self.route}: {label} ", f" {self.route} ", self.route):
+            if width_of(text) <= room:
+                x = min(self.tip, previous_tip) + 1 + (room - width_of(text)) // 2
+                grid.put(x, 0, text, style, self._target)
+                return
 
     def has_room_for(self, remark: str) -> bool:
         """Whether a remark fits after the whole label."""
@@ -127,7 +153,7 @@ class PlacedArrow:
             if isinstance(party, str) and party not in self._lanes.clients:
                 label = Label(party, ": ", label)
         for remark in (arrow.remark, delay):
-            if remark and width_of(remark) < room - width_of(Label(label).abbreviated):
+            if remark and _fits(remark, label, room):
                 label = Label(label, " ", remark)
         if style == "focus":
             return f"▸{clip_text(label, room - 2, neighbors)}◂"
@@ -136,17 +162,6 @@ class PlacedArrow:
         if room >= PADDED_ROOM and width_of(arrow.label) + 3 > room:
             return f" {clip_text(label, room - 3, neighbors)} "
         return clip_text(label, room, neighbors)
-
-    def _distant_receiver(self) -> str:
-        """The receiver's name, if the arrow ends at a wall and could be meant for another lane."""
-        receiver = self._arrow.receiver
-        is_distant = abs(self._start - self._lanes.x(receiver)) > self._lanes.pitch
-        is_stopped = self._arrow.ending != "arrives" and self.tip in self._lanes.walls(
-            self._backdrop
-        )
-        if isinstance(receiver, int) and is_distant and is_stopped:
-            return self._backdrop.name(receiver)
-        return ""
 
     def _find_end(self) -> int:
         arrow = self._arrow
@@ -162,3 +177,8 @@ class PlacedArrow:
     def _walls_up_to(self, end: int) -> list[int]:
         low, high = sorted((self._start, end))
         return [x for x in self._lanes.walls(self._backdrop) if low < x < high]
+
+
+def _fits(remark: str, label: str, room: int) -> bool:
+    """Whether a remark fits after the shortest form of a label."""
+    return width_of(remark) < room - width_of(Label(label).abbreviated)

@@ -1,8 +1,8 @@
 """Fits the messages that are under way into a few rows, without leaving any out.
 
 ●╌╌ x=1 ╌╌▷
-●╌╌ x=1 ╌╌╌╌╌╌╌╌╌╌▷     ●╌╌ x=1 to each ╌▷╌╌╌╌▷
-●╌╌ x=2 ╌╌▷             ●╌╌ x=2 to each ╌▷╌╌╌╌▷     ●╌╌ 2 messages to each ╌▷╌╌╌╌▷
+●╌╌ x=1 ╌╌╌╌╌╌╌╌╌╌▷     ●╌ x=1 ╌▷╌ S1→S3 ╌▷
+●╌╌ x=2 ╌╌▷             ●╌ x=2 ╌▷╌ S1→S3 ╌▷     ●╌ 2 messages ╌▷╌ S1→S3 ╌▷
 ●╌╌ x=2 ╌╌╌╌╌╌╌╌╌╌▷
 """
 

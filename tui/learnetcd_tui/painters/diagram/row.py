@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import lru_cache
+from itertools import pairwise
 from typing import Literal, NamedTuple
 
 from learnetcd.view_model.labels import Label
@@ -28,8 +29,6 @@ TONES = {"plain": "strong", "fault": "wall"}
 """The style of each tone that has none of its own name."""
 
 TINTED = ("vote", "entry", "committed", "leader")
-
-SHARED = "to each"
 
 MIN_OBJECT_WIDTH = 5
 """With less room for its object, a note has only its short text."""
@@ -173,19 +172,16 @@ def _draw_arrows(
     # The heartbeats of one round share a line, and so a label.
     labeled = {placed.course: (placed, styles) for placed, styles in styled}
     for placed, styles in labeled.values():
+        by_tip = {pair[0].tip: pair for pair in styled if pair[0].course == placed.course}
+        sharing = sorted(by_tip.values(), key=lambda pair: pair[0].room)
+        placed.draw_label(grid, styles.label, neighbors, delay, sharing[0][0].room)
         # A line with several heads could be read as one follower relaying to the next.
-        sharing = {other.tip: other for other, _ in styled if other.course == placed.course}
-        is_shared = len(sharing) > 1 and all(
-            arrow.has_room_for(SHARED) for arrow in sharing.values()
-        )
-        remark = SHARED if is_shared else ""
-        room = min(other.room for other in sharing.values())  # up to the first head
-        placed.draw_label(grid, styles.label, neighbors, delay or remark, room)
+        for (nearer, _), (farther, own_styles) in pairwise(sharing):
+            farther.draw_route(grid, own_styles.label, nearer.tip)
     tips = [placed.tip for placed, _ in styled]
     for placed, styles in styled:
         placed.draw_head(grid, styles.head)
-        if tips.count(placed.tip) == 1:
-            placed.draw_receiver(grid, styles.head)
+        placed.draw_beyond_wall(grid, styles.head, is_alone=tips.count(placed.tip) == 1)
 
 
 def _place_delay(grid: Grid, reason: str, arrows: Sequence[PlacedArrow], style: str) -> str:
