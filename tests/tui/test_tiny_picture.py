@@ -17,9 +17,9 @@ from tests.stepping.tiny_cluster.copies import act, is_worded, play_until
 from tests.tui.tiny_rounds import after_healed_partition, after_write, captions_until, idle
 
 
-def picture(controller, width=80):
+def picture(controller, width=80, height=20):
     view = controller.view()
-    lines = draw_picture(StageState(view, History(controller.run, view)), width, 24)
+    lines = draw_picture(StageState(view, History(controller.run, view)), width, height, height)
     return "\n".join(line.text for line in lines)
 
 
@@ -50,6 +50,14 @@ def test_a_broadcast_names_its_sender_beyond_each_head(size, width):
         routes = re.findall(rf"{leader}→S(\d)", picture(controller, width))
         distant = [id_ for id_ in range(1, size + 1) if abs(id_ - int(leader[1])) > 1]
         assert list(map(int, routes)) == distant != []
+
+
+def test_with_room_each_receiver_has_an_arrow_of_its_own():
+    controller = idle()
+    act(controller.run, "Write to S1")
+    captions_until(controller, "stored")
+    text = picture(controller, 95, 38)
+    assert [line.count("▶") for line in text.splitlines() if "─ x=1 ─" in line] == [1, 1]
 
 
 def test_a_message_says_that_a_partition_blocks_it():

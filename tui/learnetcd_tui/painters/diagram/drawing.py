@@ -14,6 +14,7 @@ from itertools import groupby
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop
 from learnetcd.view_model.layout.diagram.delays import EARLIER_TERM
 from learnetcd.view_model.layout.diagram.model import UNDER_WAY, Arrow, DiagramRow, Divider, Note
+from learnetcd.view_model.layout.diagram.order import lane_of
 from learnetcd.view_model.layout.diagram.rows import REPLIES, SequenceDiagram
 from learnetcd.view_model.layout.diagram.stories import is_action, reported_occurrences
 from learnetcd.view_model.model import Beat, Frame, StageView
@@ -111,7 +112,7 @@ class Viewport:
             rows = [row for row in rows if not (row.marks and _ids(row) <= repeats)]
             rows = list(_count_unanswered(rows))
         rows = list(_with_fewer_delays(rows))
-        return list(_spaced(rows)) if self._is_spaced else rows
+        return list(_spaced(rows, state.history.order)) if self._is_spaced else rows
 
     def _drop_side_losses(self) -> None:
         """Leave out the lost messages that would push what the caption is about out of sight."""
@@ -270,14 +271,34 @@ def _count_unanswered(rows: Sequence[DiagramRow]) -> Iterator[DiagramRow]:
         yield from equal
 
 
-def _spaced(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
-    """What a message causes stays directly below it."""
+def _spaced(rows: Iterable[DiagramRow], order: Sequence[int]) -> Iterator[DiagramRow]:
+    """What a message causes stays directly below it.
+
+    A line with two heads uses the blank row to give its nearest receiver an arrow of its own.
+    """
     above = None
     for row in rows:
+        nearest: tuple[Arrow, ...] = ()
         if above and above.marks and row.marks and not isinstance(row.marks[0], Note):
-            yield DiagramRow(row.backdrop if row.arrows else above.backdrop, row.step)
-        yield row
+            nearest = tuple(_nearest_of_shared(row.arrows, order))
+            yield DiagramRow(row.backdrop if row.arrows else above.backdrop, row.step, nearest)
+        yield row._replace(marks=tuple(mark for mark in row.marks if mark not in nearest))
         above = row
+
+
+def _nearest_of_shared(arrows: Sequence[Arrow], order: Sequence[int]) -> Iterator[Arrow]:
+    """The shortest arrow of each line that reaches two members."""
+
+    def offset(arrow: Arrow) -> int:
+        return lane_of(arrow.receiver, order) - lane_of(arrow.sender, order)
+
+    lines: dict[object, list[Arrow]] = {}
+    for arrow in arrows:
+        if arrow.ending == "arrives":
+            lines.setdefault((arrow.sender, offset(arrow) > 0), []).append(arrow)
+    for line in lines.values():
+        if len(line) == 2:
+            yield min(line, key=lambda arrow: abs(offset(arrow)))
 
 
 def _with_fewer_delays(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
