@@ -16,13 +16,6 @@ from learnetcd.view_model.model.sentence import Actor, Noun, Sentence, compose
 
 # Elections
 OPENING = "There is no leader yet. The first timer to run out starts an election."
-WHY_ELECTIONS_START = (
-    "Every member starts as a follower with a random election timeout. The first one to time out "
-    "starts an election, which begins a new term: a numbered period with at most one leader."
-)
-WHY_ONE_LEADER = (
-    "Any two majorities share a member, which votes only once, so a term has at most one leader."
-)
 TIMEOUT = "{who} times out, votes for itself and requests votes for term {term}."
 HOPELESS_TIMEOUT = (
     "{who} times out and requests votes for term {term}, but cannot reach a majority."
@@ -58,10 +51,6 @@ UNACKNOWLEDGED = "{who} has no acknowledgment of {entries} from {receivers}, so 
 NOT_COMMITTED = "{who} receives an acknowledgment, but cannot commit {entry} yet."
 HELD_BACK = "{who} cannot commit {entry} yet: it is from an earlier term."
 COMMITTED = "A majority has {entries} on disk, so {who} commits {them}."
-WHY_NEVER_LOST = (
-    "It can never be lost: every future leader needs a vote from that majority, and a voter "
-    "rejects a log that is behind its own."
-)
 INDIRECT_COMMIT = "{who} commits {own}, which also commits {older} before {them}."
 COMMIT_LEARNED = "{who} {who:learn} from {leader} that {entry} is committed."
 COMMITS_LEARNED = "{who} {who:learn} that everything up to {entry} is committed."

@@ -186,6 +186,6 @@ def test_without_a_diagram_a_commit_shows_the_acknowledgment_that_caused_it():
 
 
 def test_several_entries_that_end_in_a_read_are_named_by_its_index():
-    screen = screen_of(1, "→9 2P name=bob enter →9 2T →10 1K →11 G name enter →9 " + "e" * 12)
+    screen = screen_of(1, "→9 2P name=bob enter →9 2T →10 1K →11 G name enter →9 " + "e" * 13)
     assert "learns ✓ up to entry 4" in screen
     assert "The client handler sends its response" in screen

@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.view_model import wording
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.view_model.layout.diagram.stories import in_context
 from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
@@ -291,8 +291,10 @@ def test_only_unedited_code_has_guarantees_and_a_known_heartbeat(tmp_path):
     for folder in (None, copy_with(tmp_path, "raft.py", votes_twice)):
         run = open_run(folder)
         elected = play_until(run, "elected")
-        assert (wording.WHY_ONE_LEADER in elected.why) == (folder is None)
-        assert (wording.WHY_NEVER_LOST in play_until(run, "commit").why) == (folder is None)
+        assert (common_reasons.MAJORITY.guarantee in elected.why) == (folder is None)
+        assert (common_reasons.COMMIT.guarantee in play_until(run, "commit").why) == (
+            folder is None
+        )
         assert elected.after.members[0].heartbeat_ms == (None if folder else 100)
 
 
@@ -314,7 +316,7 @@ def test_the_reason_fits_a_save_an_overwrite_and_an_obsolete_reply():
     controller = after_healed_partition()
     overwrite = play_until(controller.run, "overwrite", "x=1")
     assert is_worded(overwrite.caption, wording.OVERWRITE_OF_LEADER)
-    assert "must step down" in overwrite.why
+    assert common_reasons.HIGHER_TERM.rule in overwrite.why
     assert "fsync" not in overwrite.why
     controller = idle()
     act(controller.run, "Write to S1", "x=1")

@@ -6,9 +6,8 @@ If the outcomes agree, Code shows the tiny edition's call. If not, `CannotRepeat
 The copy is thrown away, so no run changes.
 
 Modules, in reading order: `counterparts` (which function does a step's work), `real_step` (what the
-full edition did), `excerpt` (the lines to show), `raft_copy` (translates and compares Raft's
-state), `outbox` (which messages have really left), `raft` and `store` (their steps), `member` and
-`wal` (the steps that need trio).
+full edition did), `raft_copy` (translates and compares Raft's state), `outbox` (which messages have
+really left), `raft` and `store` (their steps), `member` and `wal` (the steps that need trio).
 """
 
 from learnetcd.stepping.repeat.counterparts import raft_method, repeat

@@ -6,8 +6,8 @@ import sys
 
 from learnetcd.etcd.raft.rules import DEFAULT_RULES
 from learnetcd.etcd.tracing import clients, storage
+from learnetcd.stepping.code_view.excerpt import Excerpts
 from learnetcd.stepping.repeat import raft, store
-from learnetcd.stepping.repeat.excerpt import Excerpts
 from learnetcd.stepping.repeat.real_step import (
     CHECK_QUORUM,
     READS_BY_LOG,

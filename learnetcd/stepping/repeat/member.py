@@ -19,8 +19,9 @@ from trio.testing import MockClock, wait_all_tasks_blocked
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import KeyRequest, Outcome, ReadKind
 from learnetcd.etcd.tracing import clients, storage
+from learnetcd.stepping.code_view.excerpt import Excerpts, Note, excerpt
+from learnetcd.stepping.code_view.notes import SUBMITTED, local_read
 from learnetcd.stepping.repeat import raft_copy, store
-from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt
 from learnetcd.stepping.repeat.real_step import CannotRepeatError, RealStep, differs, lacks
 from learnetcd.tiny import member as tiny
 from learnetcd.tiny import server
@@ -152,9 +153,9 @@ def _handle_key(real: RealStep) -> Excerpts:
             return (show(choice, until=choice.start),)
         if real.box == "respond" and handling.has_succeeded:
             return (show(response),)
-        read = Note("event = member.store.get(", f"{real.name}'s own store has {contents}")
+        read = local_read(real.name, contents)
         return (show(choice, read, until=read.start if real.box else ""),)
-    submit = Note("event = await member.submit(", "waits here for the result")
+    submit = SUBMITTED
     if not isinstance(real.event, clients.RequestAnswered):
         return show(submit), _waiting(real, handling)
     if not handling.has_succeeded:

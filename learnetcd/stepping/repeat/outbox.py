@@ -8,27 +8,22 @@ from a follower that has not answered the previous ones.
 from __future__ import annotations
 
 from learnetcd.etcd.raft import messages
-from learnetcd.stepping.repeat.excerpt import Note, difference
+from learnetcd.stepping.code_view.excerpt import Note, difference
+from learnetcd.stepping.code_view.notes import AFTER_FSYNC
 from learnetcd.stepping.repeat.raft_copy import name_of
 from learnetcd.stepping.repeat.real_step import RealStep
 from learnetcd.util.text import join_with_and
 
 
-def describe_sending(real: RealStep, kind: type[messages.Message], deed: str, noun: str) -> str:
+def describe_sending(real: RealStep, kind: str, deed: str, noun: str) -> str:
     """Say that a member does a `deed` by sending a message, unless that `noun` is still here."""
-    promised = [message for message in real.promised if isinstance(message, kind)]
+    promised = [one for one in real.promised if isinstance(one, getattr(messages, kind))]
     to_peers = [message for message in promised if message.receiver != message.sender]
     if not to_peers:
         return deed
     if any(message in real.waiting for message in to_peers):
         return f"{noun} is queued, and waits for the disk"
-    return f"{deed}, after its fsync"
-
-
-def describe_ack(real: RealStep, index: int) -> str:
-    """The value of a statement that acknowledges a follower's log up to an index."""
-    kind = messages.AppendEntriesReply
-    return describe_sending(real, kind, f"acknowledges entry {index}", f"the ack of entry {index}")
+    return AFTER_FSYNC.format(deed=deed)
 
 
 def awaits_own_vote(real: RealStep) -> bool:

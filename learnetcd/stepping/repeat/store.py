@@ -15,7 +15,7 @@ from learnetcd.etcd.member.request import KeyRequest, Method, ReadKind
 from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.tracing import storage
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest
-from learnetcd.stepping.repeat.excerpt import MAX_LISTED, Note, excerpt
+from learnetcd.stepping.code_view.excerpt import MAX_LISTED, Note, excerpt
 from learnetcd.stepping.repeat.real_step import (
     READS_BY_LOG,
     CannotRepeatError,

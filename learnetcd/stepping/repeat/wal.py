@@ -14,10 +14,10 @@ from tempfile import TemporaryDirectory
 from learnetcd.etcd.raft.messages import AppendEntriesReply, Message
 from learnetcd.etcd.raft.ready import Save
 from learnetcd.etcd.tracing import storage
+from learnetcd.stepping.code_view.excerpt import Excerpts, Note, excerpt, listed
+from learnetcd.stepping.code_view.notes import recovered, synced
 from learnetcd.stepping.repeat import raft_copy
-from learnetcd.stepping.repeat.excerpt import Excerpts, Note, excerpt, listed
 from learnetcd.stepping.repeat.member import run_trio
-from learnetcd.stepping.repeat.raft import describe_saved
 from learnetcd.stepping.repeat.real_step import CannotRepeatError, RealStep, differs, lacks
 from learnetcd.stepping.simulator.disks.disk_faults import SOUND
 from learnetcd.stepping.simulator.disks.file_disk import FileDisk
@@ -55,12 +55,10 @@ def _write_and_sync(real: RealStep) -> Excerpts:
     batches = [batch for batch in pending.unsaved if batch not in other.unsaved and batch.must_sync]
     records = _records_in(batches)
     save, write = _traced_save(records)
-    state = f"done: it is on {real.name}'s disk"
+    sync = synced(real.name, releases_ack=is_synced and any(map(_is_ack, real.sent)))
     if not is_synced and _is_still_syncing(real, batches):
-        state = "this has not returned yet"
-    if is_synced and any(map(_is_ack, real.sent)):
-        state = f"done, so {real.name} can send its ack"
-    notes = Note("file.write(", listed(records)), Note("os.fsync(", state)
+        sync = sync._replace(value="this has not returned yet")
+    notes = Note("file.write(", listed(records)), sync
     thread = Note("await trio.to_thread", "runs write_and_sync, above", is_decisive=False)
     return excerpt(write, real.name, *notes), excerpt(save, real.name, thread)
 
@@ -115,7 +113,7 @@ def _recover(real: RealStep) -> Excerpts:
         with record([tiny.__file__], "recover") as calls:
             if wal.recover() != records:
                 raise differs("log")
-    notes = [Note("return [decode(", "", [(True, f"it finds {describe_saved(raft)}")])]
+    notes = [recovered(raft)]
     if is_torn:
         notes.append(Note("self.replace(", "", [(False, "the last record is torn, so it is cut")]))
     return (excerpt(calls[0], real.name, *notes),)

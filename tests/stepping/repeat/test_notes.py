@@ -5,8 +5,10 @@ import inspect
 
 import pytest
 
-from learnetcd.stepping.repeat import CannotRepeatError, member, outbox, raft, store, wal
-from learnetcd.stepping.repeat.excerpt import Note, excerpt
+from learnetcd.stepping.code_view import notes as shared
+from learnetcd.stepping.code_view.excerpt import Note, excerpt
+from learnetcd.stepping.repeat import member, outbox, raft, store, wal
+from learnetcd.stepping.tiny_cluster import noted_code
 from learnetcd.tiny import raft as tiny_raft
 from learnetcd.tiny import server
 from learnetcd.tiny import wal as tiny_wal
@@ -17,12 +19,20 @@ from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.outside
 
-MODULES = (raft, outbox, store, member, wal)
+MODULES = (shared, noted_code, raft, outbox, store, member, wal)
 Raft = tiny_raft.Raft
 
 SHOWN = {
-    "raft._count_vote": [Raft.count_vote, Raft.step],
-    "raft._handle_append_reply": [Raft.handle_append_reply, Raft.step],
+    "notes.": [server.handle_key],
+    "notes.count_vote": [Raft.count_vote, Raft.step],
+    "notes.handle_append_reply": [Raft.handle_append_reply, Raft.step],
+    "notes.recovered": [tiny_wal.Wal.recover],
+    "notes.synced": [tiny_wal.write_and_sync],
+    "notes.local_read": [server.handle_key],
+    "noted_code._of_server": [Member.run, tiny_wal.write_and_sync, server.handle_key],
+    "raft._start_election": [Raft.start_election],
+    "raft._count_vote": [Raft.count_vote],
+    "raft._handle_success": [Raft.handle_append_reply],
     "store.repeat": [Store.put, Store.delete, Store.get],
     "member._handle_key": [server.handle_key],
     "member._waiting": [Member.submit],
@@ -76,7 +86,7 @@ def test_every_note_finds_its_statement():
 def test_no_module_with_notes_is_overlooked():
     paths = (ROOT / "learnetcd/stepping/repeat").glob("*.py")
     with_notes = {path.stem for path in paths if "Note(" in path.read_text("utf-8")}
-    assert with_notes == {"excerpt", *(name.partition(".")[0] for name, _, _ in notes())}
+    assert with_notes | {"notes", "noted_code"} == {name.split(".")[0] for name, _, _ in notes()}
 
 
 def test_the_check_notices_a_renamed_variable():
@@ -92,5 +102,4 @@ def test_an_edit_costs_a_reader_at_most_the_excerpt():
         tiny_raft.Log().term_at(0)
     view = excerpt(calls[0], "S1", Note("gone =", "a value"))
     assert "a value" not in [line.value for line in view.lines]
-    with pytest.raises(CannotRepeatError, match="edited"):
-        excerpt(calls[0], "S1", until="gone =")
+    assert excerpt(calls[0], "S1", until="gone =") == view

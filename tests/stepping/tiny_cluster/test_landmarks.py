@@ -3,6 +3,7 @@
 import re
 
 from learnetcd.checks.tiny.editions import FOLDER
+from learnetcd.stepping.tiny_cluster import code
 from learnetcd.stepping.tiny_cluster.run import open_run
 from tests.stepping.tiny_cluster.copies import act, copy_with
 
@@ -18,7 +19,8 @@ def marked_lines(run):
     ]
 
 
-def test_other_names_and_spacing_move_no_mark(tmp_path):
+def test_other_names_and_spacing_move_no_mark(tmp_path, monkeypatch):
+    monkeypatch.setattr(code, "noted_code", lambda *_: None)  # only our own code has notes
     types, heading, raft = (FOLDER / "raft.py").read_text("utf-8").partition("class Raft:")
     renamed = re.sub(r"(?<![.\w])(index|entry|peer)\b", lambda name: name[0][0], raft)
     renamed = re.sub(r"case (\w+)\(", r"case \1 (", renamed)

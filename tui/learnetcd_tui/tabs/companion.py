@@ -22,8 +22,6 @@ WHY_ROWS = 13
 """Enough for most reasons, with the row above them. The code gets the rest."""
 IDLE_S = 0.5
 SCROLL_ROWS = 2
-REPEAT = "The step is repeated here in the tiny edition, a shorter etcd."
-"""The border has no room for this."""
 
 
 class Companion(Drawing):
@@ -56,6 +54,8 @@ class Companion(Drawing):
         self.set_class(name == "why", "-why")
         self.styles.height = WHY_ROWS if name == "why" else max(0, pane_rows - WHY_ROWS)
         heading = printable(page.heading).removesuffix(f", {TINY}")
+        if page.method:  # the border has no room for the whole heading
+            heading = heading.replace(" in ", ", repeated in ")
         title = " · ".join(filter(None, (SECTIONS[name].title, heading)))
         if title != self._title:  # a new title repaints every row
             self._title = title
@@ -66,8 +66,7 @@ class Companion(Drawing):
         self.show(self._draw_page)
 
     def _draw_page(self, width: int, height: int) -> list[Line]:
-        repeat = REPEAT if self._page.method else ""
-        note = prose(f"{self._page.note} {repeat}".strip(), width, "dim")
+        note = prose(self._page.note, width, "dim")
         room = height - len(note)
         layout = lay_out_most(self._page, width, room)
         return [*note, *(layout.lines if len(layout.lines) <= room else self._cut(layout, room))]

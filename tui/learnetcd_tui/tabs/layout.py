@@ -123,7 +123,8 @@ def _add_block(block: Block, layout: PageLayout, page: Page) -> None:
         case Bytes():
             lines += hex_dump(block, width)
         case Code():
-            code = draw_code(block.code, width, shows_callers=not (page.outline or page.note))
+            is_placed = page.outline or page.note or block.code.whole_lines
+            code = draw_code(block.code, width, shows_callers=not is_placed)
             top = len(lines)
             if not layout.ran:  # do not start in the middle of the summary
                 layout.continued.update(range(1, top))

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TypeVar
 
-from learnetcd.etcd.raft.conditions import up_to_date
 from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.raft.verdicts.facts import (
     AppendFacts,
@@ -24,7 +23,8 @@ from learnetcd.etcd.raft.verdicts.facts import (
     TruncateFacts,
     VoteFacts,
 )
-from learnetcd.etcd.tracing import join_member_names, member_name
+from learnetcd.etcd.tracing import member_name
+from learnetcd.util import clause_sentences as shared
 
 Facts = TypeVar("Facts")
 Sentences = tuple[Callable[[Facts], str], Callable[[Facts], str]]
@@ -36,25 +36,20 @@ Sentences = tuple[Callable[[Facts], str], Callable[[Facts], str]]
 def _explain_can_vote(facts: VoteFacts) -> str:
     if facts.pre_vote and facts.term > facts.current_term:
         return "a pre-vote is not binding"
-    if facts.vote == facts.candidate:
-        return f"it already voted for {member_name(facts.candidate)} in term {facts.term}"
-    return "it has not voted in this term"
+    vote = member_name(facts.vote) if facts.vote == facts.candidate else ""
+    return shared.describe_vote(vote, facts.term)
 
 
 def _explain_cannot_vote(facts: VoteFacts) -> str:
     if facts.vote != NO_MEMBER:
-        return f"it already voted for {member_name(facts.vote)} in term {facts.current_term}"
+        return shared.describe_vote(member_name(facts.vote), facts.current_term)
     return f"it follows {member_name(facts.leader)}, the leader of term {facts.current_term}"
 
 
 def _compare_logs(facts: VoteFacts) -> str:
-    index, own_index = facts.candidate_last_index, facts.last_index
-    if not index and not own_index:
-        return "both logs are empty"
-    theirs = f"entry {index} of term {facts.candidate_last_term}" if index else "empty"
-    own = f"entry {own_index} of term {facts.last_term}" if own_index else "empty"
-    state = "up to date" if up_to_date(facts) else "behind"
-    return f"{member_name(facts.candidate)}'s log is {state} ({theirs} vs. {own})"
+    theirs = (facts.candidate_last_term, facts.candidate_last_index)
+    own = (facts.last_term, facts.last_index)
+    return shared.compare_logs(member_name(facts.candidate), theirs, own)
 
 
 CAN_VOTE: Sentences[VoteFacts] = (_explain_can_vote, _explain_cannot_vote)
@@ -65,61 +60,49 @@ UP_TO_DATE: Sentences[VoteFacts] = (_compare_logs, _compare_logs)
 # -- replication -------------------------------------------------------------------------------
 
 
-def _explain_previous_entry(facts: AppendFacts) -> str:
-    if not facts.previous_index:
-        return "the start of a log needs no previous entry"
-    return f"its log reaches index {facts.previous_index}"
+def _compare_previous_terms(facts: AppendFacts) -> str:
+    own = facts.term_there or 0
+    return shared.compare_previous_terms(facts.previous_index, own, facts.previous_term)
 
 
-def _explain_previous_term(facts: AppendFacts) -> str:
-    if not facts.term_there:
-        return "there is no term to compare"
-    return f"entry {facts.previous_index} has term {facts.previous_term} in both logs"
-
-
-def _describe_replicas(facts: CommitFacts) -> str:
-    holders = join_member_names(facts.copies) or "no member"
-    return f"{holders} {'have' if facts.copies[1:] else 'has'} it"
+def _holders(facts: CommitFacts) -> list[str]:
+    return [member_name(member) for member in facts.copies]
 
 
 def _explain_no_quorum(facts: CommitFacts) -> str:
     if len(facts.copies) >= facts.needed:
-        return (
-            f"{_describe_replicas(facts)}, but joint consensus needs a majority of both "
-            "configurations"
-        )
-    return f"so far, {_describe_replicas(facts)} on disk ({facts.needed} needed)"
+        holders = shared.describe_holders(_holders(facts))
+        return f"{holders}, but joint consensus needs a majority of both configurations"
+    return shared.count_copies(_holders(facts), facts.needed, is_enough=False)
+
+
+def _explain_entry_term(facts: CommitFacts) -> str:
+    return shared.describe_entry_term(facts.entry_term, facts.current_term)
 
 
 HAS_PREVIOUS_ENTRY: Sentences[AppendFacts] = (
-    _explain_previous_entry,
-    lambda facts: f"it does not have entry {facts.previous_index}",
+    lambda facts: shared.describe_previous_entry(facts.previous_index, is_there=True),
+    lambda facts: shared.describe_previous_entry(facts.previous_index, is_there=False),
 )
 
 PREVIOUS_TERM_MATCHES: Sentences[AppendFacts] = (
-    _explain_previous_term,
     lambda facts: (
-        f"its entry {facts.previous_index} has term {facts.term_there}, not {facts.previous_term}"
+        _compare_previous_terms(facts) if facts.term_there else "there is no term to compare"
     ),
+    _compare_previous_terms,
 )
 
 TERMS_CONFLICT: Sentences[TruncateFacts] = (
-    lambda facts: (
-        f"its entry {facts.index} has term {facts.own_term}, "
-        f"but the leader's has term {facts.arriving_term}"
-    ),
+    lambda facts: shared.describe_conflict(facts.index, facts.own_term, facts.arriving_term),
     lambda facts: f"entry {facts.index} is the same in both logs",
 )
 
 ON_QUORUM: Sentences[CommitFacts] = (
-    lambda facts: f"{_describe_replicas(facts)} ({facts.needed} needed)",
+    lambda facts: shared.count_copies(_holders(facts), facts.needed, is_enough=True),
     _explain_no_quorum,
 )
 
-FROM_CURRENT_TERM: Sentences[CommitFacts] = (
-    lambda facts: "it is from the current term",
-    lambda facts: f"it is from term {facts.entry_term}, not term {facts.current_term}",
-)
+FROM_CURRENT_TERM: Sentences[CommitFacts] = (_explain_entry_term, _explain_entry_term)
 
 
 # -- the disk ----------------------------------------------------------------------------------

@@ -31,7 +31,7 @@ from learnetcd.stepping.stage.reasons import (
 from learnetcd.stepping.stage.steps.spans import Span, lost_indexes
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import describe_entries
-from learnetcd.view_model import wording
+from learnetcd.view_model import common_reasons, wording
 from learnetcd.view_model.facts.network import connected_components
 from learnetcd.view_model.model.reason import NO_REASON, Reason
 from learnetcd.view_model.model.sentence import Actor
@@ -122,7 +122,9 @@ def _network_action(step: Step, span: Span) -> Caption | None:
             return _partial_heal(span)
         case decisions.Cut():
             leader = GroundTruth(span.after).leader
-            reason = faults.PARTITION.given(membership.describe_learners(span.after, leader))
+            reason = common_reasons.PARTITION.given(
+                membership.describe_learners(span.after, leader)
+            )
             return Caption(_describe_partition(span.after), reason, label="partition")
         case decisions.Heal():
             return _heal(span)
@@ -155,7 +157,7 @@ def _message_action(
 def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
     verb = "stops" if crash.is_clean else "crashes"
     label = f"{who.name} {verb}"
-    reason = faults.CRASH
+    reason = common_reasons.CRASH
     lost = _describe_unsynced_entries(span, crash.member)
     if crash.is_removed:
         template = "{who} exits, because it has been removed from the cluster."
@@ -204,7 +206,7 @@ def _restart(member: int, span: Span) -> Caption:
     template = wording.RESTARTS + wording.describe_recovery(
         log.snapshot_index, log.last_index, raft.term, has_vote=bool(raft.vote)
     )
-    reason = faults.RESTART.given(disks.describe_recovery(raft))
+    reason = common_reasons.RESTART.given(disks.describe_recovery(raft))
     if world.machine(member).loaded:
         reason = disks.CONSISTENT_INDEX._replace(topic="restart")
     reason = restarts.with_differences(reason, world, member)
@@ -248,9 +250,9 @@ def _partial_heal(span: Span) -> Caption:
     one, other = min(healed)
     if healed == {(one, other), (other, one)}:
         template = "The link between {ends} heals, but others stay down."
-        return say(template, faults.HEAL, ends=CaptionSubject(one, other), label="healed")
+        return say(template, common_reasons.HEAL, ends=CaptionSubject(one, other), label="healed")
     rest = _describe_partition(span.after)
-    return say("Some links heal. {rest}", faults.HEAL, rest=rest, label="healed")
+    return say("Some links heal. {rest}", common_reasons.HEAL, rest=rest, label="healed")
 
 
 def _heal(span: Span) -> Caption:
@@ -262,7 +264,7 @@ def _heal(span: Span) -> Caption:
     # Heartbeats have no label, and are not worth a mention.
     rescued = [packet for packet in arriving if message_from_packet(packet, world.now).label]
     if not rescued:
-        return Caption(wording.HEAL, faults.HEAL, label="healed")
+        return Caption(wording.HEAL, common_reasons.HEAL, label="healed")
     return say(
         "The network heals in time for the {messages} still on the way to {receivers}.",
         faults.RESCUED,

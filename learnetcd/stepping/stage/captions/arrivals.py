@@ -13,9 +13,9 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.details import EFFECTS, event_caption
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, messages_noun
 from learnetcd.stepping.stage.reasons import routine
-from learnetcd.stepping.stage.reasons.elections import HEARTBEAT
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.view_model import wording
+from learnetcd.view_model.common_reasons import HEARTBEAT
 from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import Noun, Sentence, compose
 from learnetcd.view_model.wording import CaptionSubject

@@ -15,10 +15,12 @@ from learnetcd.stepping.stage.captions.fsyncs import saved_in_log
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
 from learnetcd.stepping.stage.captions.replication import sync_caption
 from learnetcd.stepping.stage.reasons import disks, leases, replication, requests, routine
-from learnetcd.stepping.stage.reasons.elections import HEARTBEAT, TRANSFER
+from learnetcd.stepping.stage.reasons.elections import TRANSFER
 from learnetcd.stepping.stage.reasons.membership import CHANGE
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model import common_reasons
+from learnetcd.view_model.common_reasons import HEARTBEAT
 from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.wording import CaptionSubject
 
@@ -28,8 +30,8 @@ EFFECTS: dict[type[TraceEvent], Reason] = {
     log.CommitLearned: routine.UNDER_LOAD,
     log.ProposalDropped: routine.NEEDS_LEADER,
     log.ProposalForwarded: routine.NEEDS_LEADER,
-    log.SnapshotNotNeeded: replication.SNAPSHOT,
-    log.SnapshotHeldBack: replication.SNAPSHOT,
+    log.SnapshotNotNeeded: common_reasons.SNAPSHOT,
+    log.SnapshotHeldBack: common_reasons.SNAPSHOT,
     elections.ElectionNotStarted: Reason("no-election", "It cannot be a candidate at present."),
     elections.TransferStarted: TRANSFER,
     elections.TransferEnded: TRANSFER,
@@ -39,10 +41,10 @@ EFFECTS: dict[type[TraceEvent], Reason] = {
     membership.JointLeft: CHANGE,
     clients.ReadAnswerWaits: routine.READ_WAITS,
     clients.ProposalHeld: routine.NEEDS_LEADER,
-    clients.LocalReadAnswered: requests.LOCAL_READ,
+    clients.LocalReadAnswered: common_reasons.LOCAL_READ,
     clients.WatchBegan: requests.WATCH,
     clients.RequestTimedOut: routine.CLOCK,
-    storage.StoreRestored: replication.SNAPSHOT,
+    storage.StoreRestored: common_reasons.SNAPSHOT,
     v3.LeaseClockStarted: leases.RESTARTED,
     RequestQueued: routine.FROM_OUTSIDE,
 }

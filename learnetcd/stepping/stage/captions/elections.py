@@ -53,7 +53,7 @@ from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stepping.stage.reasons.safety import bypassed_rule
 from learnetcd.stepping.stage.steps.spans import Span, is_log_behind
 from learnetcd.stepping.stage.steps.step import Step
-from learnetcd.view_model import wording
+from learnetcd.view_model import common_reasons, wording
 from learnetcd.view_model.facts.split_vote import SPLIT_VOTE, describe_split, split_votes
 from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd.view_model.model.sentence import Noun, Sentence, compose
@@ -92,7 +92,7 @@ def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Capt
             template = wording.FOLLOWS
             if leader in span.after.member_ids and not span.after.alive(leader):
                 template = "{who} {who:accept} {leader} as leader, unaware that it is down."
-            return say(template, reasons.FOLLOW, who=who, leader=CaptionSubject(leader))
+            return say(template, common_reasons.FOLLOW, who=who, leader=CaptionSubject(leader))
         case elections.TimeoutNowSent(target=target):
             template = "{who} sends TimeoutNow to make {target} start an election."
             return say(template, reasons.TRANSFER, who=who, target=CaptionSubject(target))
@@ -117,7 +117,7 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
         label = f"term {event.term}"
         return say(template, reasons.HELD_REQUEST, who=who, term=event.term, label=label)
     template = wording.TIMEOUT
-    reason = reasons.TIMEOUT.given(silence)
+    reason = common_reasons.TIMEOUT.given(silence)
     if isinstance(step.decision, decisions.Campaign):
         reason = reasons.FORCED_TIMEOUT.given(describe_reach(span.before, member))
     elif world_queries.role_name(span.before, member) == "candidate":
@@ -217,7 +217,7 @@ def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, span: Span)
         reason = reasons.PRE_VOTE
     elif role == "leader":
         template = wording.LATE_VOTE
-        reason = reasons.LATE_VOTE
+        reason = common_reasons.LATE_VOTE
     elif role == "down" and event.candidate in world.member_ids:
         template = wording.VOTE_FOR_CRASHED
     else:
@@ -313,7 +313,7 @@ def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, span: Span)
         return say(template, reasons.PRE_VOTE, who=who, kind="pre-vote", needed=event.needed)
     if split := _split_vote(compose(f"{arrival}, but", who=who, kind="vote"), span):
         return split
-    return say(template, reasons.MAJORITY, who=who, kind="vote", needed=event.needed)
+    return say(template, common_reasons.MAJORITY, who=who, kind="vote", needed=event.needed)
 
 
 def _defeat(who: CaptionSubject, span: Span) -> Caption:
@@ -333,7 +333,7 @@ def _defeat(who: CaptionSubject, span: Span) -> Caption:
     evidence = []
     for member in (candidate, *voters):
         evidence += [f"member-{member}", f"entry-{member}-{logs[member].last_index}"]
-    reason = reasons.LOG_BEHIND.given(f"{theirs}, but {own}.")
+    reason = common_reasons.LOG_BEHIND.given(f"{theirs}, but {own}.")
     return Caption(sentence, reason, evidence=tuple(evidence))
 
 
@@ -358,7 +358,7 @@ def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -
         others = CaptionSubject(*rivals)
         sentence = compose(template, who=who, term=event.term, rivals=others, they=they)
         facts = f"{who.name} has a majority: the votes of {join_member_names(event.voters)}."
-        return Caption(sentence, reasons.TWO_LEADERS.given(facts), label)
+        return Caption(sentence, common_reasons.TWO_LEADERS.given(facts), label)
     votes = "both the old and the new majority"
     reason = joint("elected", world, winner)
     if everyone := voters_in(world, winner).get(""):  # the only group, unless it is joint
@@ -385,7 +385,9 @@ def _stepped_down(event: elections.LeaderSteppedDown, who: CaptionSubject, span:
         term = messages_noun(f"term {event.term}", [step.packet])
         sender = CaptionSubject(step.packet.sender)
         template = wording.STEPS_DOWN
-        return say(template, reasons.HIGHER_TERM, who=who, term=term, sender=sender, label=label)
+        return say(
+            template, common_reasons.HIGHER_TERM, who=who, term=term, sender=sender, label=label
+        )
     if step.has(membership.ConfigurationChanged):
         template = "{who} is no longer a voter, so it steps down."
         return say(template, LEADER_REMOVED, who=who, label=label)

@@ -6,9 +6,10 @@ from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.disks import disk_faults
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption, say
-from learnetcd.stepping.stage.reasons import disks, elections, faults, replication
+from learnetcd.stepping.stage.reasons import disks, elections, faults
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.wording import CaptionSubject
 
@@ -35,7 +36,7 @@ REASONS: dict[type[decisions.Decision], Reason] = {
 
 NOTE_REASONS = {
     "PreVote is ": elections.PRE_VOTE,
-    "A snapshot has replaced ": replication.SNAPSHOT.given(
+    "A snapshot has replaced ": common_reasons.SNAPSHOT.given(
         "A member checks whether a snapshot is due only after it applies an entry, so this action "
         "lowers the threshold and commits a no-op."
     ),

@@ -20,7 +20,7 @@ from learnetcd.stepping.stage.captions.phrases import Caption, describe_entry, m
 from learnetcd.stepping.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stepping.stage.reasons import elections, faults, leases
 from learnetcd.stepping.stage.steps.spans import Span, awaits_expiry
-from learnetcd.view_model import wording
+from learnetcd.view_model import common_reasons, wording
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import Noun
@@ -42,7 +42,9 @@ def idle_caption(span: Span) -> Caption:
         links = tuple(f"link-{min(packet.link)}-{max(packet.link)}" for packet in lost)
         receivers = CaptionSubject(*(packet.receiver for packet in lost))
         template = "The {messages} to {receivers} are lost."
-        reason = faults.LOST.given(*sorted({_describe_loss(packet, span.after) for packet in lost}))
+        reason = common_reasons.LOST.given(
+            *sorted({_describe_loss(packet, span.after) for packet in lost})
+        )
         return say(template, reason, messages=Noun("messages", "plain", links), receivers=receivers)
     if arrivals := [step for step in span.steps if step.packet]:
         return Arrival(arrivals[-1], span.after).caption()
@@ -69,7 +71,7 @@ def loss_caption(lost: Sequence[Packet], world: World) -> Caption:
         template = "{sender:'s} {message} for {receivers} are lost."
     if all(packet.link in world.cuts for packet in alike):
         template = "{sender:'s} {message} cannot reach {receivers}."
-    reason = faults.LOST
+    reason = common_reasons.LOST
     if _new_entries(main, world):
         reason = faults.LOST_COPY
     elif isinstance(main.message, ForwardProposal):
@@ -154,7 +156,7 @@ def _describe_heartbeats(span: Span) -> Caption | None:
 def _heartbeat_caption(
     heartbeats: Noun, leader: int, receivers: list[int], world: World
 ) -> Caption:
-    reason = elections.HEARTBEAT
+    reason = common_reasons.HEARTBEAT
     if unheard := [member for member in receivers if (member, leader) in world.cuts]:
         template = "{heartbeats} from {leader} reach {who}, whose replies are lost."
         who = CaptionSubject(*unheard)

@@ -12,10 +12,10 @@ from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
 from learnetcd.stepping.stage.reasons import disks
-from learnetcd.stepping.stage.reasons.replication import LOG_MATCHING
 from learnetcd.stepping.stage.steps.spans import Span
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.view_model import wording
+from learnetcd.view_model.common_reasons import LOG_MATCHING
 from learnetcd.view_model.labels.entries import is_no_op
 from learnetcd.view_model.model.sentence import Noun
 from learnetcd.view_model.wording import CaptionSubject

@@ -8,30 +8,13 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.faults import describe_silence
-from learnetcd.view_model import wording
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.model.reason import Reason
 
-START = Reason(
-    "start",
-    wording.WHY_ELECTIONS_START,
-    "Raft §5.1, §5.2",
-)
 LEADERLESS = Reason(
     "leaderless",
     "Without a leader there are no heartbeats, so the election timer of each running voter "
     "drains. An election can succeed only while a majority is up and connected.",
-    "Raft §5.2",
-)
-HEARTBEAT = Reason(
-    "heartbeat",
-    "The leader sends heartbeats much more often than the election timeout. Each one resets a "
-    "follower's timer, so no election starts while the leader is reachable.",
-    "Raft §5.2, §5.6",
-)
-TIMEOUT = Reason(
-    "timeout",
-    "A member that receives no heartbeat for a whole election timeout assumes that there is no "
-    "leader. It becomes a candidate in the next term and sends RequestVote to the others.",
     "Raft §5.2",
 )
 FORCED_TIMEOUT = Reason(
@@ -77,42 +60,11 @@ TRANSFER = Reason(
     "TimeoutNow. The target then starts an election without waiting for its timer.",
     "Thesis §3.10",
 )
-VOTE = Reason(
-    "vote",
-    "A member votes at most once per term, and only for a candidate whose log is at least as up to "
-    "date as its own.",
-    "Raft §5.2, §5.4.1; Figure 2",
-    states=("vote-memory",),
-    guarantee="It writes the vote to disk first, so a crash cannot make it vote twice.",
-)
-ONE_VOTE = Reason(
-    "vote-denied",
-    "A member has one vote per term, so that two candidates cannot both win.",
-    "Raft §5.2",
-)
-LOG_BEHIND = Reason(
-    "log-behind",
-    "A voter rejects a log that is behind its own, because it may lack a committed entry. The "
-    "last entries decide: first their terms, then their indexes.",
-    "Raft §5.4.1",
-)
-LATE_VOTE = Reason(
-    "late-vote",
-    "A candidate wins as soon as it has a majority. It never waits for the rest, so a slow or "
-    "dead member cannot hold up an election.",
-    "Raft §5.2",
-)
 VOTE_IGNORED = Reason(
     "vote-ignored",
     "With CheckQuorum, a leader and the members that have recently heard from it ignore vote "
     "requests. This keeps a member with a bad connection from disrupting a healthy cluster.",
     "Raft §6; etcd/raft Step",
-)
-MAJORITY = Reason(
-    "vote-counted",
-    "A candidate needs votes from a majority of all voters, including those that are down.",
-    "Raft §5.2",
-    guarantee=wording.WHY_ONE_LEADER,
 )
 OWN_VOTE = Reason(
     "own-vote",
@@ -121,31 +73,12 @@ OWN_VOTE = Reason(
     "Raft Figure 2, persistent state",
 )
 OWN_VOTE_SAVED = OWN_VOTE._replace(topic="elected")
-ELECTED = MAJORITY._replace(topic="elected")
+ELECTED = common_reasons.MAJORITY._replace(topic="elected")
 DEFEAT = Reason(
     "defeat",
     "A candidate gives up once too few voters are left to form a majority. The paper has it wait "
     "for a leader or a timeout, but here the simulator follows etcd, even with the paper's rules.",
     "etcd/raft stepCandidate",
-)
-TWO_LEADERS = Reason(
-    "two-leaders",
-    "A leader learns of a later term only from a message.",
-    "Raft §5.1, §5.2",
-    guarantee="The older leader cannot commit a new write, because the newer one's voters reject "
-    "its term.",
-)
-FOLLOW = Reason(
-    "follow",
-    "A member learns who leads from the leader's messages. It accepts any leader whose term is at "
-    "least its own, and resets its election timer.",
-    "Raft §5.2",
-)
-HIGHER_TERM = Reason(
-    "step-down",
-    "A higher term means that a newer election has started. A member that sees one adopts it and "
-    "becomes a follower, even if it is the leader.",
-    "Raft §5.1",
 )
 CHECK_QUORUM = Reason(
     "step-down",
@@ -166,10 +99,10 @@ def describe_missing_leader(world: World, member: int) -> str:
 def vote_granted(voter: int, facts: VoteFacts, world: World) -> Reason:
     """Why a voter grants a vote that it would also grant with all rules on."""
     if {"one-vote", "up-to-date"}.isdisjoint(GroundTruth(world).disabled_rules):
-        return VOTE
+        return common_reasons.VOTE
     clauses = GRANT_VOTE.verdict(facts).because()
     text = f"{member_name(voter)} would grant this vote even with every rule on: {clauses}."
-    return Reason("vote", text, VOTE.citation)
+    return Reason("vote", text, common_reasons.VOTE.citation)
 
 
 def vote_denied(voter: int, facts: VoteFacts, *, is_behind: bool) -> Reason:
@@ -180,9 +113,9 @@ def vote_denied(voter: int, facts: VoteFacts, *, is_behind: bool) -> Reason:
             facts.candidate, facts.candidate_last_index, facts.candidate_last_term
         )
         own = describe_log(voter, facts.last_index, facts.last_term)
-        return LOG_BEHIND.given(f"{theirs}, but {own}.")
+        return common_reasons.LOG_BEHIND.given(f"{theirs}, but {own}.")
     if facts.vote:
-        return ONE_VOTE.given(describe_vote(voter, facts.vote, facts.current_term))
+        return common_reasons.ONE_VOTE.given(describe_vote(voter, facts.vote, facts.current_term))
     if facts.leader:
         leader = member_name(facts.leader)
         text = f"{name} already follows {leader} in term {facts.current_term}."

@@ -10,20 +10,6 @@ from learnetcd.stepping.stage.reasons.disks import describe_slow_disks
 from learnetcd.stepping.stage.reasons.membership import describe_outdated_membership
 from learnetcd.view_model.model.reason import Reason, join_sentences
 
-CRASH = Reason(
-    "crash",
-    "A member that stops loses its memory, and keeps the term, vote and log that it has synced to "
-    "disk. The others notice only that its messages stop.",
-    "Raft §5.5; Thesis §3.8",
-    guarantee="A committed entry stays committed.",
-)
-RESTART = Reason(
-    "restart",
-    "A member's role is not stored, so it never restarts as the leader.",
-    "Raft §5.2, §5.5",
-    guarantee="It may have forgotten its commit index, but committed entries stay committed. Once "
-    "a leader reaches it, it receives whatever it missed.",
-)
 PAUSE = Reason(
     "pause",
     "A paused process keeps its memory, but handles no messages or timers. The others cannot tell "
@@ -54,24 +40,6 @@ GATE = Reason(
     "gate",
     "Holding up a member delays one kind of its work, as an overloaded machine might. That "
     "work continues when it is released.",
-)
-PARTITION = Reason(
-    "partition",
-    "Messages across a broken link are lost. To win an election or commit an entry, a member must "
-    "exchange messages with a majority of the voters, itself included.",
-    "Raft §5.2, §5.3",
-)
-HEAL = Reason(
-    "heal",
-    "Nobody is notified that a link works again. Every message carries its sender's term, so a "
-    "member with an older term catches up as soon as it hears from the other side.",
-    "Raft §5.1",
-)
-LOST = Reason(
-    "lost",
-    "The sender does not learn of a lost message. Raft recovers by retrying: a leader keeps "
-    "sending, and a candidate times out and starts another election.",
-    "Raft §5.2, §5.3",
 )
 LOST_LATER = Reason(
     "lost", "A network may lose any message, without telling its sender.", "Thesis §3.3"

@@ -9,34 +9,15 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.reasons.disks import describe_slow_disks, is_saved, lying_disk
-from learnetcd.view_model import wording
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.facts.meters import shortfall
 from learnetcd.view_model.model.reason import Reason
 
-APPEND = Reason(
-    "append",
-    "The leader decides the order of all entries. An entry is not committed until a majority has "
-    "it on disk, so it can still be lost.",
-    "Raft §5.3; Thesis §3.8",
-)
-STORED = Reason(
-    "stored",
-    "A follower acknowledges an entry only after syncing it to disk. The leader counts the copy "
-    "when the acknowledgment arrives, not before.",
-    "Raft §5.3; Figure 2",
-    states=("sync-before-reply",),
-)
 RECEIVED = Reason(
     "received",
     "An entry in memory is lost in a crash, so a follower acknowledges it only after the sync.",
     "Raft Figure 2",
     states=("sync-before-reply",),
-)
-TOO_FEW_COPIES = Reason(
-    "ack",
-    "An entry is committed only when the leader knows that a majority of the voters has it on "
-    "disk.",
-    "Raft §5.3; Thesis §3.8",
 )
 OWN_COPY = Reason(
     "own-copy",
@@ -45,31 +26,11 @@ OWN_COPY = Reason(
     "Thesis §10.2.1",
     states=("sync-before-counting",),
 )
-COMMIT = Reason(
-    "commit",
-    "An entry is committed once the leader knows that a majority has it on disk.",
-    "Raft §5.3, §5.4.1",
-    states=("sync-before-counting", "sync-before-reply"),
-    guarantee=wording.WHY_NEVER_LOST,
-)
-HELD_BACK = Reason(
-    "held-back",
-    "An entry from an earlier term can be overwritten even when a majority has it. A leader "
-    "commits it only indirectly, by committing a later entry from its own term.",
-    "Raft §5.4.2, Figure 8",
-)
 NO_OP_MISSING = Reason(
     "no-op-missing",
     "A leader commits entries from earlier terms only together with one from its own. In etcd, a "
     "new leader therefore appends a no-op, which this run leaves out.",
     "Raft §5.4.2, §8",
-)
-INDIRECT_COMMIT = Reason(
-    "indirect-commit",
-    "Committing an entry also commits all entries before it.",
-    "Raft §5.4.2, Figure 8",
-    guarantee="Those from earlier terms can commit in no other way, because a leader counts copies "
-    "only for entries of its own term.",
 )
 UNKNOWN_COMMIT = Reason(
     "unknown-commit",
@@ -77,42 +38,17 @@ UNKNOWN_COMMIT = Reason(
     "committing an entry of its own term, or from a later leader.",
     "Raft §5.4.2, §8",
 )
-COMMIT_LEARNED = Reason(
-    "commit-learned",
-    "Only the leader counts acknowledgments. Its later messages carry the commit index, which "
-    "tells the followers which entries they can apply.",
-    "Raft §5.3",
-)
 RULED_OUT = Reason(
     "ruled-out",
     "A later leader has committed a conflicting entry. Where two logs conflict, the leader's wins.",
     "Raft §5.3, §5.4",
     guarantee="This entry will therefore be overwritten.",
 )
-OVERWRITE = Reason(
-    "overwrite",
-    "Where two logs conflict, the leader's wins.",
-    "Raft §5.3, §5.4",
-    guarantee="That is safe because an elected leader has every committed entry, so the discarded "
-    "entries were never committed.",
-)
-LOG_MATCHING = Reason(
-    "mismatch",
-    "AppendEntries names the entry that precedes the new ones. A follower accepts only if it has "
-    "that entry, so the leader goes back until the logs match and replicates from there.",
-    "Raft §5.3",
-)
 BEYOND_LOG = Reason(
     "snapshot",
     "A follower has acknowledged an entry that its leader lacks, which Raft's rules normally "
     "prevent. The leader treats it as compacted, and sends its snapshot, even an empty one.",
     "Raft §5.4.1, §7",
-)
-SNAPSHOT = Reason(
-    "snapshot",
-    "A snapshot contains the whole store at one index, so the entries up to that index can be "
-    "discarded. A follower that needs discarded entries receives the snapshot instead.",
-    "Raft §7",
 )
 REPLAY = Reason(
     "apply",
@@ -132,13 +68,15 @@ APPLY = Reason(
 def uncommitted(world: World, leader: int, index: int) -> Reason:
     """Why an entry in a leader's log is not committed yet."""
     if world_queries.role_name(world, leader) != "leader":
-        return TOO_FEW_COPIES
+        return common_reasons.TOO_FEW_COPIES
     facts = collect_commit_facts(world.member(leader).raft, index)
     if len(facts.copies) >= facts.needed:  # but not in both halves of a joint configuration
-        return TOO_FEW_COPIES
+        return common_reasons.TOO_FEW_COPIES
     reachable = world_queries.reachable_voters(world, leader)
     awaited = [voter for voter in reachable if voter not in facts.copies]
-    return TOO_FEW_COPIES.given(describe_count(facts), describe_slow_disks(world, awaited))
+    return common_reasons.TOO_FEW_COPIES.given(
+        describe_count(facts), describe_slow_disks(world, awaited)
+    )
 
 
 def needs_only_own_copy(world: World, leader: int, index: int) -> bool:
@@ -162,7 +100,7 @@ def unsound_commit(world: World, facts: CommitFacts) -> Reason | None:
         missing = f"Entry {facts.index} is not on {member_name(member)}'s disk."
         if member in GroundTruth(world).lying_disks:
             return lying_disk(member, topic="unsound-commit").given(missing)
-        return Reason("unsound-commit", states=COMMIT.states).given(missing)
+        return Reason("unsound-commit", states=common_reasons.COMMIT.states).given(missing)
     return None
 
 

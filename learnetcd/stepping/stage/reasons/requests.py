@@ -24,14 +24,9 @@ from learnetcd.stepping.simulator.world_queries import role_name, running_member
 from learnetcd.stepping.stage.frames.clients import request_kind, request_summary
 from learnetcd.stepping.stage.reasons import disks, faults, leases, membership, store
 from learnetcd.stepping.stage.steps.step import Step
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.model.reason import NO_REASON, Reason, join_sentences
 
-WRITE = Reason(
-    "request",
-    "Only the leader appends to the log, so followers forward writes to it. The client gets no "
-    "response to a write until it is committed.",
-    "Raft §5.3; etcd/raft stepFollower",
-)
 READ = Reason(
     "read",
     "A linearizable read adds no log entry. When it arrives, the leader notes its commit index, "
@@ -53,12 +48,6 @@ LEASE_READ = Reason(
     "serves reads without asking a majority. A pause or a slow clock breaks that assumption.",
     "Thesis §6.4.1",
 )
-LOCAL_READ = Reason(
-    "local-read",
-    "A member serves a local (serializable) read from its own store, without asking the others. "
-    "That works without a leader, but the value may be stale.",
-    "etcd 3.4 etcdserver/v3_server.go, v2_server.go",
-)
 QUORUM_READ = Reason(
     "quorum-read",
     "A v2 quorum read goes through the log like a write, so it sees all earlier writes.",
@@ -67,11 +56,6 @@ QUORUM_READ = Reason(
 WATCH = Reason(
     "watch",
     "A watch adds no log entry. The member reports each change when it applies that change.",
-)
-UNKNOWN_WRITE = Reason(
-    "unknown",
-    "A missing response is not a failure: for all the client knows, the write may take effect.",
-    "Raft §8",
 )
 UNACKNOWLEDGED = Reason(
     "unacknowledged",
@@ -92,9 +76,9 @@ ABANDONED_READ = Reason(
 UNKNOWN_READ = Reason("unknown", "The request changes no key, so it is safe to send again.")
 
 _PATHS = {
-    "write": WRITE,
+    "write": common_reasons.WRITE,
     "read": READ,
-    "local-read": LOCAL_READ,
+    "local-read": common_reasons.LOCAL_READ,
     "quorum-read": QUORUM_READ,
     "watch": WATCH,
     "lease": leases.IN_MEMORY,
@@ -207,7 +191,7 @@ def _no_response(record: ClientRecord, world: World) -> Reason:
     obstacle = describe_delay(record, world)
     if not is_read(record.request):
         actual = RequestOutcomes(world).describe(record)
-        return UNKNOWN_WRITE.given(obstacle, f"Actual outcome: {actual}.")
+        return common_reasons.UNKNOWN_WRITE.given(obstacle, f"Actual outcome: {actual}.")
     return UNKNOWN_READ.given(obstacle)
 
 
@@ -239,7 +223,7 @@ def _result(record: ClientRecord, world: World, steps: Sequence[Step]) -> Reason
         return reason
     if is_read(request):
         return serving_reason(record, world).given(_describe_later_commit(record, world, steps))
-    return store.WRITE
+    return common_reasons.RESPONSE
 
 
 def _describe_later_commit(read: ClientRecord, world: World, steps: Sequence[Step]) -> str:

@@ -6,8 +6,8 @@ from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.wal import read_wal
-from learnetcd.stepping.stage.reasons.replication import SNAPSHOT
 from learnetcd.util.text import count
+from learnetcd.view_model.common_reasons import SNAPSHOT
 from learnetcd.view_model.model.reason import Reason
 
 

@@ -20,15 +20,11 @@ from learnetcd.stepping.stage.reasons import leases
 from learnetcd.stepping.stage.reasons.reason import V3_SERVER
 from learnetcd.stepping.stage.steps.step import Step
 from learnetcd.util.text import printable, shorten
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.model.reason import Reason
 
 MAX_CAUSE_LENGTH = 60
 
-WRITE = Reason(
-    "write",
-    "A member responds to a write only after it has applied the committed entry to its store.",
-    f"Raft §5.3; {V3_SERVER}",
-)
 CONCURRENT = Reason(
     "write",
     "Each request waits in its own handler, so one event can end the wait of several.",
@@ -71,7 +67,9 @@ def v3_result(
         ):
             return leases.detached(format_bytes(key), old)
         case kv.PutRequest(key=key), _:
-            return WRITE.given(f"The put of {format_bytes(key)} has created revision {revision}.")
+            return common_reasons.RESPONSE.given(
+                f"The put of {format_bytes(key)} has created revision {revision}."
+            )
         case _, kv.DeleteRangeResponse(deleted=deleted):
             return _deleted(deleted, revision)
         case kv.TxnRequest(), _:

@@ -3,5 +3,5 @@
 The sentences that the full edition has too are in `learnetcd.view_model.wording`.
 
 Modules, in reading order: `words`, `changes`, `statements`, `arrivals`, `inputs`, `clients`,
-`steps`, `turns`.
+`steps`, `reasons`, `turns`.
 """

@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from learnetcd.stepping.repeat import excerpt, outbox
-from learnetcd.stepping.repeat.excerpt import difference
+from learnetcd.stepping.code_view import excerpt
+from learnetcd.stepping.code_view.excerpt import difference
+from learnetcd.stepping.repeat import outbox
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.assembly import code
 from learnetcd.stepping.stage.reasons import disks, replication

@@ -30,8 +30,8 @@ from learnetcd.stepping.stage.pictures.request.path import (
     is_stale_read,
 )
 from learnetcd.stepping.stage.pictures.request.trace import current_request, trace
-from learnetcd.stepping.stage.reasons import replication
 from learnetcd.util.text import describe_entries
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.facts.boards import build_board
 from learnetcd.view_model.inside import COLUMNS, RAFT, WAL, stage_id
 from learnetcd.view_model.model.board import (
@@ -232,7 +232,7 @@ def _describe_late_peers(path: RequestPath) -> Caption | None:
     write = contents.entry_tile_text(entry, path.world, path.id)
     apply = "applies" if len(late) == 1 else "apply"
     who = CaptionSubject(*late)
-    return say(template, replication.COMMIT_LEARNED, who=who, apply=apply, write=write)
+    return say(template, common_reasons.COMMIT_LEARNED, who=who, apply=apply, write=write)
 
 
 def _describe_late_apply(path: RequestPath) -> Caption | None:
@@ -248,7 +248,7 @@ def _describe_late_apply(path: RequestPath) -> Caption | None:
         return None
     entries = describe_entries(old + 1, new)
     caption = f"{path.name} learns of the leader's commit, and applies {entries}."
-    return Caption(caption, replication.COMMIT_LEARNED)
+    return Caption(caption, common_reasons.COMMIT_LEARNED)
 
 
 def progress(world: World, member: int) -> Hashable:

@@ -8,9 +8,10 @@ from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.frames.wal import WalContents, has_torn_record, read_wal
 from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.stepping.stage.reasons import disks, faults, restarts, snapshots
+from learnetcd.stepping.stage.reasons import disks, restarts, snapshots
 from learnetcd.stepping.stage.reasons import replication as log_reasons
 from learnetcd.util.text import describe_entries
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.model.sentence import Look, Noun
 
 WAL = Noun("WAL", "plain", ("WAL",))
@@ -47,7 +48,7 @@ def _describe_crash(
         template = "{member} loses power, which leaves a torn record in its {wal}."
         return say(template, disks.TORN, member=name, wal=WAL)
     has_lost_entries = new.last_index < old.last_index
-    reason = disks.UNSYNCED if has_lost_entries else faults.CRASH
+    reason = disks.UNSYNCED if has_lost_entries else common_reasons.CRASH
     if disks.is_lying(context.before, member):
         reason = disks.lying_disk(member, topic="crash")
     if has_lost_entries:
@@ -86,7 +87,7 @@ def _describe_progress(
         return None  # Raft's caption reports the election
     if storage.StoreRestored in kinds:
         template = "{member} replaces its {store} with the leader's {snapshot}."
-        return say(template, log_reasons.SNAPSHOT, member=name, store=STORE, snapshot=SNAPSHOT)
+        return say(template, common_reasons.SNAPSHOT, member=name, store=STORE, snapshot=SNAPSHOT)
     if new.snapshot.index > old.snapshot.index:
         end = " and compacts its log." if storage.LogCompacted in kinds else "."
         template = "{member} saves a {snapshot} at index {index}{end}"

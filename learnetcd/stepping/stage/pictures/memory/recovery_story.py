@@ -21,6 +21,7 @@ from learnetcd.stepping.stage.pictures.request.story import Story
 from learnetcd.stepping.stage.reasons import disks, restarts
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.util.text import describe_entries
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.facts.boards import format_contents
 from learnetcd.view_model.facts.restarts import SAVED_COMMIT
 from learnetcd.view_model.model.reason import Reason
@@ -58,12 +59,12 @@ def tell(box: TracedStage, context: BeatContext) -> Story:
             aside = f"Until now, no leader could tell {name} which entries are committed."
             if box.member == member.id:
                 aside = "To learn what is committed, it must first commit an entry of its own term."
-            return Story(caption, reasons.COMMIT_LEARNED, aside=aside)
+            return Story(caption, common_reasons.COMMIT_LEARNED, aside=aside)
         case replication.CommitLearned():
             return _learn_commit(context, member, box)
         case replication.EntryCommitted(last=last):
             caption = f"As the leader, {name} commits entry {last}, and with it all earlier ones."
-            return Story(caption, reasons.COMMIT, aside="Now it can apply them (✓).")
+            return Story(caption, common_reasons.COMMIT, aside="Now it can apply them (✓).")
         case replication.EntriesAccepted(leader=leader):
             return _fetch(member, box, leader)
         case storage.EntryApplied():
@@ -72,12 +73,15 @@ def tell(box: TracedStage, context: BeatContext) -> Story:
             sender = member_name(leader)
             caption = f"{name} lacks entries that {sender} has discarded, so it gets a snapshot."
             aside = f"It replaces {name}'s log. The store follows once the snapshot is on disk."
-            return Story(caption, reasons.SNAPSHOT, "send the snapshot", aside)
+            return Story(caption, common_reasons.SNAPSHOT, "send the snapshot", aside)
         case _:
             template = "{name} saves the snapshot, and replaces its store with it: {keys}."
             caption = compose(template, name=name, keys=_keys(member))
             return Story(
-                caption, reasons.SNAPSHOT, "install the snapshot", _describe_lag(world, member)
+                caption,
+                common_reasons.SNAPSHOT,
+                "install the snapshot",
+                _describe_lag(world, member),
             )
 
 
@@ -152,7 +156,7 @@ def _learn_commit(context: BeatContext, member: Member, box: TracedStage) -> Sto
     if last == member.raft.log.last_index < GroundTruth(context.world).commit_index:
         caption = f"The leader tells {name} that all entries in {name}'s log are committed (✓)."
         aside += f"\nThe leader stops at {last}, because {name} lacks entry {last + 1}."
-    return Story(caption, reasons.COMMIT_LEARNED, f"“committed up to {last}”", aside)
+    return Story(caption, common_reasons.COMMIT_LEARNED, f"“committed up to {last}”", aside)
 
 
 def _fetch(member: Member, box: TracedStage, leader: int) -> Story:

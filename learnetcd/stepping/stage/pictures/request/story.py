@@ -41,6 +41,7 @@ from learnetcd.stepping.stage.pictures.request.stages import TracedStage
 from learnetcd.stepping.stage.reasons import disks, faults, requests, routine, snapshots
 from learnetcd.stepping.stage.reasons import replication as reasons
 from learnetcd.util.text import count
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.reason import Reason
 from learnetcd.view_model.model.sentence import compose
@@ -138,7 +139,7 @@ def _tell_write(
         case replication.CommitLearned():
             caption = f"{name}'s Raft learns from the leader that entry {entry.index} is committed."
             aside = "Only the leader counts acknowledgments. Its next message brings the news."
-            return Story(caption, reasons.COMMIT_LEARNED, "", aside)
+            return Story(caption, common_reasons.COMMIT_LEARNED, "", aside)
         case storage.EntryApplied() as event:
             return _apply(world, stage.member, entry, event)
         case _:
@@ -156,7 +157,7 @@ def _append(world: World, leader: int, entry: Entry, *, is_own: bool) -> Story:
     elif faults.describe_reach(world, leader):
         aside = _cannot_commit(leader)
     data = Label(f"entry {entry.index}: ", entry_tile_text(entry, world, leader))
-    return Story(caption, reasons.APPEND, data, aside)
+    return Story(caption, common_reasons.APPEND, data, aside)
 
 
 def _fsync(world: World, member: int, entry: Entry, *, is_own: bool) -> Story:
@@ -165,7 +166,7 @@ def _fsync(world: World, member: int, entry: Entry, *, is_own: bool) -> Story:
     has_leader = bool(leader) and leads_in_term(world, leader, entry.term)
     is_acknowledging = member in acknowledging_members(world, entry)
     data = "in flight" if is_acknowledging and not is_own else f"entry {entry.index} is on disk"
-    reason = disks.SYNC if leader == member else reasons.STORED
+    reason = disks.SYNC if leader == member else common_reasons.STORED
     caption = f"{name} saves entry {entry.index} in its WAL."
     aside = _describe_wait(world, leader, entry) if has_leader else ""
     if is_own:
@@ -210,8 +211,8 @@ def _commit(world: World, leader: int, entry: Entry, event: replication.EntryCom
     data = f"{len(facts.copies)} of {count_voters(world, leader)} copies"
     if facts.entry_term != entry.term:
         caption = f"{name}'s Raft commits entry {event.last}, and with it entry {entry.index}."
-        return Story(caption, reasons.INDIRECT_COMMIT, data)
-    reason = reasons.unsound_commit(world, facts) or reasons.COMMIT
+        return Story(caption, common_reasons.INDIRECT_COMMIT, data)
+    reason = reasons.unsound_commit(world, facts) or common_reasons.COMMIT
     reason = reason.given(reasons.describe_count(facts))
     commits = f"{name}'s Raft commits entry {entry.index}: the write is final."
     if not (others := [member for member in facts.copies if member != leader]):
@@ -260,7 +261,7 @@ def _tell_request(stage: TracedStage, record: ClientRecord) -> Story | None:
         case _, replication.ProposalForwarded(leader=leader):
             caption = f"{name} is a follower, so its Raft forwards the write to the leader."
             aside = "Only the leader adds to the log, so that all writes have one order."
-            return Story(caption, requests.WRITE, f"forwards to {member_name(leader)}", aside)
+            return Story(caption, common_reasons.WRITE, f"forwards to {member_name(leader)}", aside)
         case "wait", _:
             return Story(f"{stage.text}.", routine.NEEDS_LEADER)
         case _, membership.ReadForwarded(leader=leader):

@@ -57,6 +57,7 @@ from learnetcd.stepping.stage.pictures.request.path import (
 )
 from learnetcd.stepping.stage.reasons import disks, replication, safety
 from learnetcd.util.text import count
+from learnetcd.view_model import common_reasons
 from learnetcd.view_model.inside import HTTP, RAFT, RESULT, SNAPSHOT, STORE, WAL, stage_id
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.board import Text, Tile, Tone
@@ -223,7 +224,7 @@ def _trace_entry(path: RequestPath, record: ClientRecord, entry: Entry) -> Reque
     write = Noun(describe_entry(entry, path.world), "entry", (path.head,))
     template = "{leader} appends {write} to its log and replicates it."
     caption = compose(template, leader=member_name(path.leader), write=write)
-    path = path.saying(caption, replication.APPEND)
+    path = path.saying(caption, common_reasons.APPEND)
     path = _replicate(path, entry) if is_current else _with_own_fsync(path, entry)
     commit = _commit_of(path.context, entry)
     state = entry_state(path.world, path.id, entry)
@@ -320,10 +321,10 @@ def _naming_entry(path: RequestPath, note: str) -> str:
 
 def _explain_commit(path: RequestPath, entry: Entry, commit: EntryCommitted | None) -> RequestPath:
     world = path.world
-    reason = replication.COMMIT
+    reason = common_reasons.COMMIT
     template = "A majority has acknowledged {write}, so it is committed."
     if commit and commit.verdict.facts.entry_term != entry.term:
-        reason = replication.INDIRECT_COMMIT
+        reason = common_reasons.INDIRECT_COMMIT
         template = "A majority has acknowledged a later entry, which commits {write} too."
     if liars := [member for member in world.member_ids if disks.is_lying(world, member)]:
         reason = disks.lying_disk(liars[0])
@@ -341,11 +342,11 @@ def _explain_missing_commit(path: RequestPath, entry: Entry, write: Noun) -> Req
     rows = [RAFT] if world.alive(path.id) else []  # a crash leaves nothing in that box
     if status is EntryStatus.COMMITTED and not world.alive(path.id):
         template = "{member} is down, but {write} is committed."
-        reason = replication.COMMIT
+        reason = common_reasons.COMMIT
     elif status is EntryStatus.COMMITTED:
         note = Text(f"committed; {path.name} is unaware", "active")
         template = "{member} does not know yet that {write} is committed."
-        reason = replication.COMMIT_LEARNED
+        reason = common_reasons.COMMIT_LEARNED
     elif status is EntryStatus.LOST:
         note = Text("committed, but lost", "bad")
         template = "Although {write} was committed, the leader lacks it."
@@ -354,7 +355,7 @@ def _explain_missing_commit(path: RequestPath, entry: Entry, write: Noun) -> Req
         path = _as_overwritten(path, entry)
         note = Text(Label(entry_tile_text(entry, world, path.id), " was overwritten"), "bad")
         template = "Another entry replaces {write} before it is applied."
-        reason = replication.OVERWRITE
+        reason = common_reasons.OVERWRITE
     elif status is EntryStatus.RULED_OUT:
         template = "A committed entry conflicts with {write}."
         reason = replication.RULED_OUT

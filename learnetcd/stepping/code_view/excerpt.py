@@ -22,7 +22,6 @@ from itertools import groupby, pairwise
 from pathlib import Path
 from typing import NamedTuple
 
-from learnetcd.stepping.repeat.real_step import CannotRepeatError
 from learnetcd.tiny.raft import Entry
 from learnetcd.util.text import join_truncated, shorten
 from learnetcd.view_model.code.abridging import FOLDED
@@ -103,11 +102,9 @@ def _describe(value: object) -> str:
 
 
 def _statements_until(call: Call, start: str) -> list[ast.AST]:
-    if not start:
-        return list(call.ran)
-    found = _find(call, start)
+    found = _find(call, start) if start else ()
     if not found:
-        raise CannotRepeatError("has been edited here")
+        return list(call.ran)
     return [node for node in call.ran if _first_line(node) <= _first_line(found[0])]
 
 
