@@ -104,6 +104,22 @@ def test_only_a_wide_window_has_why_above_code_until_it_is_closed_there(is_tiny)
     use(RunApplication(open_run(), animates=False) if is_tiny else new_app(), scenario, SMALL)
 
 
+@pytest.mark.parametrize("is_tiny", [True, False])
+def test_the_divider_stays_and_the_title_says_whether_a_step_is_repeated(is_tiny):
+    async def scenario(user):
+        places = set()
+        for _ in range(3):
+            await user.type("right")
+            rows = user.screen.splitlines()
+            (place,) = (y for y, row in enumerate(rows) if "─ Code · " in row)
+            places.add(place)
+            assert (", repeated in tiny/raft.py" in rows[place]) != is_tiny
+        assert len(places) == 1
+        assert "✓ 2 of 3 votes are a majority" in user.screen
+
+    use(RunApplication(open_run(), animates=False) if is_tiny else new_app(), scenario, (160, 45))
+
+
 def test_the_menu_cuts_and_restores_the_power_of_all_members():
     async def scenario(user):
         for keys, running in [("/power outage", 0), ("/restore the power", 3), ("z", 0), ("z", 3)]:

@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.view_model import common_reasons
+from learnetcd.view_model import common_reasons, wording
 from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.view_model.layout.diagram.stories import in_context
 from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
@@ -311,7 +311,7 @@ def test_the_reason_fits_a_save_an_overwrite_and_an_obsolete_reply():
     controller = idle()
     act(controller.run, "Write to S1", "x=1")
     captions_until(controller, "stored", "x=1")
-    assert "on disk" in controller.view().beat.why
+    assert common_reasons.STORED.rule in controller.view().beat.why
     assert "in memory" not in controller.view().beat.why
     controller = after_healed_partition()
     overwrite = play_until(controller.run, "overwrite", "x=1")

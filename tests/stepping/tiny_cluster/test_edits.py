@@ -38,6 +38,19 @@ def test_a_failing_scenario_leads_to_the_edit_also_after_another_save(tmp_path):
     assert marked(watcher.run.beats()[watcher.difference])[1] == ("+", "granted = bool(can_vote)")
 
 
+@pytest.mark.parametrize(
+    ("file", "change", "scenario"),
+    [
+        ("raft.py", {"self.start_election()": "pass"}, "first-write"),
+        ("wal.py", {"os.fsync(file.fileno())": "pass"}, "first-write"),
+    ],
+)
+def test_a_failure_at_which_no_code_runs_shows_the_edit(file, change, scenario, tmp_path):
+    watcher = ScenarioWatcher(copy_with(tmp_path, file, change), find_scenarios(scenario))
+    assert "Press F" in watcher.notice
+    assert [edit for edit, _ in marked(watcher.run.beats()[-1])] == ["-", "+"]
+
+
 def test_a_leader_that_does_not_step_down_is_the_cause_and_is_not_called_elected(tmp_path):
     change = {'self.role, self.leader = "follower", ""': "pass"}
     watcher = ScenarioWatcher(copy_with(tmp_path, "raft.py", change), find_scenarios("conflict"))
