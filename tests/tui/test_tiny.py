@@ -6,6 +6,7 @@ import pytest
 from textual.events import Resize
 from textual.widget import Widget
 
+from learnetcd.stepping.tiny_cluster.rounds import TOGETHER
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.view_model.code import CodeLine, CodeView
 from learnetcd.views.controller.run_controller import RunController
@@ -132,9 +133,9 @@ def test_the_menu_cuts_and_restores_the_power_of_all_members():
 @pytest.mark.parametrize("animates", [True, False])
 def test_a_power_outage_is_one_round(animates):
     async def scenario(user):
-        for command, caption in [("/power", "crash."), ("/restore the power", "restart,")]:
+        for command, kind in [("/power", "crash"), ("/restore the power", "restart")]:
             await user.type(command, "enter")
-            assert user.app.state.view.beat.caption.startswith(f"S1, S2 and S3 {caption}")
+            assert user.app.state.view.beat.caption == TOGETHER[kind].format(who="S1, S2 and S3")
             assert "Several things" not in user.screen
         await user.type("left")
         assert not any(member.up for member in user.app.state.view.beat.after.members)

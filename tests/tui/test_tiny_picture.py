@@ -106,6 +106,8 @@ def test_inside_says_which_of_two_entries_with_one_index_is_replaced():
     (wal,) = (row for row in controller.view().beat.board.rows if row.id == "WAL")
     texts = [item.text for item in wal.holds.items]
     assert texts[-3:] == ["2: x=1 (being replaced)", "2: no-op", "3: y=2"]
+    tiles = controller.view().beat.board.tiles
+    assert [tile.text for tile in tiles if tile.tone == "bad"] == ["append (term 1)"]
 
 
 def test_a_restarted_member_is_said_to_catch_up():

@@ -32,7 +32,7 @@ from learnetcd.view_model.inside import (
     summarize_log,
     summarize_wal,
 )
-from learnetcd.view_model.labels import Label, option, pair_label
+from learnetcd.view_model.labels import Label, abbreviation, pair_label
 from learnetcd.view_model.model.board import (
     COMMITTED_MARK,
     BoardRow,
@@ -124,7 +124,7 @@ def _wal(state: State, own: Entry | None) -> Holding:
     items = [_item(entry, "plain", own) for entry in durable.entries]
     for position, entry in enumerate(durable.entries):
         if unsynced and entry.index >= unsynced[0].index:  # two entries would have one index
-            text = Label(items[position].text, option("being replaced"))
+            text = Label(items[position].text, abbreviation(" (being replaced)", " (old)"))
             items[position] = replace(items[position], text=text)
     items += (_item(entry, "active", own) for entry in unsynced)
     return Holding(

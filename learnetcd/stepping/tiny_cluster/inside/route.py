@@ -14,7 +14,6 @@ from dataclasses import replace
 from learnetcd.stepping.tiny_cluster.client import CLIENT, Request
 from learnetcd.stepping.tiny_cluster.moment import Moment
 from learnetcd.stepping.tiny_cluster.state import State
-from learnetcd.stepping.tiny_frames.drawing import command_text
 from learnetcd.tiny.raft import Entry
 from learnetcd.view_model.inside import (
     HTTP,
@@ -129,12 +128,10 @@ class Route:
         receive = self.tiles[stage_id(HTTP, "receive")]
         verb: StepVerb = "append" if self.leader == self.name else "forward"
         taken = self.tiles.get(stage_id(RAFT, verb), receive)
-        if log.last_index >= self.entry.index and not log.holds(self.entry):
-            taken = replace(
-                taken, text=command_text(self.entry.command), tone="bad", style="dashed"
-            )
-        elif taken is not receive:
+        if taken is not receive:
             taken = replace(taken, text=f"{verb} (term {self.entry.term})")
+        if log.last_index >= self.entry.index and not log.holds(self.entry):
+            taken = replace(taken, tone="bad", style="dashed")  # Raft's box says why
         self.tiles = {receive.id: receive, taken.id: taken}
         self.arrows = [arrow for arrow in self.arrows if arrow.target in self.tiles]
 
