@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from learnetcd.view_model.facts.log_columns import compacted_indexes, known_indexes
 from learnetcd.view_model.labels import Label
-from learnetcd.view_model.model import Frame, Meter
+from learnetcd.view_model.model import Frame, Meter, Tile
 from learnetcd.view_model.model.board import COMMITTED_MARK, Board
 from learnetcd.view_model.model.sentence import (
     Look,
@@ -135,10 +135,15 @@ def _member_elements(frame: Frame) -> Iterator[Element]:
             yield Element(f"snapshot-{member.id}", "plain", [])
         for tile in member.log:
             names = [tile.text, tile.was, f"{member.name}'s {tile.text}", f"{member.name}'s log"]
-            look: Look = "committed" if tile.state == "committed" and not tile.was else "entry"
-            yield Element(
-                f"entry-{member.id}-{tile.index}", "fault" if tile.conflicts else look, names
-            )
+            yield Element(f"entry-{member.id}-{tile.index}", _look_of(tile), names)
+
+
+def _look_of(tile: Tile) -> Look:
+    if tile.was:  # a caption may name the new entry, or the one that it has replaced
+        return "plain"
+    if tile.conflicts:
+        return "fault"
+    return "committed" if tile.state == "committed" else "entry"
 
 
 def _message_elements(frame: Frame) -> Iterator[Element]:

@@ -3,9 +3,9 @@
 >>> PALETTE["commit"].light, PALETTE["commit-receded"].light
 ('#1a7f37', '#dfebde')
 
-An element that is not a subject of the beat recedes: it is filled with the receded form of its
-color, and its text is `dim`, which is readable on those fills. Members never recede: their color
-shows their role and their health, and a subject among them gets a ring.
+A message or a link that is not a subject of the beat recedes: it has the receded form of its color,
+and `dim` text. Members and entries never recede, because their color is their role or their status.
+A subject among them gets an outline.
 """
 
 from __future__ import annotations
