@@ -53,7 +53,7 @@ def test_a_class_from_a_cell_is_stepped_and_broken_on_the_stage(page, tmp_path):
 
         run_cell(page, 2)
         expect(stage).to_contain_text("S1 responds to put x=1")
-        expect(cells.nth(2)).to_contain_text("S1 appends")
+        expect(cells.nth(2)).to_contain_text("S1 saves Entry(index=2")
         choose(1, "Crash S1")
         expect(stage).to_contain_text("S1 crashes")
         choose(2, "Time out now")
