@@ -88,7 +88,7 @@ _MODULES = {
 }
 """Where each class is defined. Every command imports this package, so they load on first use."""
 
-__version__ = "0.16.0"
+__version__ = "0.17.0"
 
 old_names.install()
 
