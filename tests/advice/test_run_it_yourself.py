@@ -97,7 +97,7 @@ def test_three_members_print_what_the_page_says(machine, version):
     reader.type_blocks("three")
 
 
-def test_the_readers_own_watch_sees_the_put_and_the_program(machine):
+def test_the_readers_own_watch_sees_the_put_and_the_program(machine, request):
     heading = "In your own terminal"
     start, watch, put = map(str.strip, blocks("run", heading))
     (program,) = re.findall(r"^```python\n(.*?)^```", section("run", heading), re.M | re.S)
@@ -105,6 +105,7 @@ def test_the_readers_own_watch_sees_the_put_and_the_program(machine):
     for terminal in cluster, watcher, writer:
         terminal.run(f"PATH={Path(sys.executable).parent}:$PATH")
     cluster.start(start)
+    request.addfinalizer(cluster.interrupt)  # closing its terminal would leave the members running
     wait_until(lambda: "ready:" in cluster.output(), cluster.output)
     watcher.start(watch)
     wait_until(lambda: writer.run(put) and "red" in watcher.output(), watcher.output)
