@@ -152,14 +152,15 @@ def hex_of(color: Color | None) -> str:
 def draw_caption(scene: AnimationFrame) -> list[str]:
     """The key as a cap, and what it did."""
     top, baseline = CAPTION_TOP, CAPTION_TOP + 36
+    width = 20 + 18 * len(scene.key)
     cap = [
-        f'<rect x="{MARGIN}" y="{top + 10}" width="38" height="38" rx="6" fill="#f2c879"/>',
-        f'<text class="key" x="{MARGIN + 19}" y="{baseline + 2}" fill="{BACKGROUND}">'
+        f'<rect x="{MARGIN}" y="{top + 10}" width="{width}" height="38" rx="6" fill="#f2c879"/>',
+        f'<text class="key" x="{MARGIN + width // 2}" y="{baseline + 2}" fill="{BACKGROUND}">'
         f"{escape(scene.key)}</text>",
     ]
     return [
         f'<rect y="{top}" width="{WIDTH:g}" height="{CAPTION_HEIGHT}" fill="#2f3d52"/>',
         *(cap if scene.key else []),
-        f'<text class="caption" x="{MARGIN + (52 if scene.key else 0)}" y="{baseline}"'
+        f'<text class="caption" x="{MARGIN + (width + 14 if scene.key else 0)}" y="{baseline}"'
         f' fill="#ffffff">{escape(scene.caption, quote=False)}</text>',
     ]
