@@ -34,6 +34,7 @@ BOTH_EDITIONS = {
     "c.cas('x', None, 2)": 'c.compare_and_swap("x", None, "2")',
     "c.watch('x', rev=n)": 'c.watch("x", revision=n)',
     "c.act('isolate S2')": 'c.isolate("S2")',
+    "c.cut(1, 3)": 'c.cut("S1", "S3")',
     "c.S2": 'c["S2"]',
     "c.member(3)": 'c["S3"]',
     "c.log('S2')": 'c["S2"].log',
@@ -42,7 +43,6 @@ BOTH_EDITIONS = {
 }
 FULL_EDITION = {
     "c.cut('1>3')": 'c.cut("S1", "S3", one_way=True)',
-    "c.cut(1, 3)": 'c.cut("S1", "S3")',
     "c.pause('S2')": 'c["S2"].pause()',
     "c.delay('S1>S3 50 80')": 'c.act("delay S1>S3 50 80")',
     "c.delay(1, 3, ms=n)": 'c.act(f"delay S1>S3 {n}")',
