@@ -77,6 +77,9 @@ def names_on_board(board: Board) -> Names:
         words = {f"{owner}'s {name}"}
         if "=" in name:
             words.add(name)
+        if row.is_code and tile.style == "dashed":  # scenes call "key deleted" just `x=deleted`
+            brief = f"{row.label}={Label(tile.text).abbreviated}"
+            words |= {brief, f"{owner}'s {brief}"}
         if row.id == "events":  # a v2 event also goes by the last part of its key
             key, equals, value = name.partition("=")
             brief = key.rpartition("/")[2] + equals + value
