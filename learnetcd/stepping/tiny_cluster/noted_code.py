@@ -7,6 +7,7 @@ what a line means, gets plain values instead.
 from __future__ import annotations
 
 import ast
+import posixpath
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache, lru_cache
@@ -18,11 +19,14 @@ from learnetcd.stepping.tiny_cluster.captions.words import receivers_of, short
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.sources import Sources, released_sources
 from learnetcd.stepping.tiny_frames.drawing import command_text
+from learnetcd.tiny import raft as released_raft
 from learnetcd.tiny.raft import Entry
 from learnetcd.view_model.code import Call, CodeView
 from learnetcd.view_model.code.tracer import Function, parse_source
 from learnetcd.view_model.code.view import MAX_CALLERS
 from learnetcd.view_model.facts.meters import majority
+
+WHAT_THEY_LACK = "what they lack"
 
 
 def noted_code(step: Step, calls: Sequence[Call], sources: Sources) -> tuple[CodeView, Call] | None:
@@ -50,7 +54,15 @@ def _is_as_released(step: Step, calls: Sequence[Call], sources: Sources) -> bool
     for peer, index in (step.new.match_index or {}).items():
         if peer not in step.after or step.after[peer].durable.last_index < index:
             return False
+    if step.packet and not _has_released_fields(step.packet.message.body):
+        return False
     return all(_is_released(call.definition) for call in calls)
+
+
+def _has_released_fields(body: object) -> bool:
+    """A field that the code only matches by position can be renamed without editing a function."""
+    released = getattr(released_raft, type(body).__name__, None)
+    return getattr(body, "__match_args__", ()) == getattr(released, "__match_args__", None)
 
 
 @lru_cache(maxsize=512)
@@ -91,11 +103,20 @@ def _of_raft(step: Step, calls: Sequence[Call]) -> CodeView | None:
             return notes.advance_commit(raft)
         return notes.handle_append_reply(raft, answers_heartbeat=is_routine)
     if raft.call_of("propose") and step.new.leader and (source := raft.body or step.gate):
-        return notes.propose(raft, command_text(source.command))
+        command = command_text(source.command)
+        if _has_peer_without(step, step.old.log.last_index):  # it may get a snapshot instead
+            repair = Note("self.broadcast_append(", raft.describe_broadcast(WHAT_THEY_LACK))
+            return notes.propose(raft, command, repair)
+        return notes.propose(raft, command)
     if raft.call_of("tick") and step.new.role == "leader":
-        is_retry = receivers_of(step, "entry") or receivers_of(step, "snapshot")
-        return notes.tick(raft, "what they lack" if is_retry else "a heartbeat")
+        is_retry = _has_peer_without(step, step.new.log.last_index)
+        return notes.tick(raft, WHAT_THEY_LACK if is_retry else "a heartbeat")
     return None
+
+
+def _has_peer_without(step: Step, index: int) -> bool:
+    """Whether a leader has yet to get an entry to one of its peers."""
+    return any(next_index <= index for next_index in (step.new.next_index or {}).values())
 
 
 def _of_append(step: Step, raft: notes.RaftStep) -> CodeView:
@@ -172,7 +193,7 @@ def _of_server(step: Step, calls: Sequence[Call]) -> CodeView | None:
 def _serving(step: Step, request: Request) -> Note:
     if not request.is_local:
         return notes.SUBMITTED
-    key = request.key.removeprefix("/")
+    key = posixpath.normpath(f"/{request.key}").lstrip("/")  # as `parse_request` does
     value = step.new.store.get(key)
     contents = f"no key {short(key)}" if value is None else f"{short(key)}={short(value)}"
     return notes.local_read(step.name, contents)

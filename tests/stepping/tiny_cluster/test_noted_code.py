@@ -68,6 +68,69 @@ def test_a_leader_is_not_said_to_count_copies_that_are_on_no_disk(tmp_path):
     assert not any(line.clauses for line in play_until(run, "commit").code.lines)
 
 
+def test_a_message_with_a_renamed_field_has_plain_values(tmp_path):
+    docstring = 'to the leader."""\n\n    '
+    edit = {f"{docstring}command: str": f"{docstring}text: str"}
+    run = open_run(copy_with(tmp_path, "raft.py", edit))
+    play_until(run, "idle")
+    act(run, "Write to S2", "x=1")
+    assert "appends entry 2 (x=1, term 1)" not in notes_of(play_until(run, "append"))
+    assert "responds: 201 Created" in notes_of(play_until(run, "response"))
+
+
+def test_a_snapshot_with_a_renamed_field_is_installed(tmp_path):
+    folder = copy_with(tmp_path, "raft.py", {"    snapshot: Snapshot\n": "    state: Snapshot\n"})
+    run = open_run(folder, snapshot_count=2)
+    play_until(run, "idle")
+    act(run, "Crash S3")
+    act(run, "Write to S1", "x=1")
+    play_until(run, "response")
+    act(run, "Restart S3")
+    play_until(run, "idle")
+    assert run.moment.states["S3"].store == {"x": "1"}
+
+
+def test_a_peer_that_needs_a_snapshot_is_not_said_to_get_the_new_entry():
+    run = open_run(snapshot_count=2)
+    play_until(run, "idle")
+    act(run, "Crash S3")
+    for write, sent in (("x=1", "it"), ("x=2", "what they lack")):
+        act(run, "Write to S1", write)
+        note = f"sends {sent} to S2 and S3, after its fsync"
+        assert note in notes_of(play_until(run, "append"))
+        play_until(run, "response")
+
+
+@pytest.mark.parametrize("key", ["x/", "//x", "a/../x"])
+def test_a_local_read_finds_a_key_in_any_spelling(key):
+    run = writing()
+    play_until(run, "response")
+    act(run, "Read S1's own store", key)
+    assert "S1's own store has x=1" in notes_of(run.view().beat)
+
+
+def test_a_write_to_an_invalid_key_is_not_said_to_wait_for_a_commit():
+    run = open_run()
+    play_until(run, "idle")
+    act(run, "Write to S1", "/=1")
+    assert "It has its response at once" in run.view().beat.why
+
+
+@pytest.mark.parametrize("syncs", [True, False])
+def test_a_sole_member_breaks_no_promise_by_crashing_before_its_fsync(tmp_path, syncs):
+    edit = {"os.fsync(file.fileno())": "pass"}
+    run = open_run(None if syncs else copy_with(tmp_path, "wal.py", edit), size=1)
+    play_until(run, "idle")
+    act(run, "Write to S1", "x=1")
+    if syncs:
+        assert play_until(run, "append").why.startswith("In a cluster of one")
+    else:
+        play_until(run, "response")
+    act(run, "Crash S1")
+    violation = run.view().beat.after.violation
+    assert not violation if syncs else violation.startswith("The committed write x=1 is lost")
+
+
 def test_a_folded_method_does_not_keep_its_whole_text():
     code = play_until(open_run(), "vote").code
     assert code.whole_lines

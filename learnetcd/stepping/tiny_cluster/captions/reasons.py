@@ -39,6 +39,13 @@ BY_TOPIC = {
     "drop": common_reasons.LOST,
 }
 
+SOLE_MEMBER = Reason(
+    "append",
+    "In a cluster of one, the leader is a majority, so it raises its commit index at once. That is "
+    "safe because it waits for the fsync before it applies the entry or responds.",
+    "Raft §5.3",
+)
+
 
 def common_reason(step: Step, words: Words, cut_off: Sequence[str]) -> tuple[str, str] | None:
     """The full edition's reason with the step's own facts, and its citation; None without one.
@@ -64,13 +71,16 @@ def _choose(step: Step, words: Words) -> Reason | None:
     if request := step.request if step.cause in ("request", "response") else None:
         if request.is_local:
             return common_reasons.LOCAL_READ
-        if request.method == "GET":
+        is_refused = step.cause == "request" and request in step.woken  # its key is invalid
+        if request.method == "GET" or is_refused:
             return None
         outcomes = {"ok": common_reasons.RESPONSE, "unknown": common_reasons.UNKNOWN_WRITE}
         is_sent = step.cause == "request"
         return common_reasons.WRITE if is_sent else outcomes.get(request.response.state)
     if step.cause in ("start", "crash", "restart", "partition", "heal", "drop"):
         return None if step.risk else BY_TOPIC[step.cause]
+    if words.topic == "append" and step.committed:
+        return SOLE_MEMBER
     if words.statement and words.topic == "vote-denied":
         is_behind = words.statement.template.endswith(wording.LOG_IS_BEHIND)
         return common_reasons.LOG_BEHIND if is_behind else common_reasons.ONE_VOTE
