@@ -44,6 +44,11 @@ def is_worded(caption: str, template: str) -> bool:
     return bool(re.search(".+".join(map(re.escape, re.split(r"{.*?}", template))), caption))
 
 
+def phrase_of(template: str) -> str:
+    """The longest fixed words of a sentence from `wording`, which a terminal draws in one piece."""
+    return max(re.split(r"{.*?}|[.,:]", template), key=len).strip()
+
+
 def play_until(run: Run, topic: str, *nouns: str, by: str = "") -> Beat:
     """Press Next until a beat `is_about` something."""
     for _ in range(100):

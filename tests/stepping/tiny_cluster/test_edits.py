@@ -11,7 +11,7 @@ from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
 from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from learnetcd.view_model import wording
-from tests.stepping.tiny_cluster.copies import act, copy_with, decisive_line, play_until
+from tests.stepping.tiny_cluster.copies import act, copy_with, decisive_line, is_worded, play_until
 from tests.stepping.tiny_cluster.test_mistakes import FSYNC
 from tests.stepping.tiny_cluster.test_replay import replay, save
 
@@ -56,7 +56,7 @@ def test_a_leader_that_does_not_step_down_is_the_cause_and_is_not_called_elected
     watcher = ScenarioWatcher(copy_with(tmp_path, "raft.py", change), find_scenarios("conflict"))
     assert "S2 was elected, and S1 did not step down" in watcher.failure
     assert watcher.difference == watcher.run.number
-    assert "steps down" in watcher.instead
+    assert is_worded(watcher.instead, wording.STEPS_DOWN)
 
 
 @pytest.mark.parametrize(

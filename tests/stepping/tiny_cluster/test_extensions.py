@@ -5,6 +5,8 @@ import pytest
 from learnetcd import TinyCluster
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.view_model import wording
+from learnetcd.view_model.model.occurrences import Transit
 from tests.stepping.tiny_cluster import projects
 from tests.stepping.tiny_cluster.claims import assert_truthful
 from tests.stepping.tiny_cluster.copies import act, play_until
@@ -39,10 +41,23 @@ def test_the_raft_that_the_member_imports_runs_with_its_new_role(tmp_path):
 
 @pytest.mark.parametrize("design", [projects.PRE_VOTE_AS_FOLLOWER, projects.PRE_VOTE_WITH_ROLE])
 def test_a_denied_pre_vote_has_its_own_name(design, tmp_path):
-    captions = captions_after(idle_run(tmp_path, design), "Time out S2")
-    assert captions[0].startswith("S2 times out")
-    assert "S2's PreVote arrives, and S1 sends ✗ PreVoteReply to S2." in captions
-    assert "S1's ✗ PreVoteReply arrives, and S2 sends nothing." in captions
+    run = idle_run(tmp_path, design)
+    start = run.number + 1
+    captions_after(run, "Time out S2")
+    timeout, *_ = run.beats(start)
+    assert (timeout.topic, timeout.focus) == ("timeout", (2,))
+
+    def arrival(message):
+        words = wording.ARRIVES.format(message=message)
+        return next(beat for beat in run.beats(start) if beat.caption.startswith(words))
+
+    def sent(beat):
+        transits = (item for item in beat.occurrences if isinstance(item, Transit))
+        return [(item.sender, item.receiver) for item in transits if item.phase == "sent"]
+
+    request, denial = arrival("S2's PreVote"), arrival("S1's ✗ PreVoteReply")
+    assert "✗ PreVoteReply" in request.caption
+    assert (sent(request), sent(denial)) == ([(1, 2)], [])
 
 
 def test_each_confirmation_of_a_read_is_a_step(tmp_path):

@@ -5,7 +5,8 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.stepping.tiny_cluster import failover
 from learnetcd.stepping.tiny_cluster.sources import read_sources
-from tests.stepping.tiny_cluster.copies import copy_with
+from learnetcd.view_model import wording
+from tests.stepping.tiny_cluster.copies import copy_with, phrase_of
 
 
 @pytest.mark.parametrize("seed", range(1, 4))
@@ -27,7 +28,7 @@ def test_stage_html_reflects_the_modified_copy(tmp_path):
     copy = str(copy_with(tmp_path, "raft.py", {"self.term + 1": "self.term + 10"}))
     page = tmp_path / "run.html"
     assert main(["check", "tiny", copy, "--stage", str(page)]) == 0
-    assert "becomes the leader of term 10." in page.read_text("utf-8")
+    assert f"{phrase_of(wording.DECIDING_VOTE)} 10." in page.read_text("utf-8")
 
 
 def test_an_exception_ends_the_film_and_names_its_line(tmp_path, capsys):

@@ -127,7 +127,9 @@ def test_the_store_of_a_restarted_member_says_that_its_entries_wait(story):
 
 
 def test_a_snapshot_is_not_told_as_a_timer(story):
-    assert story.beats()[-1].caption.startswith("S1 takes a snapshot")
+    beat = story.beats()[-1]
+    assert (beat.topic, beat.focus) == ("snapshot", (1,))
+    assert [item.kind for item in beat.occurrences] == ["took-snapshot"]
 
 
 def test_a_snapshot_that_replaces_a_write_discards_it():

@@ -171,7 +171,9 @@ def test_the_stub_starts_and_names_the_first_method_to_write(tmp_path):
     run = open_run(copy_with(tmp_path, "raft.py", CHAPTER.text("lab/stub.py")))
     assert [member.role for member in run.view().beat.after.members] == ["follower"] * 3
     beat = run.next().beat
-    assert beat.caption.startswith("S1, S2 and S3 stop at raft.py, line ")
+    assert beat.kind == "stop"
+    assert [member.role for member in beat.after.members] == ["down"] * 3
+    assert "raft.py, line " in beat.caption
     assert (beat.code.function, decisive_line(run)) == ("tick", "raise NotImplementedError")
 
 
