@@ -63,9 +63,9 @@ def test_shift_enter_moves_on_from_a_widget_instead_of_discarding_it(chapter: Pa
     quiz.locator(".options button").first.click()
     cells = page.locator(".jp-Cell")
     expect(cells.first).to_contain_class("jp-mod-active")
-    page.keyboard.press("Shift+Enter")
-    expect(cells.nth(1)).to_contain_class("jp-mod-active")
-    page.keyboard.press("Shift+Enter")
+    for number in 1, 2:
+        page.keyboard.press("Shift+Enter")
+        expect(cells.nth(number)).to_contain_class("jp-mod-active")
     page.keyboard.press("Shift+Enter")
     expect(page.locator(".predicts")).to_be_visible()
     expect(cells.first.locator(".jp-InputPrompt")).to_have_text("[1]:")

@@ -93,7 +93,8 @@ def test_a_stored_notebook_of_the_first_hour_finds_its_blocks(open_lesson, capsy
 
 def test_a_stored_notebook_that_has_a_v2_block_can_be_resumed(open_lesson, capsys):
     lesson = open_lesson("run")  # in 0.16.0, block 6 used v2, and block 9 named its revision
-    lesson.terminal("m1$ ^C\nm1$ etcd --enable-v2\n$ learnetcd ctl mk /dir/k 1", block=6)
+    ctl = f"learnetcd ctl --timeout={TIMEOUT_S}s --total-timeout={TIMEOUT_S}s"
+    lesson.terminal(f"m1$ ^C\nm1$ etcd --enable-v2\n$ {ctl} mk /dir/k 1", block=6)
     assert capsys.readouterr().out.endswith("mk /dir/k 1\n1\n")
     lesson.terminal("etcdctl get orders -w fields | grep -w Revision", block=9)
     assert capsys.readouterr().out.endswith('"Revision" : 6\n')
@@ -338,7 +339,8 @@ assert channel._channel.target().decode().endswith(":SPARE")  # before anything 
 channel.unary_unary("/etcdserverpb.KV/Put")(b"\\x0a\\x01x\\x12\\x0e127.0.0.1:2379")
 """.replace("SPARE", str(shell.members.spare_ports[2379]))
     shell.members.start_all()
-    *_, output = shell.run(f"{sys.executable} -c '{program}' && etcdctl get x")
+    get = f"etcdctl get x --dial-timeout={TIMEOUT_S}s --command-timeout={TIMEOUT_S}s"
+    *_, output = shell.run(f"{sys.executable} -c '{program}' && {get}")
     assert output == "x\n127.0.0.1:2379"
 
 

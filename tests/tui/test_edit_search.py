@@ -12,7 +12,28 @@ from learnetcd_tui.app.folder_application import FolderApplication
 from tests.stepping.tiny_cluster.copies import act, copy_with
 from tests.stepping.tiny_cluster.test_mistakes import FSYNC
 from tests.stepping.tiny_cluster.test_replay import save
+from tests.support.waiting import eventually
 from tests.tui.terminal_user import use
+
+
+@pytest.fixture(autouse=True)
+def no_timer(monkeypatch):
+    """Only `poll_until` makes progress, one step at a time, so no key races with the search."""
+    monkeypatch.setattr(folder_application, "POLL_S", 3600)
+    monkeypatch.setattr(folder_application, "SLICE_S", 0)
+
+
+async def poll_until(user, condition):
+    for _ in range(10_000):
+        if condition():
+            await user.wait()
+            return
+        user.app._poll()
+    pytest.fail(user.screen)
+
+
+async def finish_search(user):
+    await poll_until(user, lambda: user.app._search.is_over)
 
 
 @pytest.fixture
@@ -23,52 +44,50 @@ def without_fsync(tmp_path):
 def test_a_run_with_the_users_own_action_stays_until_they_ask(without_fsync):
     watcher = Watcher(without_fsync)
     act(watcher.run, "Crash S3")
+    crash = watcher.run.moment.beat.caption
 
     async def scenario(user):
-        while "Press Y" not in user.screen:
-            assert "S3 crashes" in user.screen
-            await user.wait()
+        assert crash in user.screen
+        await finish_search(user)
+        assert crash in user.screen
+        assert "Press Y" in user.screen
         await user.type("/", "edit breaks", "enter")
         assert "is lost" in user.screen
         await user.type("F")
         assert FSYNC in user.screen
         assert "first waits for its fsync" in user.screen
         await user.type("Y")
-        assert "S3 crashes" in user.screen
+        assert crash in user.screen
         await user.type("/", "help", "enter")
         assert "first step that your edit changes" in user.screen
 
     use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
 
 
-def test_a_step_before_the_first_poll_keeps_the_screen(without_fsync, monkeypatch):
-    monkeypatch.setattr(folder_application, "POLL_S", 3600)
+def test_a_step_before_the_first_poll_keeps_the_screen(without_fsync):
     watcher = Watcher(without_fsync)
 
     async def scenario(user):
         await user.type("right")
-        user.app._poll()
-        while not user.app._search.is_over:
-            user.app._poll()
-        await user.wait()
-        assert "times out" in user.screen
+        await finish_search(user)
+        beat = user.app.state.view.beat
+        assert beat.topic == "timeout"
+        assert beat.caption in user.screen
         assert "Press Y" in user.screen
 
     use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
 
 
-def test_undoing_an_edit_ends_its_search(tmp_path, monkeypatch):
-    monkeypatch.setattr(folder_application, "SLICE_S", 0.01)
+def test_undoing_an_edit_ends_its_search(tmp_path):
     folder = copy_with(tmp_path, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = 63"})
     watcher = Watcher(folder)
 
     async def scenario(user):
-        while "searching" not in user.screen:
-            await user.wait()
+        assert "searching" in user.screen
+        search = user.app._search
         save(folder, "raft.py", {"MAX_ENTRIES = 63": "MAX_ENTRIES = 64"})
-        while user.app._search:
-            await user.wait()
-        await user.wait()
+        await poll_until(user, lambda: user.app._search is None)
+        assert not search.is_over
         assert "searching" not in user.screen
 
     use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
@@ -82,9 +101,9 @@ def test_a_save_that_stops_a_member_opens_its_line(tmp_path):
     async def scenario(user):
         assert not user.app.tab
         save(folder, "raft.py", {"self.term + 1": "self.term + one"})
-        while user.app.player.run.moment.beat.kind != "stop":
-            await user.wait()
-        await user.wait()
+        await poll_until(user, lambda: user.app.player.run.moment.beat.kind == "stop")
+        assert "self.term + one" in user.screen
+        await finish_search(user)
         assert "self.term + one" in user.screen
 
     use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
@@ -100,6 +119,8 @@ def test_quick_presses_stop_once_at_the_failure(without_fsync, monkeypatch):
     async def scenario(user):
         await user.type("right", "right")
         assert watcher.run.number == last
+        await eventually(lambda: not application.state.is_in_flight)  # or it would stop again
+        await user.wait()
         assert "is lost" in user.screen
         await user.type("right")
         assert watcher.run.number > last
@@ -107,20 +128,14 @@ def test_quick_presses_stop_once_at_the_failure(without_fsync, monkeypatch):
     use(application, scenario)
 
 
-def test_f_during_the_search_waits_for_the_failing_run(without_fsync, monkeypatch):
+def test_f_during_the_search_waits_for_the_failing_run(without_fsync):
     watcher = Watcher(without_fsync)
 
     async def scenario(user):
-        with monkeypatch.context() as paused:
-            paused.setattr(folder_application.Search, "poll", lambda search: False)
-            paused.setattr(folder_application, "SLICE_S", 0)
-            while "searching" not in user.screen:
-                await user.wait()
-            await user.type("F")
-            assert "F needs a failing run. Looking for" in user.screen
-        while user.app._search.found is None:
-            await user.wait()
-        await user.wait()
+        assert "searching" in user.screen
+        await user.type("F")
+        assert "F needs a failing run. Looking for" in user.screen
+        await finish_search(user)
         assert "is lost" in user.screen
 
     use(FolderApplication(watcher.run, watcher, animates=False), scenario, (80, 24))
@@ -135,8 +150,7 @@ def test_a_scenario_that_passes_after_an_edit_is_not_the_verdict(tmp_path):
         watcher = ScenarioWatcher(folder, find_scenarios("missed-write"))
         application._open(watcher)
         save(folder, "wal.py", {"os.fsync(self.directory)": "pass"})
-        while not watcher.run.sources.changes or watcher.is_replaying:
-            application._poll()
+        await poll_until(user, lambda: watcher.run.sources.changes and not watcher.is_replaying)
         assert "passes. Looking for" in application.screen_state().notice
         await user.type("F")
         assert "previous code" not in user.screen

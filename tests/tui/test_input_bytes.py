@@ -2,6 +2,7 @@
 
 import os
 import re
+import signal
 import sys
 import threading
 from collections.abc import Callable, Iterator
@@ -39,7 +40,8 @@ def start(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable]
 
     yield run
     for application in started:
-        application.process.kill()
+        if application.process.poll() is None:  # it may have lent its terminal to a child
+            os.killpg(application.process.pid, signal.SIGKILL)
         application.process.wait()
         os.close(application.master_fd)
         os.close(application.slave_fd)

@@ -16,7 +16,10 @@ NO_FSYNC = "pass  # no fsync"
 
 
 def save(folder, file, edits):
-    (folder / file).write_text(edit((folder / file).read_text("utf-8"), edits), "utf-8")
+    """Replace the file in one step, so that a TUI that is polling never reads half of it."""
+    draft = folder / "draft"
+    draft.write_text(edit((folder / file).read_text("utf-8"), edits), "utf-8")
+    draft.replace(folder / file)
 
 
 def replay(watcher):
