@@ -108,10 +108,11 @@ class Driver:
     ) -> Script:
         """Run until a condition holds. If it never does, fail with the problem, if there is one."""
         idle_steps = futile_steps = 0
-        last_term = self._highest_term + MAX_ELECTIONS
+        terms: set[int] = set()  # counted, because a correct copy may skip terms
         for _ in range(MAX_STEPS):
+            terms.add(self._highest_term)
             is_stuck = idle_steps == MAX_IDLE_STEPS or futile_steps == MAX_FUTILE_STEPS
-            if condition() or is_stuck or self._highest_term > last_term:
+            if condition() or is_stuck or len(terms) - 1 > MAX_ELECTIONS:
                 break
             before = self.moment.states
             yield move
