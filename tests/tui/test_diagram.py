@@ -134,7 +134,8 @@ def test_an_overwritten_entry_is_named_in_the_diagram_and_beside_its_log():
     text = "\n".join(rows_of(stage))
     assert "discards x=9" in text
     assert "entry 2 was x=9" in text
-    diagram = lines_of(stage)[CARD_ROWS:]
+    (logs,) = positions(rows_of(stage), "╭ Logs")
+    diagram = lines_of(stage)[CARD_ROWS:logs]
     assert [text for text in filled(diagram) if " " in text] == []
     spans = [span for line in diagram for span in line.spans if "discards" in span.text]
     assert [span.style for span in spans] == ["bad"]
