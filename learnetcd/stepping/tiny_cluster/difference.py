@@ -11,9 +11,8 @@ from itertools import product
 from textwrap import shorten
 
 from learnetcd.stepping.tiny_cluster.moment import Moment
-from learnetcd.stepping.tiny_cluster.replay import changed_part
+from learnetcd.stepping.tiny_cluster.replay import Part, changed_part
 from learnetcd.view_model.code import CodeView
-from learnetcd.view_model.run import Topic
 
 FIELDS = ("role", "term", "voted_for", "commit_index", "applied_index", "match_index", "next_index")
 MAX_WIDTH = 70
@@ -38,8 +37,7 @@ def describe_other(version: str, other: Moment, moment: Moment) -> str:
         return f"With {version}: {other.beat.caption}"
     if not (part := changed_part(other, moment)):
         return ""
-    name = next((name for name in moment.states if name in part), "")
-    return f"With {version}, {_contrast(part, name, other, moment) or f'{part} is different'}."
+    return f"With {version}, {_contrast(part, other, moment) or f'{part} is different'}."
 
 
 def with_explanation(moment: Moment, why: str, code: CodeView | None) -> Moment:
@@ -49,20 +47,20 @@ def with_explanation(moment: Moment, why: str, code: CodeView | None) -> Moment:
     return replace(moment, beat=replace(moment.beat, why=why, code=code), outline=None)
 
 
-def _contrast(part: str, name: str, other: Moment, moment: Moment) -> str:
-    is_sent = part == f"what {name} sends"
+def _contrast(part: Part, other: Moment, moment: Moment) -> str:
+    kind, name = part
+    is_sent = kind == "sent"
     if name in other.syncing and (is_sent or name not in moment.syncing):
         return f"{name} first waits for its fsync"
     if is_sent:
         return _lists(name, "sends", "does not send", _sent(name, other), _sent(name, moment))
-    if part.endswith("timer"):
+    if kind == "timer":
         return f"{part} has {_time_left(name, other)} left, not {_time_left(name, moment)}"
-    if part.endswith(("store", "disk")):
-        topic: Topic = "store" if part.endswith("store") else "disk"
+    if kind in ("store", "disk"):
         theirs, ours = (
-            [f"“{line.strip()}”" for line in each.details[name][topic]] for each in (other, moment)
+            [f"“{line.strip()}”" for line in each.details[name][kind]] for each in (other, moment)
         )
-        return _lists(part, "has", "has no extra", theirs, ours)
+        return _lists(str(part), "has", "has no extra", theirs, ours)
     return _changed_field(other, moment)
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import Literal, NamedTuple
 
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
 from learnetcd.stepping.tiny_cluster.run import TinyRun
@@ -18,6 +19,20 @@ MOVES = ("next", "step")
 STRETCH = 3
 SPARE_STEPS = 30
 """The search for a step ends after `STRETCH` times as many steps as it took before, plus these."""
+
+
+class Part(NamedTuple):
+    """Something in which two moments can differ."""
+
+    kind: Literal["timer", "store", "disk", "state", "sent", "safety"]
+    name: str = ""
+    """The member that it belongs to."""
+
+    def __str__(self) -> str:
+        """`S1's disk`."""
+        if self.kind == "safety":
+            return "the safety check"
+        return f"what {self.name} sends" if self.kind == "sent" else f"{self.name}'s {self.kind}"
 
 
 class Replay:
@@ -88,28 +103,28 @@ def _says_the_same(old: Moment, new: Moment) -> bool:
     return longer == shorter or longer.startswith(f"{shorter} ")
 
 
-def changed_part(old: Moment, new: Moment) -> str:
-    """The first thing other than the caption that differs, such as "S1's disk", or ""."""
+def changed_part(old: Moment, new: Moment) -> Part | None:
+    """The first thing other than the caption that differs."""
     before, after = _parts(old), _parts(new)
-    return next((part for part in before if before[part] != after[part]), "")
+    return next((part for part in before if before[part] != after[part]), None)
 
 
-def _parts(moment: Moment) -> dict[str, object]:
+def _parts(moment: Moment) -> dict[Part, object]:
     frame = moment.beat.after
-    parts: dict[str, object] = {}
+    parts: dict[Part, object] = {}
     for member in frame.members:
         state = moment.states[member.name]
-        parts[f"{member.name}'s timer"] = state.timer
-        parts[f"{member.name}'s store"] = state.store
-        parts[f"{member.name}'s disk"] = moment.details[member.name]["disk"]
+        parts[Part("timer", member.name)] = state.timer
+        parts[Part("store", member.name)] = state.store
+        parts[Part("disk", member.name)] = moment.details[member.name]["disk"]
         # The picture has no mark for an index beyond the end of the log.
-        parts[f"{member.name}'s state"] = member, state.commit_index, state.applied_index
-        parts[f"what {member.name} sends"] = [
+        parts[Part("state", member.name)] = member, state.commit_index, state.applied_index
+        parts[Part("sent", member.name)] = [
             (message.receiver, message.detail)
             for message in frame.messages
             if message.sender == member.id
         ]
-    return parts | {"the safety check": frame.violation}
+    return parts | {Part("safety"): frame.violation}
 
 
 def _is_search_over(moves: Sequence[Moment], played: Sequence[Moment]) -> bool:

@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from learnetcd.stepping.tiny_cluster.replay import Replay, changed_part
+from learnetcd.stepping.tiny_cluster.replay import Part, Replay, changed_part
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from learnetcd.view_model import wording
@@ -61,12 +61,12 @@ def test_an_edit_decides_whether_the_write_survives(file, right, wrong, is_fix, 
     assert old[: watcher.difference] == captions(watcher)[: watcher.difference]
     # The requests for votes are the first messages that leave before their fsync.
     timeout = watcher.run.moments[1]
-    assert (watcher.difference, changed_part(old_timeout, timeout)) == (1, "what S1 sends")
+    assert (watcher.difference, changed_part(old_timeout, timeout)) == (1, Part("sent", "S1"))
     # The caption says so, and the notice therefore names no part.
     hasty = old_timeout if is_fix else timeout
     assert hasty.statement.template == wording.TIMEOUT
     assert old_timeout.beat.caption != timeout.beat.caption
-    assert watcher.changed_part == ""
+    assert watcher.changed_part is None
 
 
 def test_a_harmless_edit_repeats_any_run_and_keeps_the_place(tmp_path):
