@@ -25,8 +25,11 @@ def describe_request(step: Step, request: Request) -> Words:
             ),
             f"{step.name} gets a request, and {joined(changes)}.",
         )
-    why = f"A task of its own parses `{request.method} {request.target}`. {_wait(step, request)}"
-    return Words(caption, why, short(request.label))
+    why = f"A task of its own parses `{request.method} {request.target}`."
+    label = short(request.label)
+    if wait := _wait(step, request):
+        return Words(caption, f"{why} {wait}", label)
+    return Words(caption, why, label).given(f"It waits, because {step.name} knows no leader.")
 
 
 def describe_response(request: Request) -> Words:
@@ -47,13 +50,13 @@ def describe_response(request: Request) -> Words:
         caption = _say(wording.NOTIFIES, request, "the watcher", notification=short(response.text))
         return Words(caption, why, topic="notify")
     elif request.missed:
-        why = f"This read has consulted no other member, and {request.name}'s store is behind."
+        fact = f"This read has consulted no other member, and {request.name}'s store is behind."
         value = "no value" if response.value is None else short(response.text) or "an empty value"
         result = Noun(value, "fault", (f"client-{request.id}",))
         member = members(request.name)
         change = short(request.missed)
         caption = compose(wording.STALE_READ, member=member, result=result, change=change)
-        return Words(caption, why, "stale read", "stale-read")
+        return Words(caption, label="stale read", topic="stale-read").given(fact)
     elif request.is_local:
         why = "This read has consulted no other member, so it may be stale."
     return Words(
@@ -69,13 +72,11 @@ def _say(template: str, request: Request, client: str, **values: str) -> str:
 
 
 def _wait(step: Step, request: Request) -> str:
-    """How far the handler has come."""
+    """How far the handler has come; "" if it waits for a leader."""
     if request in step.woken:
         return "It has its response at once, without asking another member."
     if request.verb == "watch":
         return "It waits for a change to the key."
     if any(gate.kind == "proposal" for gate in step.gates):
         return "It puts a command into the member's inbox, and waits for the result."
-    if not step.new.leader:
-        return f"It waits, because {step.name} knows no leader."
-    return "It waits for the result."
+    return "It waits for the result." if step.new.leader else ""

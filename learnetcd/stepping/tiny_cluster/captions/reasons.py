@@ -47,15 +47,15 @@ SOLE_MEMBER = Reason(
 )
 
 
-def common_reason(step: Step, words: Words, cut_off: Sequence[str]) -> tuple[str, str] | None:
-    """The full edition's reason with the step's own facts, and its citation; None without one.
+def common_reason(step: Step, words: Words, cut_off: Sequence[str]) -> tuple[Words, str] | None:
+    """The words with the full edition's rule, and its citation; None if it has no such rule.
 
     A partition separates the member from the peers in `cut_off`.
     """
     reason = _choose(step, words)
     if reason is None:
         return None
-    facts = _facts_in(words.why)
+    facts = [*words.facts]
     if step.effect == "stored" and step.discarded and step.old.role == "leader":
         reason = reason._replace(rule=f"{common_reasons.HIGHER_TERM.rule} {reason.rule}")
     if step.effect == "commit" and step.new.role == "leader" and (peers := _resent_to(step)):
@@ -64,7 +64,8 @@ def common_reason(step: Step, words: Words, cut_off: Sequence[str]) -> tuple[str
         facts.insert(0, f"{step.name} cannot reach {listed(cut_off)}.")
     # The rest of a citation is a place in etcd's source, which has not run here.
     citation = re.sub(r"(; )?etcd.*", "", reason.citation)
-    return join_sentences(reason.rule, reason.guarantee, *facts), citation
+    rule = join_sentences(reason.rule, reason.guarantee)
+    return words._replace(rule=rule, facts=tuple(facts)), citation
 
 
 def _choose(step: Step, words: Words) -> Reason | None:
@@ -101,11 +102,8 @@ def _resent_to(step: Step) -> list[str]:
     ]
 
 
-def without_rules(why: str, function: str) -> str:
-    """The reason for a step that has run an edit, which may have removed any rule."""
-    return " ".join([f"This step ran your edit of `{function}`.", *_facts_in(why)])
-
-
-def _facts_in(why: str) -> list[str]:
-    """A fact names a member or an entry, and a rule does not."""
-    return [part for part in re.split(r"(?<=\.) ", why) if re.search(r"\bS?\d", part)]
+def without_rule(words: Words, function: str) -> Words:
+    """The words for a step that has run an edit, which may have removed any rule."""
+    return words._replace(
+        rule="", facts=(f"This step ran your edit of `{function}`.", *words.facts)
+    )

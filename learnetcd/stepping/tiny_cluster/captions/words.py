@@ -20,6 +20,7 @@ from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd.view_model.model.ids import message_id
 from learnetcd.view_model.model.kinds import Topic
 from learnetcd.view_model.model.occurrences import MessageKind
+from learnetcd.view_model.model.reason import join_sentences
 from learnetcd.view_model.model.sentence import MAX_LABEL_WIDTH, Noun, Sentence, Value, compose
 from learnetcd.view_model.wording import CaptionSubject
 
@@ -52,14 +53,26 @@ class Statement(NamedTuple):
 
 
 class Words(NamedTuple):
-    """The fields of a beat that have these names."""
+    """What a beat says."""
 
     caption: str
-    why: str
+    rule: str = ""
+    """How our code works in general. An edit may have made it false."""
     label: str = ""
     topic: Topic = ""
     statement: Statement | None = None
     """What a round says in place of the caption."""
+    facts: tuple[str, ...] = ()
+    """Sentences about this step, which are true of whatever code has run."""
+
+    @property
+    def why(self) -> str:
+        """The beat's reason."""
+        return join_sentences(self.rule, *self.facts)
+
+    def given(self, *facts: str) -> Words:
+        """The same words, with more facts. An empty one is left out."""
+        return self._replace(facts=(*self.facts, *filter(None, facts)))
 
 
 def members(*names: str) -> CaptionSubject:
