@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 import posixpath
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache, lru_cache
@@ -56,7 +57,18 @@ def _is_as_released(step: Step, calls: Sequence[Call], sources: Sources) -> bool
             return False
     if step.packet and not _has_released_fields(step.packet.message.body):
         return False
+    if any(call.function == "send_append" for call in calls) and _has_edited_limit(sources):
+        return False
     return all(_is_released(call.definition) for call in calls)
+
+
+def _has_edited_limit(sources: Sources) -> bool:
+    """`MAX_ENTRIES = 0` keeps a leader from sending any entry, without editing a function."""
+    own, released = (
+        re.findall(r"^MAX_ENTRIES\b.*", each.texts[each.paths["raft"]], re.MULTILINE)
+        for each in (sources, released_sources())
+    )
+    return own != released
 
 
 def _has_released_fields(body: object) -> bool:

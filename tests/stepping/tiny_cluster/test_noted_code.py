@@ -1,5 +1,6 @@
 """Code and Why have the full edition's words, unless an edit could make them false."""
 
+from itertools import permutations
 from random import Random
 
 import pytest
@@ -154,3 +155,51 @@ def test_a_condition_in_words_agrees_with_the_branch_that_ran(size):
     assert compared
     for line in compared:
         assert all(holds for holds, _ in line.clauses) == line.value.endswith("True"), line
+
+
+def test_a_leader_with_another_limit_on_entries_is_not_said_to_send_one(tmp_path):
+    run = writing(copy_with(tmp_path, "raft.py", {"MAX_ENTRIES = 64": "MAX_ENTRIES = 0"}))
+    assert not any(note.startswith("sends ") for note in notes_of(play_until(run, "append")))
+
+
+def deliver(run, sender, receiver, position=0):
+    """Deliver one message of a link, and let its receiver finish with it."""
+    link = run.moment.id_of(sender), run.moment.id_of(receiver)
+    flying = [one for one in run.moment.beat.after.messages if (one.sender, one.receiver) == link]
+    run.perform(Command("deliver", message=flying[position].id))
+    beat = run.moment.beat
+    settle(run)
+    return beat
+
+
+def settle(run):
+    links = frozenset(permutations(run.names, 2))
+    while run.moment.busy:
+        run.perform(Command("next", delayed_links=links))
+
+
+def test_a_peer_that_gets_an_entry_again_after_an_old_rejection_has_been_counted():
+    run = open_run(size=5)
+    play_until(run, "idle")
+    act(run, "Crash S2")
+    act(run, "Write to S1", "x=1")
+    play_until(run, "idle")
+    act(run, "Restart S2")
+    run.perform(Command("time_out", "S3"))
+    settle(run)
+    for voter in ("S4", "S5"):
+        deliver(run, "S3", voter)
+        deliver(run, voter, "S3")
+    act(run, "Write to S3", "y=2")
+    settle(run)
+    # S2 lacks x=1, so it rejects both the no-op and y=2. The second rejection is delayed.
+    deliver(run, "S3", "S2", -2)
+    deliver(run, "S3", "S2", -1)
+    deliver(run, "S2", "S3", -2)
+    deliver(run, "S3", "S2", -1)
+    deliver(run, "S2", "S3", -1)
+    deliver(run, "S2", "S3", -1)
+    leader = run.moment.states["S3"]
+    assert (leader.match_index["S2"], leader.next_index["S2"]) == (4, 2)
+    deliver(run, "S3", "S4", -1)
+    assert "S3 has not counted S1 and S5, so" in deliver(run, "S4", "S3", -1).why

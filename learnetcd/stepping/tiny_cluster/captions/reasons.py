@@ -93,12 +93,17 @@ def _choose(step: Step, words: Words) -> Reason | None:
 
 
 def _resent_to(step: Step) -> list[str]:
-    """The peers to which a leader sends the entry that it has just committed."""
+    """The uncounted peers to which a leader sends the entry that it has just committed.
+
+    After a delayed rejection, it also sends it to a peer that has acknowledged it.
+    """
+    committed, matched = step.new.commit_index, step.new.match_index or {}
     messages = (packet.message for packet in step.shown)
     return [
         sent.receiver
         for sent in messages
-        if step.new.commit_index in (entry.index for entry in getattr(sent.body, "entries", ()))
+        if committed in (entry.index for entry in getattr(sent.body, "entries", ()))
+        and matched.get(sent.receiver, 0) < committed
     ]
 
 
