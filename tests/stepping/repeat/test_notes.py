@@ -29,6 +29,7 @@ SHOWN = {
     "notes.recovered": [tiny_wal.Wal.recover],
     "notes.synced": [tiny_wal.write_and_sync],
     "notes.local_read": [server.handle_key],
+    "noted_code._of_raft": [Raft.propose],
     "noted_code._of_server": [Member.run, tiny_wal.write_and_sync, server.handle_key],
     "raft._start_election": [Raft.start_election],
     "raft._count_vote": [Raft.count_vote],
