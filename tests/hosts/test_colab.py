@@ -93,7 +93,7 @@ def test_notebook_6_shows_the_stage_and_a_quiz_in_their_own_styles(notebook_6, p
     page.locator(".quiz .options button").first.click()
     expect(page.locator(".quiz .feedback p")).not_to_be_empty()
     stage = page.locator(".le-stage").first
-    expect(stage.locator(".committed .check").first).to_have_css("stroke", "rgb(26, 127, 55)")
+    expect(stage.locator(".committed .badge").first).to_have_css("fill", "rgb(26, 127, 55)")
     stage.press("$")
     page.keyboard.type("put y 2\n")
     expect(stage.get_by_role("log")).to_contain_text("OK")
