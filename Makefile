@@ -139,12 +139,10 @@ colab-test: $(VENV)/installed-dev
 	$(UV) pip install --quiet --python build/colab -r .ci/colab.txt -e '.[widgets]'
 	$(PYTEST) -n 0 tests/hosts/test_colab.py $(ARGS)
 
-# trio cannot run under Wine 8, so a lecture's room is left out, and so are the chapters that start
-# a `TinyCluster`.
+# trio cannot run under Wine 8, so a lecture's room is left out.
 wine-test:
 	$(call require,wine,wine wine64)
-	tests/platforms/wine.sh -m pytest --noconftest tests/platforms/portable.py\
-	 -k 'not (room or kernel[3] or kernel[7] or kernel[8] or kernel[9])' $(ARGS)
+	tests/platforms/wine.sh -m pytest --noconftest tests/platforms/portable.py -k 'not room' $(ARGS)
 
 webkit-test: $(VENV)/installed-dev
 	$(call require,WebKitWebDriver,webkit2gtk-driver)

@@ -7,6 +7,7 @@
 
 import asyncio
 import json
+import os
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -99,6 +100,9 @@ def test_the_cells_of_a_chapter_run_in_a_kernel(work, number):
         for cell in json.loads(notebook.path.read_bytes())["cells"]:
             if cell["cell_type"] == "code":
                 code = "".join(cell["source"])
+                # `mine` is a `TinyCluster`, which needs trio, and trio cannot run under Wine 8.
+                if "WINEPREFIX" in os.environ and code.startswith(("mine = ", "mine.")):
+                    continue
                 kernel.execute_interactive(code, timeout=TIMEOUT_S, output_hook=collect_error)
                 assert not errors, "\n".join([code, *errors])
     finally:
