@@ -272,7 +272,7 @@ stored-screens: $(VENV)/installed-dev
 stored-course: $(VENV)/installed-dev
 	$(BIN)/python -m tests.lessons.repeatable_outputs
 	cp $(CHAPTERS)/the_architecture_of_etcd/outputs/1.svg docs/five-parts.svg
-	$(BIN)/python -m learnetcd_lessons.content.shipped_scenes
+	$(BIN)/python -m learnetcd_lessons.old_files.shipped_scenes
 	rm -f notebooks/*.ipynb
 	$(BIN)/python -m learnetcd_lessons.jupyter.notebook notebooks
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 import learnetcd  # loads `learnetcd.Member` on first use, so the tiny edition runs without it
 from learnetcd.errors import unknown_name_error
+from learnetcd.stepping.cluster.common.request import CommonRequest
 from learnetcd.stepping.cluster.entry import Entry
 from learnetcd.stepping.cluster.literals import Kind, Status
 from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
@@ -143,7 +144,7 @@ def _plain(value: object) -> object:
     match value:
         case Entry():
             return value.command
-        case learnetcd.Request():
+        case CommonRequest():
             return f"{value.name} {value.command}"
         case tuple():
             return [_plain(item) for item in value]
@@ -158,7 +159,7 @@ def _plain(value: object) -> object:
 
 @dataclass(frozen=True, slots=True, repr=False)
 class HttpRequestReceived(Event):
-    """A real member's server passes on a client's HTTP or gRPC request."""
+    """The server of a real or a tiny member gets a client's HTTP or gRPC request."""
 
     component = "http"
     method: str

@@ -108,6 +108,7 @@ def cache_key() -> str:
         *Path(__file__).parent.glob("*.py"),
         *ROOT.glob("learnetcd/*.py"),
         *ROOT.glob("learnetcd/util/*.py"),
+        *ROOT.glob("learnetcd/old_files/engine_1/*.py"),
     ]
     hasher = blake2b(source_digest().encode(), digest_size=16)
     for part in (version("mypy"), sys.version, sysconfig.get_platform(), LEVEL, *FLAGS):

@@ -15,7 +15,8 @@ therefore compiles copies of our modules in which those methods appear as source
 - a plain assignment in a class (`form = "..."`, `__slots__ = ...`) is marked as a class variable;
 - each class can be instantiated with `X.__new__(X)`, as `fork` does;
 - a loop that copies all attributes by their names becomes one assignment for each;
-- a constant is marked as final, so that no function looks it up by its name.
+- a constant is marked as final, so that no function looks it up by its name;
+- a function that engine 1 replaces is called through a variable, not directly.
 
 Some rewrites look for specific source text. If that text changes, the rewrite would silently stop
 applying, so the build first calls `unmatched_patterns` and fails if it returns anything.
@@ -151,6 +152,13 @@ class Source:
         self.root = root
         self.modules: dict[str, SourceModule | None] = {}
 
+    @cached_property
+    def replaced_functions(self) -> set[tuple[str, str]]:
+        """The functions that engine 1 replaces, each with the last part of its module's name."""
+        files = (self.root / "learnetcd/old_files/engine_1").glob("*.py")
+        text = "\n".join(file.read_text(encoding="utf-8") for file in files)
+        return set(re.findall(r'^replace\(\s*(\w+),\s*"(\w+)"', text, re.MULTILINE))
+
     def load_module(self, module: str) -> SourceModule | None:
         """Return a parsed module, or None if it is not part of learnetcd."""
         if module not in self.modules:
@@ -204,6 +212,7 @@ def expand_module(source_module: SourceModule) -> str:
         edits += generate_class_edits(source_module, node)
     for statement in source_module.tree.body:
         edits += mark_constants_final(statement)
+        edits += keep_replaceable(source_module, statement)
     for function in ast.walk(source_module.tree):
         if isinstance(function, ast.FunctionDef):
             edits += rename_exception_variables(function, lines)
@@ -213,6 +222,18 @@ def expand_module(source_module: SourceModule) -> str:
     for pattern, replacement in REPLACEMENTS.items():
         text = re.sub(pattern, replacement, text, flags=re.MULTILINE)
     return text
+
+
+def keep_replaceable(module: SourceModule, statement: ast.stmt) -> Iterator[tuple[int, int, str]]:
+    """Rename a function that engine 1 replaces, and give its name to a variable."""
+    if not isinstance(statement, ast.FunctionDef):
+        return
+    name = statement.name
+    if (module.name.rpartition(".")[2], name) in module.source.replaced_functions:
+        assert statement.end_lineno is not None
+        first_line = module.text.splitlines(keepends=True)[statement.lineno - 1]
+        yield statement.lineno - 1, statement.lineno, first_line.replace(name, f"_{name}_now", 1)
+        yield statement.end_lineno, statement.end_lineno, f"{name}: _Any = _{name}_now\n"
 
 
 def mark_constants_final(statement: ast.stmt) -> Iterator[tuple[int, int, str]]:

@@ -11,12 +11,19 @@ from tests.support.paths import ROOT
 TESTS = ROOT / "tests"
 
 CLOCK_FUNCTIONS = {"time.sleep", "time.monotonic", "time.perf_counter", "asyncio.sleep"}
-EXEMPT = {"support/waiting.py", "support/late_runs.py", "support/warm.py", "oracle/timing.py"}
-"""The last is a measurement, not a test. The two before it stop a server's clock."""
+EXEMPT = {
+    "support/waiting.py",
+    # These stop a server's clock.
+    "support/late_runs.py",
+    "support/warm.py",
+    # These are measurements, not tests.
+    "oracle/timing.py",
+    "real_kubernetes/compare_tiny.py",
+}
 
 VIRTUAL_TIME = re.compile(r"\b(MockClock|run_program|run_on_cluster|heal_all)\b")
 """In a file that uses one of these, `trio.sleep` takes no real time."""
-VIRTUAL_TIME_FILES = ("client/faults.py", "recipes/")
+VIRTUAL_TIME_FILES = ("client/faults.py", "recipes/", "tiny/test_v3_member.py")
 
 MAY_MEASURE_TIME = {
     # These outlast a timer of the real etcd, or follow a recording of it.

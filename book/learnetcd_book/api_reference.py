@@ -89,10 +89,7 @@ def lookup_members(definition: Definition, names: list[str]) -> dict[str, Defini
 
 def missing_name_error(path: str) -> UserError:
     """Return the error for a listed name that the source does not define."""
-    return UserError(
-        f"{LIST.name} lists {path}, which does not exist. If it was renamed, list the new name, "
-        "and add the old one to learnetcd/old_names/."
-    )
+    return UserError(f"{LIST.name} lists {path}, which does not exist. Restore it, or unlist it.")
 
 
 def definition_entry(definition: Definition, member_names: list[str]) -> str:

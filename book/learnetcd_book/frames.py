@@ -18,7 +18,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import scene_names
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.figures.svg import element
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.stage_script import build_poster, build_switchable_script
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book.storyboards import storyboard_to_json
@@ -99,14 +99,14 @@ def incident_script(name: str, session: Session, notice: str) -> str:
     run = {
         "code": session.share_code(),
         "title": name,
-        "stage": BrowserBridge(session).stage.script() | still,
+        "stage": StageBridge.for_session(session).script() | still,
     }
     return _as_script(name, run)
 
 
 def transcript_script(name: str, transcript: Transcript) -> str:
     """Return `runs/NAME.js` for a transcript: its first picture, shown while Python starts."""
-    bridge = BrowserBridge.for_transcript(transcript).stage
+    bridge = StageBridge.for_transcript(transcript)
     script = bridge.script() | {"interactive": False}
     run = record_stage(bridge.stage)
     return _as_script(name, run | {"stage": script, "transcript": asdict(transcript)})

@@ -29,12 +29,12 @@ from learnetcd.stepping.simulator.log_tables.table import parse_table
 from learnetcd.stepping.simulator.share import read_code
 from learnetcd.stepping.stage.pictures.log_table import table_grid
 from learnetcd.view_model.json_form import to_json
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd.views.widgets.playground_bridge import PlaygroundBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book.storyboards import storyboard_from_json
 
-clusters: dict[int, BrowserBridge] = {}
+clusters: dict[int, StageBridge] = {}
 """The clusters of the page, by the numbers that the page gives them."""
 sandboxes: dict[int, PlaygroundBridge] = {}
 """The playground's clusters, numbered in the same way."""
@@ -64,7 +64,7 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             table_text = table.text() if table else ""
             return state_of(clusters[number]) | {"table": table_text}
         case {"cluster": int(number), "transcript": dict(fields)}:
-            clusters[number] = BrowserBridge.for_transcript(Transcript(**fields))
+            clusters[number] = StageBridge.for_transcript(Transcript(**fields))
             _show_requested_picture(clusters[number], request)
         case {"cluster": int(number), "code": str(code), "step": int(step), "title": str(title)}:
             clusters[number] = _open_run(code, title, step, request)
@@ -91,7 +91,7 @@ def _open_log_table(text: str, code: str) -> Session:
     return session
 
 
-def _open_exercise(id_: str, code: str, step: int, request: dict[str, object]) -> BrowserBridge:
+def _open_exercise(id_: str, code: str, step: int, request: dict[str, object]) -> StageBridge:
     """Open an exercise's cluster, resuming the run of the share code if there is one."""
     from learnetcd_book import exercises_in_page  # lazy import: most pages have no exercise
 
@@ -100,11 +100,11 @@ def _open_exercise(id_: str, code: str, step: int, request: dict[str, object]) -
     if isinstance(heading, str):  # a level of the playground
         session.history.origin = replace(session.history.origin, heading=heading)
     bridge = bridge_at_step(step, session)
-    bridge.stage.prompt.is_open = True  # for the commands that its task lists
+    bridge.prompt.is_open = True  # for the commands that its task lists
     return bridge
 
 
-def _open_run(code: str, title: str, step: int, request: dict[str, object]) -> BrowserBridge:
+def _open_run(code: str, title: str, step: int, request: dict[str, object]) -> StageBridge:
     """Open the run of a share code. The request's optional fields say how to present it."""
     session = Session.of(replace(read_code(code), title=title))
     history = session.history
@@ -118,19 +118,19 @@ def _open_run(code: str, title: str, step: int, request: dict[str, object]) -> B
     return bridge_at_step(step, session, first_step)
 
 
-def _show_requested_picture(bridge: BrowserBridge, request: dict[str, object]) -> None:
+def _show_requested_picture(bridge: StageBridge, request: dict[str, object]) -> None:
     picture = request.get("picture")
     if isinstance(picture, str):
         bridge.controller.stage.show(picture)
 
 
-def state_of(bridge: BrowserBridge) -> dict[str, object]:
+def state_of(bridge: StageBridge) -> dict[str, object]:
     """What the page shows of a cluster, and the share code of its run."""
     run = bridge.controller.session.full()
     return {"shown": bridge.display_state(), "code": run.share_code()}
 
 
-def bridge_at_step(step: int, session: Session, opening: int = 0) -> BrowserBridge:
+def bridge_at_step(step: int, session: Session, opening: int = 0) -> StageBridge:
     """Return a bridge to the session, positioned at this step or at the end of its run."""
     session.seek(min(step, session.view().length))
-    return BrowserBridge(session, opening)
+    return StageBridge.for_session(session, opening)

@@ -5,10 +5,10 @@
 
 Modules, in reading order: `entry_point`, `parser`, `streams` (shared by all commands); `simulate`,
 `data_files`, `serve`, `tiny`, `ctl`, `check`, `check_cluster`, `check_tiny`, `bench`, `exercise`,
-`differences` (one per command); `check_tiny_lab` (the Raft lab's tests, on a tiny copy).
+`differences` (one per command); `check_tiny_lab` and `check_tiny_v3` (parts of `check tiny`).
 """
 
 from learnetcd.cli.entry_point import main
-from learnetcd.cli.parser import HelpOptions, HintingParser, build_parser, help_options
+from learnetcd.cli.parser import build_parser
 
-__all__ = ["HelpOptions", "HintingParser", "build_parser", "help_options", "main"]
+__all__ = ["build_parser", "main"]

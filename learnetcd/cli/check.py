@@ -245,6 +245,8 @@ def run_scenes(args: Namespace) -> int:
         for mismatch in result.mismatches:
             print("      " + str(mismatch).replace("\n", "\n      "))
         warn_of_stale_quotes(result, name)
+        if not result.ok and scene.failure_advice:
+            print(f"      {scene.failure_advice}")
         if not result.ok:
             failures += 1
     if failures:

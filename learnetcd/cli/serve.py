@@ -34,7 +34,7 @@ from learnetcd.etcd.server.server import serve_blocking
 from learnetcd.etcd.server.shutdown import exit_with_signal
 from learnetcd.etcd.server.transport.peers import MemberRemovedError
 from learnetcd.util.resource_limits import exhaustion_message
-from learnetcd.util.text import printable_lines, read_text
+from learnetcd.util.text import normalize_newlines, printable_lines, read_bytes
 
 HELP = {"--help", "-help", "-h"}
 VERSION = {"--version", "-version", "--version=true", "-version=true"}
@@ -61,8 +61,14 @@ def run(args: Sequence[str]) -> int:
 
 
 def read_file(path: str) -> str:
-    """Read a configuration file."""
-    return read_text(Path(path), "configuration file", accepts_utf_16=True)
+    """Read a configuration file, in one of the encodings that YAML allows, as etcd does."""
+    from yaml.reader import Reader, ReaderError  # lazy: most members start without such a file
+
+    data = read_bytes(Path(path), "configuration file")
+    try:
+        return normalize_newlines(data.decode(str(Reader(data).encoding)))
+    except ReaderError:
+        raise UserError(f"{path} is not valid UTF-8 text. Save it as UTF-8.") from None
 
 
 def load_overrides(settings: Settings) -> Overrides:

@@ -48,6 +48,9 @@ class Body(Protocol):
     async def read_chunk(self) -> bytes:
         """Return the next chunk, or b"" at the end of the body."""
 
+    def send_eof(self) -> None:
+        """Close only our side of the connection, which makes the member end a watch's body."""
+
     def close(self) -> None:
         """Tell the member that the rest of the body is not needed."""
 

@@ -10,18 +10,19 @@ requests. A `Watch` includes a start index in each request, so it can resume at 
 member, even after a connection failure.
 
 After 10 s without an event, the watch repeats its request at the next member, because a member that
-is partitioned from the cluster sends no events and cannot tell that it is missing any. Only an
-event advances the start index. Silence proves nothing, since the event may have been lost.
+is partitioned from the cluster sends no events and cannot tell that it is missing any.
 
 Each member retains the last 1,000 changes across all keys. A request that starts before them raises
-`HistoryCompactedError`, and the program must read the current state again. An open request never
-falls behind, so once many other keys have changed, an idle watch keeps its request open. Every
-10 s, it checks with a linearizable read that its member is connected and its keys look unchanged.
-If it must reconnect and its start index is gone, it resumes from the latest such read.
+`HistoryCompactedError`, and the program must read the current state again. An idle watch must
+therefore advance its start index, but silence proves nothing: the connection may have failed. So
+the watch asks for proof before it moves on:
 
-**Not guaranteed**: that read does not reveal every change, such as a key that came and went. If
-the open request's connection has also failed silently, the watch may report that change late, or,
-once it has left the history, not at all.
+    read the member's index           1,200
+    close our side of the request     the member sends any event up to 1,200, and ends its response
+    the response ends without one     wait for index 1,201 or later
+
+If the response does not end, the start index stays, so an event is either delivered by the next
+request or reported as compacted.
 
 Source: etcd's Documentation/v2/api.md, "Watch from cleared event index".
 """
@@ -35,22 +36,16 @@ from typing import Self
 import trio
 
 from learnetcd.client.failover import Body, Members, etcd_index, parse_response
-from learnetcd.client.results import (
-    Change,
-    ClientError,
-    HistoryCompactedError,
-    KeyNotFoundError,
-    Node,
-)
+from learnetcd.client.results import Change
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.net.http_client import NoResponseError
 
 POLL_TIMEOUT_S = 10.0
 """How long to wait for an event from one member before trying the next."""
-MAX_LAG = 100
-"""A request that starts more than this many changes in the past may be too old to repeat."""
-GRACE_S = 1.0
-"""How long to wait for the event of a change that a read has already shown."""
+PROOF_TIMEOUT_S = 3.0
+"""How long a member has to prove that there was no event."""
+GRACE_S = 0.1
+"""A member may have ended the watch for its own reasons, which must not be taken for proof."""
 
 
 class Watch:
@@ -62,8 +57,6 @@ class Watch:
     def __init__(self, members: Members, address: str, after: int, recursive: bool) -> None:
         """Watch for changes after the etcd index `after`. `address` is the key's URL path."""
         self.after = after
-        self._idle_until = after
-        """The index of the latest read that showed no change, and that no event has followed."""
         self._members = members
         self._key_path = address
         self._recursive = "true" if recursive else "false"
@@ -75,13 +68,7 @@ class Watch:
     async def __anext__(self) -> Change:
         """Wait for the next change. If cancelled, iteration can resume without losing events."""
         while True:
-            try:
-                change = await self._members.try_members(self._receive_from, inf, idempotent=True)
-            except HistoryCompactedError:
-                if self._idle_until <= self.after:
-                    raise
-                self.after = self._idle_until
-                continue
+            change = await self._members.try_members(self._receive_from, inf, idempotent=True)
             if change is not None:
                 self.after = change.node.modified_index
                 return change
@@ -94,8 +81,9 @@ class Watch:
         async with self._members.transport.stream(url, path, {}) as (head, body):
             content = bytearray()
             is_complete = await _read_body(body, content, POLL_TIMEOUT_S)
-            if not is_complete and etcd_index(head) - self.after > MAX_LAG:
-                is_complete = await self._keep_waiting(url, body, content)
+            if not is_complete:
+                with trio.move_on_after(PROOF_TIMEOUT_S), suppress(NoResponseError):
+                    is_complete = await self._end_request(url, body, content)
         if not is_complete:
             self._members.fail_over(url)
             return None
@@ -106,27 +94,17 @@ class Watch:
             )
         return parse_response(url, HttpResponse(head.status, head.headers, bytes(content)))
 
-    async def _keep_waiting(self, url: str, body: Body, content: bytearray) -> bool:
-        """Like `_read_body`, but give up only if the member fails, or has not reported a change."""
-        with suppress(ClientError, NoResponseError):
-            index, files = await self._read_files(url)
-            first = files
-            while files == first and all(file.created_index <= self.after for file in files):
-                if await _read_body(body, content, POLL_TIMEOUT_S):
-                    return True
-                self._idle_until = index
-                index, files = await self._read_files(url)
-        return await _read_body(body, content, GRACE_S)
-
-    async def _read_files(self, url: str) -> tuple[int, list[Node]]:
-        """The etcd index, and the watched files without the fields that a refresh changes."""
-        path = f"{self._key_path}?quorum=true&sorted=true&recursive={self._recursive}"
-        try:
-            read = parse_response(url, await self._members.transport.request(url, "GET", path))
-        except KeyNotFoundError as error:
-            return error.etcd_index, []
-        files = read.node.files() if self._recursive == "true" else [read.node]
-        return read.etcd_index, [Node(file.key, file.value, file.created_index) for file in files]
+    async def _end_request(self, url: str, body: Body, content: bytearray) -> bool:
+        """Ask the member to end its response. Return whether that has to be parsed after all."""
+        index = etcd_index(await self._members.transport.request(url, "HEAD", self._key_path))
+        if await _read_body(body, content, GRACE_S):
+            return True
+        body.send_eof()
+        await _read_body(body, content, inf)
+        if content.strip():
+            return True
+        self.after = max(self.after, index)
+        return False
 
 
 async def _read_body(body: Body, content: bytearray, timeout_s: float) -> bool:

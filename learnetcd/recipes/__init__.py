@@ -18,7 +18,7 @@ the recipe handles the same fault.
 
 The recipes use only a few client methods (`learnetcd.client.any_client`), so they work with both of
 etcd's APIs: `queue.put(v3.Files(etcd), "mail", "hello")`. Locks and elections also accept a
-`v3.Client` directly, in which case they interoperate with `etcdctl lock` and `etcdctl elect`.
+`v3.Client` directly. With either, they interoperate with `etcdctl lock` and `etcdctl elect`.
 
 Modules, in reading order: `discovery`, `pubsub`, `balance`, `coordinate`, `lock`, `queue`,
 `election`; `presence` (a key that its owner keeps alive, used by several recipes); `wait_queue`

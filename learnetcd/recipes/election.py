@@ -16,7 +16,7 @@ clock to stop before the key can expire. Since a clock alone can't guarantee thi
 includes its term in every command, and receivers reject commands from older terms. The term serves
 as a fencing token (see `lock`).
 
-With a `v3.Client`, the election uses the same queue of keys as `etcdctl elect` (`wait_queue`).
+On v3, the election uses the same queue of keys as `etcdctl elect` (`wait_queue`).
 
 To track which programs in the group are running, register them and keep a mirror (`discovery`).
 """
@@ -27,9 +27,8 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from learnetcd.client import AnyClient, v3
-from learnetcd.recipes.lock import acquire
-from learnetcd.recipes.presence import Presence, unique_name
-from learnetcd.recipes.wait_queue import first_in_queue
+from learnetcd.recipes.lock import holding
+from learnetcd.recipes.presence import Presence
 
 TTL_S = 6
 
@@ -38,15 +37,9 @@ TTL_S = 6
 async def leading(
     client: v3.Client | AnyClient, group: str, name: str, ttl_s: int = TTL_S
 ) -> AsyncIterator[Presence]:
-    """Become leader for the duration of the block. The yielded object's `index` is the term.
+    """Become leader for the duration of the block. The yielded object's `token` is the term.
 
     The block must check `is_valid` before each action that only a leader may take.
     """
-    if isinstance(client, v3.Client):
-        async with first_in_queue(client, group, name, ttl_s) as entry:
-            yield entry
-        return
-    leadership = Presence(client, f"/elections/{group}", unique_name(name), ttl_s)
-    await acquire(client, leadership)
-    async with leadership.maintained_by(leadership.keep_alive):
+    async with holding(client, "/elections", group, name, ttl_s) as leadership:
         yield leadership

@@ -19,9 +19,8 @@ mutual exclusion fails.
 **Not guaranteed**: two programs may both believe that they hold the lock. No lock of this kind can
 protect storage that is unable to compare tokens, as Jepsen showed for etcd's own locks in 2020.
 
-With a `v3.Client`, the lock uses the same queue of keys as `etcdctl lock` (`wait_queue`), and the
-token is the creation revision of the holder's key. It cannot be compared with etcdctl's
-`ETCD_LOCK_REV`, so one storage must use one kind of token.
+On v3, the lock uses the same queue of keys as `etcdctl lock` (`wait_queue`). Like etcdctl's
+`ETCD_LOCK_REV`, the token is then a revision at which the lock was held, so both rise together.
 
 Source: M. Kleppmann, "How to do distributed locking" (2016), for fencing tokens.
 """
@@ -48,12 +47,23 @@ class StaleTokenError(Exception):
 async def locked(
     client: v3.Client | AnyClient, name: str, owner: str, ttl_s: int = TTL_S
 ) -> AsyncIterator[Presence]:
-    """Hold a lock for the duration of the block. The yielded `index` is the fencing token."""
+    """Hold a lock for the duration of the block. The yielded `token` is the fencing token."""
+    async with holding(client, "/locks", name, owner, ttl_s) as lock:
+        yield lock
+
+
+@asynccontextmanager
+async def holding(
+    client: v3.Client | AnyClient, v2_directory: str, name: str, owner: str, ttl_s: int
+) -> AsyncIterator[Presence]:
+    """Hold a name exclusively, as a lock or as the leader of an election."""
+    if isinstance(client, v3.Files):  # it must exclude the programs that use v3 directly
+        client = client.client
     if isinstance(client, v3.Client):
         async with first_in_queue(client, name, owner, ttl_s) as entry:
             yield entry
         return
-    lock = Presence(client, f"/locks/{name}", unique_name(owner), ttl_s)
+    lock = Presence(client, f"{v2_directory}/{name}", unique_name(owner), ttl_s)
     await acquire(client, lock)
     async with lock.maintained_by(lock.keep_alive):
         yield lock

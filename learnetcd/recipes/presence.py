@@ -58,18 +58,25 @@ def unique_name(name: str) -> str:
     return f"{name} {random_source().randbytes(4).hex()}"
 
 
+def check_ttl(key: str, ttl_s: int) -> None:
+    """Reject a TTL with which the owner could never be sure of its key."""
+    if ttl_s <= 0:
+        raise UserError(f"Expected a TTL of at least 1 s for {key}, found {ttl_s}.")
+
+
 class Presence:
     """A key with a TTL, and its owner's knowledge of whether it still exists."""
 
     def __init__(self, client: AnyClient, key: str, value: str, ttl_s: int) -> None:
         """Prepare a key without creating it yet. Each owner must use a different value."""
-        if ttl_s <= 0:  # the owner could never be sure of the key, and would retry forever
-            raise UserError(f"Expected a TTL of at least 1 s for {key}, found {ttl_s}.")
+        check_ttl(key, ttl_s)
         self.key = key
         self.value = value
         self.ttl_s = ttl_s
         self.index = 0
-        """The key's creation index, which increases with each new owner."""
+        """The key's creation index or revision."""
+        self.token = 0
+        """The fencing token, which increases with each new owner."""
         self._client = client
         self._renewal = Renewal(ttl_s)
         self._modified_index = 0
@@ -92,7 +99,7 @@ class Presence:
                 raise
             may_exist = True
             if node is not None:
-                self.index = node.created_index
+                self.index = self.token = node.created_index
                 self._renewal.begin(requested_at)
                 self._modified_index = node.modified_index
                 if self.is_valid:  # otherwise, it may have expired while we awaited the response

@@ -21,7 +21,7 @@ import trio
 
 from learnetcd.client import ClusterUnreachableError, HistoryCompactedError, OutcomeUnknownError, v3
 from learnetcd.client.renewal import RETRY_DELAY_S, now
-from learnetcd.recipes.presence import Presence
+from learnetcd.recipes.presence import Presence, check_ttl
 
 RECHECK_INTERVAL_S = 3.0
 """How often a waiter rereads the queue, in case its member is frozen and sends no events."""
@@ -32,6 +32,7 @@ async def first_in_queue(
     etcd: v3.Client, name: str, value: str, ttl_s: int
 ) -> AsyncIterator[WaitQueueEntry]:
     """Wait to reach the head of a queue, and stay there for the duration of the block."""
+    check_ttl(name, ttl_s)
     while True:  # start over if the lease expires while waiting
         entry = await WaitQueueEntry.with_new_lease(etcd, name, value, ttl_s)
         async with entry.maintained_by(entry.keep_alive):
@@ -91,6 +92,8 @@ class WaitQueueEntry(Presence):
             if position := keys.index(self.key):
                 await self._wait_for_change(keys[position - 1], queue.revision)
             elif self.is_valid:
+                # Not `index`: a waiter's key can be older than its predecessor's token.
+                self.token = queue.revision
                 return True
             else:  # after an outage: the next renewal shows whether the lease has survived it
                 await trio.sleep(RETRY_DELAY_S)

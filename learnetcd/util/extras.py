@@ -1,7 +1,7 @@
 """Extras: the command that installs the optional dependencies of a feature.
 
-    install_command("tls")     in a clone      /venv/bin/python -m pip install -e '/src[tls]'
-                          from a wheel    /venv/bin/python -m pip install 'cryptography>=42'
+    install_command("dask")    in a clone      /venv/bin/python -m pip install -e '/src[dask]'
+                               from a wheel    /venv/bin/python -m pip install distributed
 
 learnetcd is not on a package index, so the command never asks an installer for it by name: that
 would fail, or install an unrelated package. `pyproject.toml` lists the extras.

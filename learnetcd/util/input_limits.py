@@ -9,7 +9,6 @@ into a quick error instead of a long wait. `docs/limits.md` has one row for each
 Left out: the limits of etcd's protocols and file formats, which are next to their parsers.
 """
 
-import re
 from collections.abc import Callable
 from typing import NamedTuple, TypeVar
 
@@ -67,8 +66,6 @@ FILE_LIMITS = {
     "picture": PICTURE,
 }
 """The limit for each `kind` of `text.read_text`. Any other kind is a `TEXT_FILE`."""
-FIRST_LINES = {"recording": re.compile(r"\s*(learnetcd recording |LE\d+-)")}
-"""How a file of a `kind` with a high limit begins. A recording may also be a share code."""
 
 _SAVE = "Save the run as a recording instead."
 SHARED_STEPS = Limit("a share code", 1_000_000, "steps", _SAVE)
@@ -88,16 +85,6 @@ SUBMITTED_ARCHIVE = Limit("an archive in a submission", 2_048 * MIB)
 SUBMITTED_FILE = Limit("a file in a submission", 4 * MIB)
 SUBMITTED_FOLDERS = Limit("folders in a submission", 16, "levels")
 SUBMITTED_ARCHIVES = Limit("archives in a submission", 3, "levels")
-
-
-def check_first_line(start: bytes, name: object, kind: str) -> None:
-    """Raise `UserError` if the start of a file shows that it is not of this kind."""
-    text = start.decode("utf-8-sig", "replace")
-    if kind in FIRST_LINES and not FIRST_LINES[kind].match(text):
-        raise UserError(
-            f"{name} begins with {text[:20]!r}, so it is not a learnetcd {kind}. "
-            "Check that it is the right file."
-        )
 
 
 def parse_nested(parse: Callable[[str], Document], text: str, name: object) -> Document:

@@ -13,20 +13,18 @@ Left out: encoding detection. A file that is not UTF-8 is rejected with advice o
 
 from __future__ import annotations
 
+import codecs
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import wraps
-from io import BytesIO
 from pathlib import Path
 from typing import ParamSpec, TypeVar
 from unicodedata import category
 
 from learnetcd.errors import UserError
 from learnetcd.util.graphemes import EMOJI, NON_JOINER, graphemes, head
-from learnetcd.util.input_limits import FILE_LIMITS, MIB, TEXT_FILE, check_first_line
-
-UTF_16_MARKS = (b"\xff\xfe", b"\xfe\xff")
+from learnetcd.util.input_limits import FILE_LIMITS, MIB, TEXT_FILE
 
 Params = ParamSpec("Params")
 Item = TypeVar("Item")
@@ -42,83 +40,46 @@ def user_path(path: str | Path) -> Path:
     return Path(path)
 
 
-def read_text(path: Path, kind: str, *, accepts_utf_16: bool = False) -> str:
+def read_text(path: Path, kind: str, *, save_as: str = "UTF-8") -> str:
     r"""Read a text file and normalize line endings to "\n". Raise `UserError` if not UTF-8.
 
     `kind` describes the expected file in error messages, for example "recording", and selects its
-    limit in `input_limits`.
+    limit in `input_limits`. `save_as` is the format's name in the program that saves such files.
     """
+    pieces: list[str] = []
     try:
-        data = read_bytes(path, kind)
-        if accepts_utf_16 and data.startswith(UTF_16_MARKS):
-            with suppress(UnicodeDecodeError):
-                return normalize_newlines(data.decode("utf-16"))
-        return _decode(data, path, kind)
+        pieces.extend(codecs.iterdecode(_read_chunks(path, kind), "utf-8"))
+        return normalize_newlines("".join(pieces))
+    except UnicodeDecodeError as error:
+        line = "".join(pieces).count("\n") + error.object.count(b"\n", 0, error.start) + 1
+        raise UserError(
+            f"{path} is not valid UTF-8 (line {line}). If it is the {kind}, save it as {save_as}."
+        ) from None
     except MemoryError:
         raise UserError(f"{path} does not fit into this computer's memory.") from None
 
 
 def read_bytes(path: Path, kind: str) -> bytes:
     """Read a file, or raise `UserError` if it is over the limit for its `kind`."""
+    return b"".join(_read_chunks(path, kind))
+
+
+def _read_chunks(path: Path, kind: str) -> Iterator[bytes]:
     if path.is_dir():
         raise UserError(f"{path} is a folder. Give the path of the {kind} itself.")
     limit = FILE_LIMITS.get(kind, TEXT_FILE)
     limit.check(path.stat().st_size, path)
-    data = BytesIO()
+    size = 0
     with path.open("rb") as file:
         while chunk := file.read(MIB):  # a pipe has no size, and may never end
-            if data.tell() == MIB:  # a shorter file gets a more precise error from its parser
-                check_first_line(data.getvalue(), path, kind)
-            data.write(chunk)
-            limit.check(data.tell(), path)
-    return data.getvalue()
-
-
-def _decode(data: bytes, path: Path, kind: str) -> str:
-    if is_binary(data):
-        raise UserError(f"{path} is a binary file, but the {kind} must be text. Check the name.")
-    if is_utf_16(data):
-        raise UserError(f"{path} is encoded as UTF-16. Save it as UTF-8.")
-    try:
-        return normalize_newlines(data.decode("utf-8"))
-    except UnicodeDecodeError as error:
-        line = data.count(b"\n", 0, error.start) + 1
-        raise UserError(
-            f"{path} is not valid UTF-8 (line {line}). Save the {kind} as UTF-8."
-        ) from None
+            size += len(chunk)
+            limit.check(size, path)
+            yield chunk
 
 
 def normalize_newlines(text: str) -> str:
     """Remove a byte-order mark, and the carriage returns at the ends of lines."""
     return text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
-
-
-def is_binary(data: bytes) -> bool:
-    """Whether a file is not text in any encoding, so that converting it would destroy it."""
-    start = data[:4096]
-    if is_utf_16(start):
-        is_big_endian = start.startswith((b"\xfe\xff", b"\0"))
-        encoding = "utf-16-be" if is_big_endian else "utf-16-le"
-        text = start.decode(encoding, "replace")
-    elif _is_utf_8(data):
-        return False
-    else:
-        text = start.decode("latin-1")  # accepts any byte
-    # Text has no control characters other than white space and the escape that starts a color.
-    return any(character < " " and character not in "\t\n\r\f\x1b" for character in text)
-
-
-def _is_utf_8(data: bytes) -> bool:
-    try:
-        data.decode("utf-8")
-    except UnicodeDecodeError:
-        return False
-    return True
-
-
-def is_utf_16(data: bytes) -> bool:
-    """Detect UTF-16 from its byte-order mark or from a zero byte in the first character."""
-    return data.startswith(UTF_16_MARKS) or data[:2].count(0) == 1
 
 
 # --- what clients send ----------------------------------------------------------------------------

@@ -65,6 +65,10 @@ class ClassRecord:
     """The address of the notes for a browser. It is secret, so the projector does not show it."""
     votes: dict[str, ClassVote] = field(default_factory=dict)
     """The votes, keyed by the question's line number in the lecture."""
+    line: int = 0
+    """The line of the part that the class sees, by which it is found again in an edited text."""
+    first_lines: dict[str, int] = field(default_factory=dict)
+    """For each question that an edit has moved, the line under which the room knows it."""
 
     @staticmethod
     def new(lecture: str, text: str, folder: Path) -> ClassRecord:
@@ -124,7 +128,8 @@ class ClassRecord:
         has_texts = all(isinstance(text, str) for text in texts)
         has_times = all(isinstance(seconds, int | float) for seconds in times)
         # isinstance would accept a bool.
-        has_numbers = all(type(number) is int and number >= 0 for number in (self.place, self.pid))
+        numbers = (self.place, self.pid, self.line, *self.first_lines.values())
+        has_numbers = all(type(number) is int and number >= 0 for number in numbers)
         if not (has_texts and has_times and has_numbers):
             raise ValueError("a field has the wrong type")
 

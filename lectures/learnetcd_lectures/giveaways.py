@@ -10,14 +10,11 @@ import re
 from collections.abc import Iterator
 
 from learnetcd.stepping.session.views import ClusterView
-from learnetcd_lectures.parts import AnswerPart, QuestionPart
+from learnetcd_lectures.parts import AnswerPart
 
 # How much longer than the longest wrong option the correct one may be.
 LENGTH_FACTOR = 1.25
 EXTRA_CHARACTERS = 10
-
-STRAY_MARK = re.compile(r"^(\[x\]|[*✓✔])|(\((correct|right)\)|:correct|[*✓✔])$", re.IGNORECASE)
-"""Matches the ways in which other quiz formats mark an answer. Here, they are part of its text."""
 
 
 def find_giveaways(answer: AnswerPart, vote: ClusterView, reveal: ClusterView) -> Iterator[str]:
@@ -33,15 +30,6 @@ def find_giveaways(answer: AnswerPart, vote: ClusterView, reveal: ClusterView) -
         has_campaigned = after.term > before.term and after.vote == after.id
         if before.id == first_id and has_campaigned and _is_only_in_answer(before.name, answer):
             yield f"the picture shows that {before.name}'s timer runs out first. Ask what follows."
-
-
-def find_stray_marks(question: QuestionPart) -> Iterator[tuple[int, str]]:
-    """Yield a line number and a warning if one option of a poll seems to be marked as correct."""
-    marked = [option for option in question.options if STRAY_MARK.search(option.text)]
-    if question.marked_option is None and len(marked) == 1:
-        (option,) = marked
-        advice = "To mark the correct option, end it with `: correct`."
-        yield option.number, f"the class will see {option.text!r}, in a poll. {advice}"
 
 
 def is_conspicuous(answer: AnswerPart) -> bool:

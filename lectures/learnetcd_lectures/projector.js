@@ -29,13 +29,14 @@ const { stage, show } = clickableStage(find("stage"), () => {
 });
 stage.element.classList.add("fills", "steady");
 
-/** @param {{shown?: {stage?: Script}, question?: Question, result?: Result}} news */
+/** @param {{shown?: {stage?: Script}, question?: Question, result?: Result, withdrawn?: number}} news */
 function learn(news) {
   if (news.shown?.stage) {
     [isOpen, isPlaying] = [false, !result]; // a result that has been drawn stays, until its panel goes
     showProjected(news.shown.stage);
   } else if (news.question) [question, result, isOpen] = [news.question, undefined, true];
   else if (news.result) [result, isOpen] = [news.result, false];
+  else if (news.withdrawn) isOpen = false;
   draw();
 }
 

@@ -53,8 +53,14 @@ function learn(news) {
     const question = last.result ? undefined : last.question; // the lecture has moved on from its answer
     states.push({ question, shown: news.shown, hasMoved: true });
   } else if (news.question) {
+    if (!unsent) trouble(""); // an earlier vote may have been rejected
     if (last.hasMoved && last.shown.is_voting) states.pop(); // the question's own picture
     states.push({ shown: last.shown, question: news.question });
+  } else if ("is_counted" in news) {
+    if (last.question) last.question.is_counted = news.is_counted; // by a show of hands
+  } else if (news.withdrawn) {
+    if (last.hasMoved) last.question = undefined;
+    else if (last.question) states.push({ shown: last.shown });
   } else if (news.card) {
     if (states.length === 1 && last.hasMoved) states.pop(); // the cluster before the first scene
     states.push({ shown: last.shown, card: news.card });
@@ -115,7 +121,7 @@ function draw() {
   find("history").hidden = states.length < 2;
   if (!state) return;
   const behind = states.length - 1 - at;
-  const isOpen = !behind && Boolean(state.question) && !state.result && !state.hasMoved;
+  const isOpen = !behind && Boolean(state.question) && !state.question.is_counted && !state.result && !state.hasMoved;
   document.body.classList.toggle("asks", isOpen);
   document.body.classList.toggle("answers", Boolean(state.question));
   drawCard(find("card"), state, votes[state.question?.number], isOpen, vote);

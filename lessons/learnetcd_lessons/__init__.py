@@ -23,11 +23,11 @@ explanation of Raft; the sentences that describe a run come from the rules that 
 | `fault_test` | real processes of the learner's etcd, for the last notebook |
 | `belief_test` | the pre- and post-test |
 | `authoring` | tools for writing a chapter |
+| `old_files` | what earlier releases stored |
 
-Modules, in reading order: `certificate`, `book`.
+Modules, in reading order: `certificate`.
 """
 
-# This import also installs the finder for this package's old module paths.
 from learnetcd.util import edits
 
 edits.import_original()  # the user's edit of the tiny edition must not pass for our code

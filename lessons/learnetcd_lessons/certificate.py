@@ -32,7 +32,6 @@ from learnetcd.util.input_limits import SAVED_WORK, parse_nested
 from learnetcd.util.platforms import require_unix
 from learnetcd.util.text import printable, read_text
 from learnetcd.util.versions import upgrade_advice
-from learnetcd_lessons.assignments.changed_tests import added_test_note
 from learnetcd_lessons.belief_test.answers import Answers
 from learnetcd_lessons.belief_test.findings import format_score, grade_answers
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
@@ -52,6 +51,8 @@ from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.old_files.changed_tests import added_test_note
+from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES
 
 if TYPE_CHECKING:
     from learnetcd_lessons.assignments.sandbox import Sandbox
@@ -131,7 +132,7 @@ class VerificationReport:
     renamed: tuple[str, ...] = ()
     """A note on each title on the page that the course does not use."""
     outdated: tuple[str, ...] = ()
-    """A note on each solution that fails a test which is newer than the certificate."""
+    """A note on each solution that is retired, or fails a test newer than the certificate."""
 
 
 # --- writing --------------------------------------------------------------------------------------
@@ -145,7 +146,10 @@ def write(lessons_dir: Path, name: str, out: Path, on_line: Callable[[str], None
         raise UserError(f"Cannot write the certificate: the folder {out.parent} does not exist.")
     progress = Progress.read(lessons_dir)
     solutions: dict[str, dict[str, str]] = {}
-    left_out = []
+    left_out = [
+        f"Left out: {heading_of(id_)}, which is no longer in the course."
+        for id_ in progress.solved_retired_ids()
+    ]
     for id_ in all_ids():
         if not progress.for_exercise(id_).done:
             continue
@@ -265,12 +269,12 @@ def render_page(work: CertificateData, lines: Mapping[str, str]) -> str:
 # --- checking -------------------------------------------------------------------------------------
 
 
-def load_sandbox() -> Sandbox:
+def load_sandbox(*, allow_none: bool = False) -> Sandbox:
     """Import the teacher's grader, which a learner does not need, and return its sandbox."""
     require_unix("Running a certificate's programs")
-    from learnetcd_lessons.assignments.sandbox import find_sandbox
+    from learnetcd_lessons.assignments.sandbox import require_sandbox
 
-    return find_sandbox()
+    return require_sandbox(allow_none=allow_none)
 
 
 def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> VerificationReport:
@@ -284,6 +288,10 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
     outdated = []
     with TemporaryDirectory(prefix="learnetcd-certificate-") as work_dir:
         for id_ in work.solutions:
+            if id_ in RETIRED_EXERCISES:
+                outdated.append(f"{heading_of(id_)}: it is no longer in the course")
+                lines[id_] = solution_line(id_, _claimed_result(id_, text), work)
+                continue
             if grading_executes_code(id_) and not runs_programs:
                 verdict = ExerciseResult(True, "")
                 not_run += 1
@@ -303,6 +311,12 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
         return VerificationReport(checked=0, not_run=0, error=difference + version_note(work))
     checked = len(lines) - not_run - len(outdated)
     return VerificationReport(checked, not_run, renamed=title_notes(work), outdated=tuple(outdated))
+
+
+def _claimed_result(id_: str, page: str) -> ExerciseResult:
+    """Take the page's word for a retired exercise. The first format counts its commands."""
+    acts = re.search(rf"^<li>{re.escape(id_)} .*\(acts: (\d{{1,9}})\)</li>$", page, re.M)
+    return ExerciseResult(True, "", acts=int(acts[1]) if acts else None)
 
 
 def first_difference(page: str, expected_page: str) -> str:
@@ -348,7 +362,7 @@ def _parse_embedded_data(page: str) -> CertificateData:
         id_: {extension: str(contents) for extension, contents in files.items()}
         for id_, files in payload["solutions"].items()
     }
-    if not set(solutions) <= set(all_ids()):
+    if not set(solutions) <= {*all_ids(), *RETIRED_EXERCISES}:
         raise ValueError("it has exercises that are not in these lessons")
     format_ = payload.get("format", 1)
     if format_ not in FORMATS:

@@ -8,7 +8,7 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_book import frames
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.jupyter import lab
@@ -55,7 +55,7 @@ def test_a_recorded_run_is_what_the_widget_would_show_at_each_step():
 
     scene = chapter_by_number(3).scene("first-leader")
     script = frames.record_stage(Stage(guiding.played(scene)), has_code=True)["stage"]
-    bridge = BrowserBridge(guiding.played(scene)).stage
+    bridge = StageBridge.for_session(guiding.played(scene))
     bridge.execute({"do": "tab", "words": "code"})
     assert len(script["beats"]) > 5
     assert any(map(listings, script["code"]))

@@ -7,7 +7,7 @@ import pytest
 from learnetcd.stepping.prompt.cluster import kubectl
 from learnetcd.stepping.simulator.language.scene_runner import play
 from learnetcd.util.transcript_format import parse_steps
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_book.evening import story
 from learnetcd_lessons.terminal.pages import played
 from tests.lessons.test_transcripts import check_transcript, type_line
@@ -18,18 +18,18 @@ SCENES = [block for block in BLOCKS if isinstance(block, story.Run) and not bloc
 
 
 def after_the_symptom(task):
-    bridge = BrowserBridge.for_transcript(task.transcript)
+    bridge = StageBridge.for_transcript(task.transcript)
     check_transcript(bridge, task.transcript, task.printed)
     return bridge
 
 
 def is_solved(bridge):
-    return all(goal.is_reached for goal in bridge.stage.stage.goals())
+    return all(goal.is_reached for goal in bridge.stage.goals())
 
 
 def red_cards(bridge):
     """The clients that the picture shows as mistaken, apart from the reader's own."""
-    board = bridge.stage.stage.view().beat.board
+    board = bridge.stage.view().beat.board
     rows = board.rows if board else ()
     return {row.label for row in rows if row.card and row.card.tone == "bad"} - {"You", "Job 1"}
 
@@ -84,10 +84,10 @@ WRONG_STEPS = {
 def test_a_task_agrees_with_its_story_even_after_wrong_steps(name):
     task = TASKS[name]
     bridge = after_the_symptom(task)
-    assert not any(goal.is_reached for goal in bridge.stage.stage.goals())
+    assert not any(goal.is_reached for goal in bridge.stage.goals())
     for line in WRONG_STEPS[name]:
         type_line(bridge, line)
-        assert any(goal.why for goal in bridge.stage.stage.goals()), line
+        assert any(goal.why for goal in bridge.stage.goals()), line
     for step in parse_steps(task.solution):
         printed = "".join(type_line(bridge, step.line.removeprefix("> ")).values())
         for lines in step.output.values():
@@ -105,15 +105,15 @@ def test_a_task_agrees_with_its_story_even_after_wrong_steps(name):
 def test_the_picture_shows_a_read_that_times_out_behind_the_partition():
     bridge = after_the_symptom(TASKS["stale-read-task-1"])
     type_line(bridge, "Dashboard$ get orders --endpoints=S3")
-    assert "Dashboard" in bridge.stage.stage.view().beat.caption
+    assert "Dashboard" in bridge.stage.view().beat.caption
 
 
 def test_a_command_that_sends_nothing_leaves_the_last_response_in_the_picture():
     bridge = after_the_symptom(TASKS["failover-task-1"])
     type_line(bridge, "get orders")
-    (client,) = bridge.stage.stage.view().beat.after.clients
+    (client,) = bridge.stage.view().beat.after.clients
     type_line(bridge, "help")
-    assert bridge.stage.stage.view().beat.after.clients == (client,)
+    assert bridge.stage.view().beat.after.clients == (client,)
 
 
 @pytest.mark.parametrize(
@@ -126,7 +126,7 @@ def test_a_command_that_sends_nothing_leaves_the_last_response_in_the_picture():
 def test_a_shortcut_misses_the_goal_and_gets_advice(name, line, advice):
     bridge = after_the_symptom(TASKS[name])
     type_line(bridge, line)
-    (goal,) = bridge.stage.stage.goals()
+    (goal,) = bridge.stage.goals()
     assert not goal.is_reached
     assert advice in goal.why
 
@@ -163,7 +163,7 @@ def test_a_goal_is_reached_only_while_the_repair_lasts(name, repair, relapse):
     assert is_solved(bridge)
     assert not red_cards(bridge)
     type_line(bridge, relapse)
-    assert any(goal.why for goal in bridge.stage.stage.goals())
+    assert any(goal.why for goal in bridge.stage.goals())
 
 
 @pytest.mark.parametrize("run", SCENES, ids=lambda run: run.id)
@@ -175,13 +175,13 @@ def test_a_scene_does_what_its_captions_say(run):
 
 
 def test_the_incident_happens_to_the_same_shop():
-    bridge = BrowserBridge(played(story.parts()[-1].blocks[1].scene()))
+    bridge = StageBridge.for_session(played(story.parts()[-1].blocks[1].scene()))
     assert type_line(bridge, "get orders") == {"": "orders\n430\n"}
     assert "space exceeded" in type_line(bridge, "kubectl scale deploy shop --replicas=4")[""]
     assert " 05:15:" in type_line(bridge, "logs S1 -n 1")[""]
     assert "10/10" in type_line(bridge, "kubectl get deploy")[""]
     type_line(bridge, "kubectl delete deploy shop")
-    (data_goal,) = (goal for goal in bridge.stage.stage.goals() if "is lost" in goal.text)
+    (data_goal,) = (goal for goal in bridge.stage.goals() if "is lost" in goal.text)
     assert not data_goal.is_reached
 
 

@@ -95,7 +95,7 @@ def test_no_advice_for_a_screen_is_printed(pages: list[str]):
         texts += [markup.blocks(part.text) for part in parts if isinstance(part, lesson.Prose)]
     for chapter in chapters():
         prose = [part.text for part in chapter.body() if isinstance(part, lesson.Prose)]
-        current = [each for each in chapter.exercises if not chapter.is_retired(each)]
+        current = chapter.exercises
         tasks = [text for each in current for text in (each.task, *each.hints.levels[:2])]
         texts += map(markup.blocks, prose + tasks)
     screen = r"(?i)\b(?:click|press|notebook|widget|editor|noqa|Try it, in place)\b"

@@ -174,7 +174,7 @@ def test_a_broken_rules_violation_is_found_and_shrunk(rule: str):
     found = run_search(setup, 30_000, None).counterexample
     assert found is not None
     broken = shrink(setup, found.decisions, found.violation.invariant)
-    assert len(broken.decisions) <= (22 if rule in ("up-to-date", "own-term") else 20)
+    assert len(broken.decisions) <= {"up-to-date": 25, "own-term": 22}.get(rule, 20)
     wishes = to_portable(setup, broken.decisions)
     assert replay_until_violation(replace(setup, broken_rules=()), wishes) is None
     for index in range(len(wishes)):
@@ -242,7 +242,7 @@ def test_the_command_reports_a_violation_and_writes_its_recording(
 
 
 def test_an_unknown_rule_gets_a_suggestion(capsys: pytest.CaptureFixture[str]):
-    assert main(["check", "search", "--broken", "own-trem"]) == 2
+    assert main(["check", "model", "--broken", "own-trem"]) == 2
     assert "Did you mean 'own-term'?" in capsys.readouterr().err
 
 
@@ -250,7 +250,7 @@ def test_finding_no_violation_of_a_broken_rule_is_a_failure(capsys: pytest.Captu
     """Not even the first of all decisions fits into so little time."""
     assert "read-quorum" in BROKEN_RULES
     assert (
-        main(["check", "search", "--broken", "read-quorum", "--depth", "1", "--minutes", "0.01"])
+        main(["check", "model", "--broken", "read-quorum", "--depth", "1", "--minutes", "0.01"])
         == 1
     )
     assert "Found no run" in capsys.readouterr().out

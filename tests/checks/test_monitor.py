@@ -11,6 +11,7 @@ from learnetcd.checks.random_runs.swarm_plans import SHIPPED, draw_plan
 from learnetcd.checks.random_runs.verdict import find_unexpired
 from learnetcd.etcd.wire.rpcpb.lease import LeaseKeepAliveResponse
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
+from learnetcd.old_files import engine_1
 from learnetcd.stepping.simulator.decisions import CommitBackend
 
 SEED = 13
@@ -47,9 +48,10 @@ def test_a_run_commits_backends_and_cancels_compacted_watchers():
     assert any(isinstance(notice, WatchResponse) and notice.canceled for notice in notices)
 
 
-def test_a_server_without_the_corrections_calls_a_live_lease_expired():
+def test_a_server_of_engine_1_calls_a_live_lease_expired(monkeypatch):
     plan = draw_plan(SEED, SHIPPED)
-    plan.settings["correction_level"] = 0
+    old = engine_1.with_corrections(replace(plan.setup(), engine=1))
+    monkeypatch.setattr(type(plan), "setup", lambda _: old)
     assert run(plan).finding.check == "renewal"
 
 

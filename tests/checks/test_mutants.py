@@ -105,7 +105,7 @@ def test_a_process_that_has_imported_the_core_is_not_patched_any_more():
         ("M03", "renewal"),
         ("M04", "renewal"),
         ("M05", "early expiry"),
-        ("M06", "store convergence"),
+        ("M06", "G9 store consistency"),
         ("M07", "read quorum"),
         ("M08", "candidate's configuration"),
         ("S01", "crash recovery"),

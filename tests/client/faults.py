@@ -31,3 +31,6 @@ class SilentBody:
 
     async def read_chunk(self):
         await trio.sleep_forever()
+
+    def send_eof(self):
+        pass

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from learnetcd.client import Client, ClientError, HistoryCompactedError, Mirror
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
-from learnetcd.client.watch import MAX_LAG, POLL_TIMEOUT_S
+from learnetcd.client.watch import POLL_TIMEOUT_S
 from learnetcd.stepping.cluster.programs.transport import SimulatedTransport
 from tests.client.faults import SilentBody, heal_all, inject_random_fault
 from tests.client.simulation import new_transport, run_on_cluster, urls_of
@@ -43,7 +43,7 @@ def test_watch_of_an_idle_key_does_not_lag_behind_writes_to_other_keys():
 
         nursery.start_soon(collect)
         for _ in range(2):
-            for number in range(700):
+            for number in range(1100):
                 await etcd.set("/busy", str(number))
             await trio.sleep(POLL_TIMEOUT_S + 1)
         await etcd.set("/quiet", "at last")
@@ -68,7 +68,7 @@ class FallsSilentOnce(SimulatedTransport):
             yield head, SilentBody() if self.streams == 1 else body
 
 
-@pytest.mark.parametrize("backlog", [6, MAX_LAG + 1])
+@pytest.mark.parametrize("backlog", [6, 101])
 def test_watch_keeps_its_backlog_if_a_response_ends_after_its_head(backlog):
     async def program(cluster, nursery):
         etcd = Client(urls_of(cluster), FallsSilentOnce(cluster))
@@ -81,6 +81,25 @@ def test_watch_keeps_its_backlog_if_a_response_ends_after_its_head(backlog):
     run_on_cluster(program, size=1)
 
 
+def test_watch_raises_if_a_silent_connection_may_have_lost_an_event():
+    async def program(cluster, nursery):
+        etcd, writer = Client(urls_of(cluster), FallsSilentOnce(cluster)), client_of(cluster)
+        changes = etcd.watch("/x", after=await etcd.now())
+
+        async def write():
+            await trio.sleep(1)
+            await writer.set("/x", "1")
+            await writer.delete("/x")
+            for _ in range(1100):
+                await writer.set("/busy", "")
+
+        nursery.start_soon(write)
+        with pytest.raises(HistoryCompactedError), trio.fail_after(3 * POLL_TIMEOUT_S):
+            await anext(changes)
+
+    run_on_cluster(program, size=1)
+
+
 @pytest.mark.parametrize("fault", ["silent connection", "partitioned member"])
 def test_idle_watch_gives_up_an_open_request_that_has_missed_a_deletion(fault):
     async def program(cluster, nursery):
@@ -88,7 +107,7 @@ def test_idle_watch_gives_up_an_open_request_that_has_missed_a_deletion(fault):
         etcd = Client(urls_of(cluster), (FallsSilentOnce if is_silent else new_transport)(cluster))
         writer = Client(urls_of(cluster)[1:], new_transport(cluster))
         changes = etcd.watch("/x", after=(await writer.set("/x", "1")).node.modified_index)
-        for _ in range(2 * MAX_LAG):
+        for _ in range(200):
             await writer.set("/busy", "")
 
         async def delete_later():

@@ -37,14 +37,19 @@ FRONT_ENDS = {"jupyterlab": ("LabApp", "lab/tree"), "notebook": ("JupyterNoteboo
 """By module: the class that its options configure, and the path of its notebooks."""
 
 CELLS = (
-    "from learnetcd.views.widgets import Cluster, LiveCluster\n"
-    'c = Cluster(3, profile="paper", seed=7)\nc',
-    'c.run_until("leader")',
-    "live = LiveCluster(3, folder=FOLDER, seed=1)\nlive",
+    'from learnetcd import Cluster, LiveCluster\nc = Cluster(3, profile="paper", seed=7)\nc',
+    "c.run_until(lambda: c.leader)",
+    "live = LiveCluster(3, folder=FOLDER, seed=1, autorun=False)\nlive",
     "import urllib.request\n"
     'urllib.request.urlopen(live.urls[0] + "/v2/keys/msg", b"value=hello").status',
     'from learnetcd_lessons.jupyter.cells import Lesson\nLesson(3).predict("next_leader")',
 )
+
+
+@pytest.fixture(autouse=True)
+def votes_take_no_time(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Tests press keys faster than any lecturer."""
+    monkeypatch.setattr("learnetcd_lectures.lecturer.presenter.MIN_VOTE_S", 0)
 
 
 @pytest.fixture(scope="session")

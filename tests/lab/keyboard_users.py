@@ -12,10 +12,9 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.view_model.model import StageView
-from learnetcd.views.widgets.run_stage import RunStage
-from learnetcd_tui.app.run_application import RunApplication
+from learnetcd.views.widgets.display import tiny_player
 from tests.lab.stage_page import StagePage
-from tests.tui.screen_helpers import new_app
+from tests.tui.screen_helpers import new_app, tiny_app
 from tests.tui.terminal_user import use
 
 READ_PAGE = """stage => ({
@@ -46,7 +45,7 @@ class Seen(NamedTuple):
 
 
 def play_in_terminal(script, edition):
-    app = new_app() if edition == "full" else RunApplication(open_run(), animates=False)
+    app = new_app() if edition == "full" else tiny_app("--seed=1")
 
     def look(user):
         state = app.state
@@ -78,8 +77,8 @@ class TinyPage(StagePage):
     """A page that shows the tiny edition."""
 
     def __init__(self, page, run, theme="light"):
-        self.widget = RunStage(run, str)
-        self._open(page, "player/run_widget.js", theme)
+        self.widget = tiny_player(run, str)
+        self._open(page, theme)
 
     def _respond(self, message):
         self.widget._handle_message(None, message, None)
@@ -93,7 +92,7 @@ def play_in_browser(script, edition, page):
     page.emulate_media(reduced_motion="reduce")
     if edition == "full":
         user = StagePage(page, Session(new_cluster()))
-        run = user.bridge.stage.stage
+        run = user.bridge.stage
     else:
         run = open_run()
         user = TinyPage(page, run)

@@ -8,7 +8,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.view_model.model import Beat
 from learnetcd.view_model.model.kinds import BeatKind
 from learnetcd.views.widgets import scripts
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.styles import style_sheet
 from learnetcd.views.widgets.transcript import Transcript
 from tests.stepping.stage.beat_lookup import latest_beat
@@ -37,17 +37,19 @@ class StagePage:
 
     def __init__(self, page: Page, run: Session | Transcript, theme: str = "light") -> None:
         is_session = isinstance(run, Session)
-        self.bridge = BrowserBridge(run) if is_session else BrowserBridge.for_transcript(run)
+        self.bridge = (
+            StageBridge.for_session(run) if is_session else StageBridge.for_transcript(run)
+        )
         self.session = self.bridge.controller.session
-        self._open(page, "player/widget.js", theme)
+        self._open(page, theme)
 
-    def _open(self, page: Page, module: str, theme: str) -> None:
+    def _open(self, page: Page, theme: str) -> None:
         self.page = page
         page.expose_function("kernel", self._respond)
         page.set_content(f'<!doctype html><body style="margin: 0" data-theme="{theme}">')
         page.add_style_tag(content=style_sheet())
         page.evaluate("shown => { window.shown = JSON.parse(shown) }", self._state_json())
-        widget = f"const widget = {scripts.script(module)}.default;"
+        widget = f"const widget = {scripts.script('player/widget.js')}.default;"
         page.add_script_tag(content=widget + CONNECT)
         self.stage = page.locator(".le-stage")
         self.panel = self.stage.get_by_role("tabpanel")

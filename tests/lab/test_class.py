@@ -10,6 +10,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecturer.presenter import Presenter
+from learnetcd_lectures.page_commands import PageCommand
 from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.room import Question, Room
@@ -395,12 +396,14 @@ BOARD_PLACE = """board => {
 }"""
 
 
-def projected_frames(name: str, page: Page, first: str = "#title") -> Iterator[Presentation]:
-    """Give a lecture at 1280x720, and stop at each frame between its first and last card."""
+def projected_frames(
+    name: str, page: Page, first: str = "#title", size: tuple[int, int] = (1280, 720)
+) -> Iterator[Presentation]:
+    """Give a lecture, and stop at each frame between its first and last card."""
     presentation = start_presentation(name)
     presenter = Presenter(presentation)
     page.emulate_media(reduced_motion="reduce")
-    page.set_viewport_size({"width": 1280, "height": 720})
+    page.set_viewport_size({"width": size[0], "height": size[1]})
     with serve_room(presentation.room, port=0) as address:
         presenter.publish()
         page.goto(projector_address(presentation.room, address))
@@ -445,6 +448,55 @@ def test_the_boards_of_a_scene_share_one_large_scale(name, page, tmp_path, monke
         assert board.evaluate(SMALLEST_TEXT) >= 20
         expect(page.locator("#answers")).to_be_hidden()  # nobody has voted
     assert len(places) == len(presentation.rehearsed.scenes)
+
+
+def test_an_old_projector_has_large_labels_that_are_whole(page, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    picture = page.locator("#stage .picture")
+    for presentation in projected_frames("split-vote", page, size=(1024, 768)):
+        if presentation.room.screen["kind"] in ("stage", "question"):
+            assert picture.evaluate(SMALLEST_TEXT) >= 18
+            room = picture.bounding_box()
+            for tag in picture.locator(".tag").all():
+                if box := tag.bounding_box():
+                    assert box["y"] + box["height"] <= room["y"] + room["height"]
+
+
+def test_stepping_back_keeps_a_phones_vote_and_removes_its_question(
+    lecture: LectureApp, phones: list[Page], page: Page
+):
+    phone, other, _ = phones
+    lecture.call_later(lecture.execute, PageCommand("go_to", "3"))
+    page.emulate_media(reduced_motion="reduce")
+    page.goto(lecture.window.address)
+    for each in (phone, other):
+        each.goto(lecture.presenter.address)
+    phone.get_by_role("button", name="S3").click()
+    expect(page.locator("#answers")).to_have_text("1 answer")
+    page.keyboard.press("ArrowLeft")
+    expect(phone.locator("#card")).to_be_hidden()
+    save_screenshot(phone, "class before the question")
+    for _ in range(3):
+        lecture.call_later(lecture.act, "next")
+    expect(phone.locator("#card")).to_contain_text("your answer")
+    for _ in range(2):
+        page.keyboard.press("ArrowLeft")
+    expect(phone.get_by_role("button", name="S3")).to_have_attribute("aria-pressed", "true")
+    other.get_by_role("button", name="S2").click()
+    expect(page.locator("#answers")).to_have_text("2 answers")
+    save_screenshot(page, "projector question again")
+    lecture.call_later(lecture.execute, PageCommand("counts", words="4 19 2"))
+    expect(page.locator("#answers")).to_have_text("25 answers")
+    expect(page.locator("#poll img")).to_be_hidden()
+    expect(other.locator("#card")).to_contain_text("Voting has closed. You chose B.")
+    lecture.call_later(lecture.execute, PageCommand("counts", words="0 0 0"))
+    other.get_by_role("button", name="S1").click()
+    wait_for_counts(other, lecture.presentation.room, (1, 0, 1))
+
+
+def test_the_page_of_an_earlier_class_says_how_to_open_the_current_one(lecture, page: Page):
+    page.goto(lecture.window.address.partition("#")[0] + "#" + "x" * 22)
+    expect(page.locator("#trouble")).to_contain_text("press J")
 
 
 def test_the_logs_are_enlarged_on_the_projector(page, tmp_path, monkeypatch):

@@ -152,6 +152,24 @@ CASES = {
 }
 
 
+OFFERS_SWITCH = Case(
+    lambda old, new: (
+        new._replace(text="") == old._replace(text="")
+        and any(words in new.text for words in ("Only the full edition has", "press Shift-"))
+    )
+)
+IN_TINY_TERMINAL = {
+    "V": Case(lambda old, new: roles(new) == {"leader", "candidate"}),
+    "b": asks("post /raft"),
+    "h": asks("put /v2/keys/x"),
+    "!": says("no invariant is violated"),
+    "g": CASES["g"],
+    "w": CASES["w"],
+    "F": Case(lambda old, new: "F goes to the first" in new.text),
+    "Y": Case(lambda old, new: "Y shows a run that an edit breaks" in new.text),
+}
+
+
 def unavailable(label):
     def holds(old, new):
         is_unchanged = new._replace(text="") == old._replace(text="")
@@ -170,6 +188,9 @@ def cases_for(edition, view):
             lambda old, new: "[Inside]" in old.text and "[Cluster]" in new.text
         )
     if view == "terminal":
+        if edition == "tiny":
+            cases |= dict.fromkeys(NOT_IN_TINY, OFFERS_SWITCH) | IN_TINY_TERMINAL
+            del cases["*"]  # it needs a terminal to lend: see `tui/test_terminal.py`
         # There, the diagram is the main picture, and `c` stands for its capital.
         cases["p"] = Case(lambda old, new: new.view.picture == "raft" and not new.asks)
         if edition == "full":
@@ -229,4 +250,4 @@ def test_a_symbol_may_be_typed_with_option_or_altgr(modifiers, step, page):
     user.press("Next")
     user.stage.dispatch_event("keydown", {"key": "[", **modifiers})
     user.wait()
-    assert user.bridge.stage.stage.view().number == step
+    assert user.bridge.stage.view().number == step

@@ -10,7 +10,7 @@ from tests.lab.conftest import PAGE_ERRORS, jupyter_server, notebook
 from tests.lab.test_lab import IDLE, run_cell, save_screenshot
 
 CELLS = [
-    "from learnetcd_lessons.jupyter.cells import Lesson\nlesson = Lesson(7, hooks=True)",
+    "from learnetcd_lessons.jupyter.cells import Lesson\nlesson = Lesson(7)",
     folder.code_stub(*exercise_by_id("7.5")),
     'lesson.check("append", handle_append)',
 ]

@@ -256,7 +256,7 @@ def test_a_commit_rests_ahead_of_the_entry_that_was_sent_after_it(page):
     user = open_with_still_clock(page, Session(new_cluster()))
     press_and_finish(user, *["ArrowRight"] * 7, "P", "Enter", *["ArrowRight"] * 3)
     press_and_finish(user, "P", "Enter")
-    messages = user.bridge.stage.stage.view().beat.after.messages
+    messages = user.bridge.stage.view().beat.after.messages
     commit, entry = (
         user.stage.locator(f'[data-element="message-{one.id}"] > rect').bounding_box()
         for one in messages

@@ -77,7 +77,7 @@ def test_notebook_steps_simulated_and_live_clusters(lab: str, page: Page):
     # What another cell does moves the same picture.
     run_cell(page, 1)
     expect(stage.get_by_role("button", name="S2, leader, term 1")).to_be_visible()
-    expect(page.locator(".jp-OutputArea").nth(1)).to_contain_text("leader: true at")
+    expect(page.locator(".jp-OutputArea").nth(1)).to_contain_text("S2")
 
     # Keys that are typed ahead of Python's response reach the field, and not the notebook.
     stage.focus()

@@ -25,6 +25,7 @@ def test_the_stage_and_the_cluster_stay_in_step(page, tmp_path):
     (tmp_path / "home").mkdir()
     (tmp_path / "home" / "run.ipynb").write_text(json.dumps(notebook(CELLS)))
     cells, stage = page.locator(".jp-Cell"), page.locator(".le-stage")
+    printed = page.locator(".le-printed")
     next_button = stage.get_by_role("button", name="Next", exact=True)
     with jupyter_server(tmp_path) as url:
         page.goto(url)
@@ -33,7 +34,7 @@ def test_the_stage_and_the_cluster_stay_in_step(page, tmp_path):
             run_cell(page, number)
             expect(cells.nth(number)).to_contain_text(f"[{count}]:")
         next_button.click()
-        expect(stage).to_contain_text("hook: S2")
+        expect(printed.first).to_contain_text("hook: S2")
         run_cell(page, 2)
         expect(cells.nth(2)).to_contain_text("(1, 'candidate')")
         save_screenshot(page, "a hook on the stage")
@@ -50,5 +51,5 @@ def test_the_stage_and_the_cluster_stay_in_step(page, tmp_path):
         run_cell(page, 6)  # waits until the stage steps the real member
         expect(stage.nth(1)).to_contain_text("put x")
         next_button.nth(1).click()
-        expect(stage.nth(1)).to_contain_text("POST /v3/kv/put")
+        expect(printed.nth(1)).to_contain_text("POST /v3/kv/put")
     assert set(PAGE_ERRORS) <= {"[anywidget] Failed to initialize model."}

@@ -14,7 +14,7 @@ from tests.lab.conftest import FRONT_ENDS, external_requests, jupyter_server, no
 from tests.lab.test_lab import IDLE, save_screenshot
 
 CELLS = [
-    "from learnetcd_lessons.jupyter.cells import Lesson\n\nlesson = Lesson(3, hooks=True)",
+    "from learnetcd_lessons.jupyter.cells import Lesson\n\nlesson = Lesson(3)",
     'lesson.quiz("split")',
     'lesson.predict("next_leader")',
     'lesson.open("split_vote")',

@@ -13,7 +13,7 @@ from tests.lab.test_lab import IDLE
 WAIT = "while not os.path.exists('go'):\n    time.sleep(0.05)\nos.remove('go')\n"
 CELLS = [
     "import os, time\nfrom learnetcd_lessons.jupyter.cells import Lesson\n"
-    'lesson = Lesson(3, hooks=True)\nlesson.quiz("split")',
+    'lesson = Lesson(3)\nlesson.quiz("split")',
     'lesson.predict("next_leader")',
     'print("verdict", "\\ndetail" * 100)',
     WAIT + 'print("late", "\\ndetail" * 100)',

@@ -232,17 +232,19 @@ def test_the_picture_plays_only_the_last_command_and_the_goal_waits_for_it(
         field.fill(text)
         field.press("Enter")
         view.wait()
-    stage = view.bridge.stage
+    stage = view.bridge
     stops, typed_at = stage.stage.view().stops, stage.prompt.state()["typed_at"]
     skipped = sum(stop.step <= typed_at for stop in stops)
     assert skipped > 2
     expect(position).to_have_text(f"{skipped + 1} of {len(stops)}")
     assert stage.stage.goals()[0].is_reached
     expect(view.stage.locator(".goals > strong")).to_have_text("Goal")
+    expect(view.stage.locator(".goals .remark")).to_be_hidden()  # it is about an earlier step
     for _ in range(2 * len(stops)):
         page.clock.fast_forward(5000)
     expect(position).to_have_text(f"{len(stops)} of {len(stops)}")
     expect(view.stage.locator(".goals > strong")).to_have_text("Done")
+    expect(view.stage.locator(".goals .remark")).to_be_visible()
     assert PAGE_ERRORS == []
 
 
@@ -367,9 +369,8 @@ def test_a_lessons_question_hides_the_run_until_a_member_is_picked(
     assert PAGE_ERRORS == []
 
 
-def test_the_end_of_a_scene_offers_to_repeat_it_break_it_or_go_on(still_page: Page):
+def test_the_end_of_a_scene_offers_to_repeat_it_or_break_it(still_page: Page):
     view = StagePage(still_page, scene("first-leader"))
-    view.bridge.stage.offers_next_scene = True
     view.stage.press_sequentially("+++")
 
     def play_to_the_end() -> None:
@@ -384,10 +385,6 @@ def test_the_end_of_a_scene_offers_to_repeat_it_break_it_or_go_on(still_page: Pa
     play_to_the_end()
     view.press("Again")
     expect(view.stage.locator(".follower")).to_have_count(3)
-    play_to_the_end()
-    view.press("Next scene")
-    assert view.session.view().scene == "one-write"
-    assert view.session.steps_ahead
     assert PAGE_ERRORS == []
 
 
@@ -510,7 +507,7 @@ def test_play_goes_on_after_a_crash_and_gives_no_advice(still_page: Page):
     expect(view.stage.locator(".member.leader")).to_have_count(1)
     view.press("Pause")
     expect(view.stage.locator(".time")).to_have_text(
-        f"{view.bridge.stage.stage.view().beat.after.now_ms / 1000:.3f} s"
+        f"{view.bridge.stage.view().beat.after.now_ms / 1000:.3f} s"
     )
 
 

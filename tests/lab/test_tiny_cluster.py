@@ -1,6 +1,7 @@
 """`learnetcd.TinyCluster` in JupyterLab, with a Raft that a cell defines."""
 
 import json
+import re
 
 from playwright.sync_api import expect
 
@@ -21,6 +22,17 @@ class Mine(Raft):
     "cluster.put('x', '1')",
     "cluster['S1'].role, cluster['S1'].store",
 ]
+
+PAUSE_IN_RACE = """async () => {
+  const stage = document.querySelector(".le-stage");
+  const frame = () => new Promise(requestAnimationFrame);
+  while (!stage.classList.contains("racing")) await frame();
+  const start = stage.innerText;
+  while (stage.innerText === start) await frame();
+  await frame();
+  [...stage.querySelectorAll("button")].find((button) => button.innerText === "Pause").click();
+}"""
+"""It runs in the page, because the race would not wait for a test on a machine that stalls."""
 
 
 def test_a_class_from_a_cell_is_stepped_and_broken_on_the_stage(page, tmp_path):
@@ -103,3 +115,37 @@ def test_the_buttons_are_in_view_below_the_only_cell_of_a_laptop(page, tmp_path)
         page.locator(".jp-Cell .cm-content").click()
         page.keyboard.press("Shift+Enter")
         expect(page.get_by_role("button", name="Next", exact=True)).to_be_in_viewport(ratio=1)
+
+
+def test_a_paused_player_and_python_agree_about_the_time(page, tmp_path):
+    (tmp_path / "home").mkdir()
+    cells = [
+        "from learnetcd import TinyCluster\n"
+        "t = TinyCluster(); t.put('x', '1'); t.run(ms=200); t.leader.crash(); t",
+        "print(f'{t.now_ms / 1000:.3f} s', [member.role for member in t])",
+        "t['S3'].crash()",
+    ]
+    (tmp_path / "home" / "run.ipynb").write_text(json.dumps(notebook(cells)))
+    stage = page.locator(".le-stage")
+    page.emulate_media(reduced_motion="no-preference")
+    with jupyter_server(tmp_path) as url:
+        page.goto(url)
+        page.wait_for_function(IDLE)
+        run_cell(page, 0)
+        stage.get_by_role("button", name="Play", exact=True).click()
+        page.evaluate(PAUSE_IN_RACE)
+        expect(stage).to_contain_class("racing")
+        shown_time = re.search(r"\d\.\d{3} s", stage.inner_text())[0]
+        run_cell(page, 1)
+        output = page.locator(".jp-Cell").nth(1)
+        expect(output).to_contain_text(f"{shown_time} ['down', 'follower', 'follower']")
+        stage.get_by_role("button", name="Why?", exact=True).click()
+        expect(stage.get_by_role("tabpanel")).to_be_visible()
+        expect(stage).to_contain_class("racing")
+        save_screenshot(page, "a paused race in the tiny edition")
+
+        run_cell(page, 2)
+        expect(stage).to_contain_text("S3 crashes")
+        expect(stage).to_contain_text(shown_time)
+        expect(stage).not_to_contain_text("candidate")
+        save_screenshot(page, "a cell acts in a paused race")

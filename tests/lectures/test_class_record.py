@@ -34,7 +34,7 @@ from tests.tui.terminal_user import screen_after
 def resume_presentation(name: str) -> Presentation:
     """The class as the next `learnetcd class NAME` finds it."""
     lecture = rehearsed_lecture(name).lecture
-    record = find_unfinished(lecture.name, lecture.text)
+    record = find_unfinished(lecture.name)
     assert record is not None
     return Presentation(
         rehearsed_lecture(name), record, command.open_room(record), Controller(Session.open())

@@ -77,7 +77,8 @@ def test_a_card_has_its_image_on_its_slide(folder: Path, lines, media_type, desc
         ("figure: gone.png", "line 3: .*gone.png cannot be read"),
         ("figure: disk.jpg", "Did you mean 'disk.svg'"),
         ("figure: huge.jpg", "over the limit of 10 MB"),
-        ("figure: half.png", "incomplete"),
+        ("figure: half.png", "truncated"),
+        ("figure: half.jpg", "truncated"),
         ("figure: words.png", "not a PNG, JPEG or SVG"),
         ("figure: open.svg", "not valid SVG"),
         ("figure: bare.svg", "Add xmlns"),
@@ -102,7 +103,6 @@ def test_a_bad_figure_is_reported_before_the_class(folder: Path, lines: str, mes
     ("lines", "message"),
     [
         ("figure: link.svg", "links to 'a.png'"),
-        ("figure: half.jpg", "incomplete"),
         ("code: wide.py", "too small"),
         ("code: learnetcd.tiny.raft:Raft.gone", "shows no code"),
         ("code: learnetcd.gone.raft:Raft", "shows no code"),

@@ -149,3 +149,13 @@ def test_a_lecture_without_an_api_line_keeps_its_scenes_on_v2(header: str, api: 
     text = f"title: Mine\n{header}scene: cut-leader\nput S1 y=2\nsettle\n"
     [run] = rehearse(parse("mine", f"{text}? S1 applied {api} x=1 and S1 applied {api} y=2")).runs
     assert run.history.timeline.setup.api == api
+
+
+def test_a_lecture_that_expects_an_old_bug_is_told_how_to_get_it():
+    """The leader now syncs the commit index of a membership change."""
+    text = "title: Mine\napi: v3\n{}scene: learner-votes\n> S1 - t1 v1 c0 [+S3@1]\n"
+    with pytest.raises(InvalidLectureError, match="setup: engine 1"):
+        rehearse(parse("mine", text.format("")))
+    assert rehearse(parse("mine", text.format("setup: engine 1\n"))).parts
+    with pytest.raises(InvalidLectureError, match="can only be"):
+        parse("mine", text.format("setup: members 5\n"))

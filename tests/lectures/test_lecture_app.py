@@ -70,11 +70,11 @@ def test_a_show_of_hands_is_explained_corrected_and_shown_with_the_answer():
     give(scenario, SHORT, position=2)
 
 
-def test_a_show_of_hands_says_that_it_replaces_the_votes_from_phones():
+def test_a_show_of_hands_replaces_the_votes_from_phones():
     async def scenario(user, lecture):
         assert lecture.room.vote("ann", lecture.room.number, 1) == ""
         await user.type("3 5 12", "enter")
-        assert "These counts replace 1 vote from phones." in words(user.screen)
+        assert "20 answers" in words(user.screen)
 
     give(scenario, position=QUESTION)
 

@@ -25,14 +25,12 @@ def test_a_class_resumes_at_its_position_with_its_counts():
     presenter = after_a_show_of_hands()
     presenter.act("next")
     first = presenter.presentation
-    text = rehearsed_lecture(SHORT).lecture.text
-    record = find_unfinished("election", text)
+    record = find_unfinished("election")
     assert record is not None
     assert record.place == 3
     again = start_presentation(SHORT, record)
     assert again.digest() == first.digest()
     assert [vote.counts for vote in record.votes.values()] == [[4, 19, 2]]
-    assert find_unfinished("election", f"{text}\n# changed") is None
 
 
 def test_a_question_that_is_asked_again_gets_new_counts():

@@ -7,11 +7,10 @@ import pytest
 from learnetcd.stepping.session.session import Session
 from learnetcd_lectures.class_recordings import save_recordings
 from learnetcd_lectures.command import print_comparison
-from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.lecture import InvalidLectureError, parse
 from learnetcd_lectures.lecturer.cues import notes_at
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.parts import QuestionPart
-from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.spoilers import LectureStage
 from learnetcd_lectures.terminal.notes import note_lines
 from learnetcd_lectures.terminal.slides import answer_lines
@@ -106,9 +105,15 @@ def test_an_option_keeps_its_colons_before_a_mark_or_a_final_colon():
     assert (question.marked_option, question.is_prediction) == (0, False)
 
 
-@pytest.mark.parametrize("option", ["[x] two", "two *", "two (correct)", "two:correct"])
-def test_the_mark_of_another_format_causes_a_warning(option):
-    rehearsed = rehearse(parse("mine", "title: A\n" + POLL.replace("two", option)))
-    (warning,) = rehearsed.giveaways
-    assert warning.startswith("line 4: ")
-    assert "`: correct`" in warning
+@pytest.mark.parametrize(
+    "option", ["[x] two", "two *", "two (correct)", "two:correct", "two correct", "two - Correct"]
+)
+def test_a_mistyped_mark_is_never_shown_to_the_class(option):
+    with pytest.raises(InvalidLectureError, match=r"line 4: .*`: correct`"):
+        parse("mine", "title: A\n" + POLL.replace("two", option))
+
+
+@pytest.mark.parametrize("option", ["both are correct", "incorrect", '"SELECT *"'])
+def test_an_option_may_speak_of_correctness(option):
+    (question,) = parse("mine", "title: A\n" + POLL.replace("two", option)).parts
+    assert option in question.question.options

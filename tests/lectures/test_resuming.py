@@ -3,13 +3,15 @@
 import io
 import json
 import os
+import tty
+from pathlib import Path
 
 import pytest
 
 from learnetcd.errors import UserError
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecturer.resuming import class_to_resume, resume_notice
-from tests.lectures.helpers import SHORT, start_presentation
+from tests.lectures.helpers import SHORT, rehearsed_lecture, start_presentation
 
 
 class Keyboard(io.StringIO):
@@ -28,7 +30,7 @@ def stopped_class(**fields: object) -> ClassRecord:
 
 
 def start_again(record: ClassRecord) -> ClassRecord | None:
-    return class_to_resume(record.lecture, record.text, 12)
+    return class_to_resume(rehearsed_lecture(SHORT), Path())
 
 
 @pytest.mark.parametrize("place", [0, 2])
@@ -37,7 +39,27 @@ def test_after_a_rehearsal_the_lecturer_is_asked(place, typed, resumes, monkeypa
     monkeypatch.setattr("sys.stdin", Keyboard(typed))
     record = stopped_class(is_open=False, place=place)
     assert start_again(record) == (record if resumes else None)
-    assert f"step {place + 1} of 12" in capsys.readouterr().out
+    assert f"step {place + 1} of {len(rehearsed_lecture(SHORT).parts)}" in capsys.readouterr().out
+
+
+def test_the_question_works_in_a_terminal_that_a_killed_lecture_left_raw(monkeypatch):
+    keyboard, device = os.openpty()
+    tty.setraw(device)
+    with open(keyboard, "wb", buffering=0) as keys, open(device) as terminal:
+
+        class Typist(Keyboard):
+            encoding = "utf-8"
+
+            def fileno(self) -> int:
+                return device
+
+            def readline(self) -> str:
+                keys.write(b"n\x7fy\r\n")  # in a raw terminal, only Ctrl+J would end the line
+                return terminal.readline()
+
+        monkeypatch.setattr("sys.stdin", Typist())
+        record = stopped_class(is_open=False)
+        assert start_again(record) == record
 
 
 def test_after_a_crash_the_class_resumes_and_says_so(capsys):

@@ -19,7 +19,7 @@ def test_typed_counts_belong_to_the_question_that_is_open():
     assert room.counts() == (4, 19, 2)
     room.reveal(1, "S2's timer was the shortest.")
     assert room.answer == RevealedAnswer(1, "S2's timer was the shortest.")
-    room.ask(QUESTION)
+    room.ask(QUESTION, line=9)
     assert room.counts() == (0, 0, 0)
     assert room.answer is None
 
@@ -99,17 +99,15 @@ def test_only_the_latest_step_is_published():
     assert len(room.public_events) == before + 3
 
 
-def test_a_repeated_question_keeps_its_counts_until_the_first_new_vote(tmp_path: Path):
+def test_a_question_to_which_the_lecture_returns_keeps_its_counts(tmp_path: Path):
     room = Room(tmp_path / "class.room")
-    room.ask(QUESTION, line=4)
+    room.ask(QUESTION)
     room.enter_counts([4, 19, 2])
     room.reveal(1, "")
     room.ask(QUESTION, line=9)
     assert room.counts() == (0, 0, 0)
-    room.ask(QUESTION, line=4)
+    room.ask(QUESTION)
     assert room.counts() == Room(tmp_path / "class.room").counts() == (4, 19, 2)
-    room.vote(ANN, room.number, 2)
-    assert room.counts() == (0, 0, 1)
 
 
 def test_a_lecture_continues_when_its_file_cannot_be_written(tmp_path: Path):

@@ -17,7 +17,6 @@ from learnetcd_lessons.assignments import predictions, services
 from learnetcd_lessons.assignments.assignment import Assignment, read_assignment
 from learnetcd_lessons.assignments.handout import FILE, personal_questions, write_handouts
 from learnetcd_lessons.assignments.originality import review_program
-from learnetcd_lessons.assignments.retired_questions import RETIRED_IN
 from learnetcd_lessons.assignments.scoring import earned_share
 from learnetcd_lessons.checks import fault_seeds
 from learnetcd_lessons.checks.exercise import Code
@@ -25,6 +24,7 @@ from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapters, exercise_by_id, label_of
 from learnetcd_lessons.grading import answer_sheet, folder, grader_process
 from learnetcd_lessons.grading.grader import grade
+from learnetcd_lessons.old_files.retired_questions import RETIRED_IN
 from learnetcd_lessons.terminal.pages import correct_letter
 from tests.support.paths import ROOT
 
@@ -92,17 +92,17 @@ def test_an_invalid_assignment_is_explained(
 
 
 def test_an_exercise_is_assigned_by_its_label_or_its_id(tmp_path: Path):
-    (tmp_path / "hw.toml").write_text(f"[points]\n{label_of('1.5')} = 1\n1.4 = 2")
-    assert read_assignment(tmp_path / "hw.toml").points == {"1.5": 1, "1.4": 2}
+    (tmp_path / "hw.toml").write_text(f"[points]\n{label_of('1.5')} = 1\n1.1 = 2")
+    assert read_assignment(tmp_path / "hw.toml").points == {"1.5": 1, "1.1": 2}
 
 
-def test_an_assigned_exercise_has_a_file_and_is_not_optional_even_if_it_is_retired(
+def test_an_assigned_exercise_has_a_file_and_is_not_optional(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ):
     path = tmp_path / "hw.toml"
-    path.write_text('seed = "s"\nstudents = ["ann"]\n[points]\n1.c = 1\n11.4 = 1')
+    path.write_text('seed = "s"\nstudents = ["ann"]\n[points]\n1.c = 1\n9.5 = 1')
     (handout,) = write_handouts(read_assignment(path), tmp_path)
-    assert "def follow" in folder.path_of(handout, "11.4").read_text()
+    assert "def read_forward" in folder.path_of(handout, "9.5").read_text()
     monkeypatch.chdir(handout)
     chapter, exercise = chapters()[0], chapters()[0].exercise("first_index")
     assert (exercise.optional, chapter.label_of(exercise)) == (True, "1.c")
@@ -211,6 +211,25 @@ def test_a_topic_has_varied_answers_and_never_changes(id_: str):
     assert hashlib.sha256(repr((runs, answers)).encode()).hexdigest()[:8] == ISSUED_SHEETS[id_]
 
 
+@pytest.mark.parametrize("id_", predictions.TOPICS)
+def test_a_sheet_is_recognized_by_its_questions_despite_notes(id_: str):
+    own, *others = (predictions.draw_questions(id_, seed) for seed in range(20))
+    sheet = predictions.format_sheet(id_, "ann", own)
+    for text in (sheet, sheet.replace("pass", "pass (S1? S4!)"), "answer 1: A"):
+        assert not predictions.has_other_questions(text, own)
+    assert all(predictions.has_other_questions(sheet, other) for other in others)
+
+
+def test_another_assignments_sheet_is_not_graded(homework: Path, tmp_path: Path, capsys):
+    second = tmp_path / "hw2.toml"
+    second.write_text('seed = "other"\nstudents = ["ann"]\n[points]\npredict.elections = 5')
+    ann = homework.parent / "hw1/students/ann"
+    main(["lesson", "results", f"--assignment={second}", "--allow-no-sandbox", str(ann)])
+    (row,) = csv.DictReader(capsys.readouterr().out.splitlines())
+    assert row["points"] == ""
+    assert "not graded: the sheet has the questions of another assignment" in row["flags"]
+
+
 def test_handouts_differ_and_contain_no_secret(homework: Path):
     ann, bob = sorted((homework.parent / "hw1/students").iterdir())
     sheets = [(path / "predictions/elections.txt").read_text() for path in (ann, bob)]
@@ -283,7 +302,6 @@ def review(tmp_path: Path, id_: str, text: str):
     "text",
     [
         "from learnetcd.student_code.reference import grant_vote",
-        "from learnetcd.session.student_code.reference import grant_vote",
         "from learnetcd.student_code.reference import *",
         "from learnetcd.student_code import reference as r\ngrant_vote = r.grant_vote",
         "from learnetcd.student_code import *\nf = FUNCTIONS['grant_vote'].reference",
@@ -341,6 +359,7 @@ def test_a_program_that_could_alter_its_check_is_flagged(tmp_path: Path, text: s
 
 
 def test_the_autograder_has_the_files_that_gradescope_requires(homework: Path):
+    assert (homework.parent / "hw1/autograder.zip").stat().st_mode & 0o077 == 0  # it has the seed
     with zipfile.ZipFile(homework.parent / "hw1/autograder.zip") as archive:
         for name in ("setup.sh", "run_autograder"):
             assert archive.read(name).startswith(b"#!")
@@ -364,7 +383,7 @@ def test_the_workflow_installs_the_teachers_version(homework: Path):
     assert check["run"] == "learnetcd lesson check"
 
 
-def test_without_a_sandbox_an_assignment_is_graded_only_on_request(
+def test_without_a_sandbox_work_is_graded_only_on_request(
     homework: Path,
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
@@ -377,6 +396,9 @@ def test_without_a_sandbox_an_assignment_is_graded_only_on_request(
     command = ["lesson", "results", str(tmp_path / "ann"), "--assignment", str(homework)]
     assert main(command) == 2
     assert "no sandbox" in capsys.readouterr().err
+    folder.start(tmp_path / "ann", only=[])
+    assert main(command[:3]) == 2
+    assert "--allow-no-sandbox" in capsys.readouterr().err
     assert not marker.exists()
     assert main([*command, "--allow-no-sandbox"]) == 0
     assert capsys.readouterr().err.startswith("Warning: There is no sandbox")

@@ -64,7 +64,7 @@ def test_a_terminal_stops_in_the_failing_run_and_then_gets_the_result(
 
 
 @pytest.mark.parametrize(
-    ("name", "text"), [("loop", SILENT_LOOP), ("1.d", None), ("3.grant_vote", None)]
+    ("name", "text"), [("loop", SILENT_LOOP), ("read_answer", None), ("3.grant_vote", None)]
 )
 def test_each_kind_of_answer_stops_until_the_learner_quits(name, text, tmp_path, keyboard, capsys):
     exercise, path = answer(tmp_path, name, text)
@@ -83,7 +83,7 @@ def test_a_removed_breakpoint_does_not_stop_after_a_restart(
 ):
     monkeypatch.setattr(checker, "grade_exercise", lambda _, *work: grade_in_process(*work))
     folder.start(tmp_path, only=[])
-    chapter, exercise = exercise_by_id(parse_id("1.d"))
+    chapter, exercise = exercise_by_id(parse_id("read_answer"))
     cell = folder.code_stub(chapter, exercise) + edit
     keyboard += ["q"]
     Lesson(1, tmp_path).check_code(exercise, f"{cell}breakpoint()\n")
@@ -94,7 +94,7 @@ def test_a_removed_breakpoint_does_not_stop_after_a_restart(
 
 
 def test_a_breakpoint_that_is_never_reached_is_reported(tmp_path, capsys):
-    debug(*answer(tmp_path, "1.d", "def unused():\n    breakpoint()\n"))
+    debug(*answer(tmp_path, "read_answer", "def unused():\n    breakpoint()\n"))
     assert NOT_REACHED in capsys.readouterr().out
 
 
@@ -105,7 +105,7 @@ def test_a_grader_judges_the_answer_and_names_a_way_to_stop(tmp_path):
 
 
 def test_an_answer_does_not_pass_with_its_breakpoint(tmp_path):
-    result = grade_in_process(*answer(tmp_path, "1.d"))
+    result = grade_in_process(*answer(tmp_path, "read_answer"))
     assert (result.passed, result.sentence) == (False, REMOVE_BREAKPOINT)
 
 

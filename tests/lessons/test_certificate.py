@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
-from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.chapter import chapter_by_number, heading_of
 from learnetcd_lessons.grading import folder
 
 STORED = Path(__file__).parent / "certificate.html"
@@ -17,12 +17,12 @@ STORED = Path(__file__).parent / "certificate.html"
 def solved_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder in which a run and a program are right, and the certificate about them."""
     home, chapter = tmp_path_factory.mktemp("raft"), chapter_by_number(3)
-    folder.write(home / folder.PROGRESS_FILE, '{"1.4": {"done": true}, "3.2": {"done": true}}')
+    folder.write(home / folder.PROGRESS_FILE, '{"1.1": {"done": true}, "3.2": {"done": true}}')
     stub = folder.stub(chapter, chapter.exercise("split_vote"))
     commands = "\ntime out S1\ntime out S2\ntime out S3\n"
     folder.write(folder.path_of(home, "3.2"), f"{stub}{commands}")
-    program = chapter_by_number(1).text("member_id/solution.py")
-    folder.write(folder.path_of(home, "1.4"), program)
+    program = chapter_by_number(1).text("read_answer/solution.py")
+    folder.write(folder.path_of(home, "1.1"), program)
     with pytest.MonkeyPatch.context() as patch:
         patch.chdir(home)
         assert main(["lesson", "certificate", "--name", "Ann <script>"]) == 0
@@ -31,6 +31,14 @@ def solved_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def verify(path: Path, *options: str) -> int:
     return main(["lesson", "verify", str(path), *options])
+
+
+def test_without_a_sandbox_programs_run_only_on_request(solved_folder, monkeypatch, capsys):
+    monkeypatch.setenv("PATH", "")
+    page = solved_folder / "certificate.html"
+    assert verify(page, "--run-programs") == 2
+    assert "--allow-no-sandbox" in capsys.readouterr().err
+    assert verify(page, "--run-programs", "--allow-no-sandbox") == 0
 
 
 def test_a_program_of_another_person_runs_only_if_allowed(
@@ -43,7 +51,7 @@ def test_a_program_of_another_person_runs_only_if_allowed(
     assert verify(page, "--run-programs") == 0
     assert "valid: 2 solutions checked." in capsys.readouterr().out
     failing = solved_folder / "failing.html"
-    failing.write_text(page.read_text().replace("def member_id", "1 / 0\\ndef member_id"))
+    failing.write_text(page.read_text().replace("def read_answer", "1 / 0\\ndef read_answer"))
     assert verify(failing) == 1
     assert "ZeroDivisionError" not in capsys.readouterr().out
     assert verify(failing, "--run-programs") == 1
@@ -91,9 +99,9 @@ def test_a_solution_that_no_longer_passes_is_named_with_the_reason(
     solved_folder: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch
 ):
     home = shutil.copytree(solved_folder, tmp_path / "raft")
-    folder.write(folder.path_of(home, "1.4"), "1 / 0")
+    folder.write(folder.path_of(home, "1.1"), "1 / 0")
     monkeypatch.chdir(home)
     assert main(["lesson", "certificate"]) == 0
-    _, _, note = capsys.readouterr().out.partition("Left out: Compute a member ID [1.d]")
+    _, _, note = capsys.readouterr().out.partition(f"Left out: {heading_of('1.1')}")
     assert "ZeroDivisionError" in note
     assert "for 1 solution " in note

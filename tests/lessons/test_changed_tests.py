@@ -12,13 +12,13 @@ from learnetcd.errors import UserError
 from learnetcd_lessons import certificate
 from learnetcd_lessons.assignments import handout
 from learnetcd_lessons.assignments.assignment import read_assignment
-from learnetcd_lessons.assignments.changed_tests import (
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
+from learnetcd_lessons.old_files.changed_tests import (
     ADDED_LAB_TESTS,
     added_test_note,
     handout_note,
 )
-from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 
 CHAPTER = chapter_by_number(18)
 RETRIES = CHAPTER.id_of(CHAPTER.exercise("retries"))

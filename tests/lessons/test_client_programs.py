@@ -8,10 +8,10 @@ from collections.abc import Callable
 
 import pytest
 
-from learnetcd.errors import UserError
 from learnetcd_lessons.chapters.keys_revisions_and_transactions.exercises import TRANSFER
+from learnetcd_lessons.checks.client_programs.check import first_mistake
 from learnetcd_lessons.checks.client_programs.watchdog import StopProgram
-from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused, first_mistake
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario, Hints
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import exercise_by_id
@@ -257,21 +257,9 @@ def test_a_program_that_never_ends_is_stopped():
         client.get("x")
 
 
-def test_a_client_supports_v3():
-    client = Client(ClientScenario("calm", "elect S1; v3 put S1 x=1; settle"))
-    found = client.v3_get("x")
-    assert found is not None
-    assert (found.value, found.version, found.mod_revision) == ("1", 1, 2)
-    assert client.v3_txn("mod(x)=2 and version(y)=0", "put x=2, put y=1")
-    assert not client.v3_txn("mod(x)=2", "put x=3")
-    assert client.v3_get("z") is None
-    with pytest.raises(UserError, match="not a valid operation"):
-        client.v3_txn("mod(x)=3", "set x=3")
-
-
 @pytest.mark.parametrize("balance", ["10-7", "-", "3.0"])
 def test_a_balance_that_is_not_an_integer_gets_feedback(balance: str):
-    mistake, _ = first_mistake(TRANSFER, lambda client, me: client.v3_put("ann", balance))
+    mistake, _ = first_mistake(TRANSFER, lambda etcd, me: etcd.put("ann", balance))
     assert "other than an integer" in mistake
 
 

@@ -1,6 +1,5 @@
 """The client of the v3 exercises, and the seeded faults that their programs meet."""
 
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -8,16 +7,16 @@ import pytest
 
 from learnetcd import Cluster, OutcomeUnknownError, RequestRejectedError, UserError
 from learnetcd.client.v3 import Key, get, put
-from learnetcd_lessons.assignments.changed_tests import added_test_note
 from learnetcd_lessons.assignments.originality import review_program
 from learnetcd_lessons.checks.client_programs.check import first_mistake
 from learnetcd_lessons.checks.client_programs.faults import LOST_RESPONSE, LOST_WRITE, late_commit
-from learnetcd_lessons.checks.clients import Client, NoAnswer
+from learnetcd_lessons.checks.clients import Client
 from learnetcd_lessons.checks.connection import Connection
 from learnetcd_lessons.checks.etcd_client import Etcd
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading.grader_process import failing_run, grade_in_process
+from learnetcd_lessons.old_files.changed_tests import added_test_note
 
 CALM = ClientScenario("calm", "elect S1; settle", setup="api v3")
 EXERCISES = {
@@ -79,11 +78,10 @@ def test_the_client_has_the_results_and_exceptions_of_a_cluster():
 
 
 @pytest.mark.parametrize("value", ["hello world", '{"a": [1, 2]}', "a # b", "a; crash S1", ""])
-def test_both_clients_store_a_value_as_it_is(value):
-    client = Client(CALM)
-    client.v3_put("old key", value)
-    Etcd(client).put("new key", value)
-    assert client.v3_get("new key").value == Etcd(client).get("old key") == value
+def test_a_value_is_stored_as_it_is(value):
+    etcd = Etcd(Connection(CALM))
+    etcd.put("a key", value)
+    assert etcd.get("a key") == value
 
 
 def test_misuse_gets_advice():
@@ -92,10 +90,8 @@ def test_misuse_gets_advice():
         Etcd(client).put("a", "1", wait=False)
     with pytest.raises(UserError, match="number of seconds"):
         Etcd(client).sleep("1")
-    with pytest.raises(AttributeError, match="earlier client"):
-        Etcd(client).v3_get("a")
-    with pytest.raises(AttributeError, match="name the first parameter `etcd`"):
-        client.txn()
+    with pytest.raises(AttributeError, match="Did you mean 'get'"):
+        Etcd(client).gett("a")
 
 
 def test_the_storage_rejects_only_a_lower_token():
@@ -122,7 +118,7 @@ def test_a_write_that_times_out_has_the_effect_that_its_fault_describes(timeout,
     assert [etcd.get("x") for _ in values] == values
 
 
-def test_only_a_v3_exercise_selects_the_client_by_the_name_of_the_parameter():
+def test_the_exercise_selects_the_client_whatever_its_parameter_is_called():
     received = []
     first_clients = []
     programs = [lambda etcd, me: received.append(etcd), lambda client, me: received.append(client)]
@@ -131,22 +127,7 @@ def test_only_a_v3_exercise_selects_the_client_by_the_name_of_the_parameter():
             received.clear()
             first_mistake(EXERCISES[name][1], program)
             first_clients.append(type(received[0]))
-    assert first_clients == [Etcd, Client, Client, Client]
-
-
-def test_a_program_for_the_earlier_client_may_call_it_etcd():
-    def claim(etcd, me):
-        while True:
-            with suppress(NoAnswer):
-                if found := etcd.v3_get("owner"):
-                    return found.value == me
-                etcd.v3_txn("version(owner)=0", f"put owner={me}")
-
-    _, exercise = EXERCISES["claim"]
-    assert first_mistake(exercise, claim) == ("", None)
-    mistake, _ = first_mistake(exercise, lambda etcd, me: bool(etcd.v3_put("owner", me)))
-    expected, _ = first_mistake(exercise, lambda client, me: bool(client.v3_put("owner", me)))
-    assert mistake == expected != ""
+    assert first_clients == [Etcd, Etcd, Client, Client]
 
 
 def test_a_program_that_catches_every_exception_is_still_stopped():

@@ -18,6 +18,7 @@ from learnetcd_lessons.content.chapter import (
 )
 from learnetcd_lessons.grading import folder, folder_merge
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES
 from learnetcd_lessons.terminal.messages import format_overview
 from tests.support.paths import ROOT
 
@@ -95,9 +96,14 @@ def test_a_released_stub_whose_commands_have_a_label_is_untouched(tmp_path: Path
 
 @pytest.mark.parametrize(("number", "letters"), RELEASED_LETTERS.items())
 def test_every_released_letter_is_pinned(number: int, letters: str):
-    assert "".join(each.letter for each in chapter_by_number(number).exercises) == letters
+    kept = ""
     for position, letter in enumerate(letters, 1):
-        assert parse_id(f"{number}.{letter}") == f"{number}.{position}"
+        if retired := RETIRED_EXERCISES.get(f"{number}.{position}"):
+            assert retired.label == f"{number}.{letter}"
+        else:
+            assert parse_id(f"{number}.{letter}") == f"{number}.{position}"
+            kept += letter
+    assert "".join(each.letter for each in chapter_by_number(number).exercises) == kept
 
 
 def test_no_text_refers_to_an_exercise_by_its_label():

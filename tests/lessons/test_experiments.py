@@ -43,7 +43,7 @@ def notebook_run(lessons_dir):
 @cache
 def run_with_other_seeds(number, offset):
     """Run a chapter's cells with `offset` added to their seeds."""
-    run = NotebookRun(names={"lesson": Lesson(number, hooks=True)})
+    run = NotebookRun(names={"lesson": Lesson(number)})
     for cell in code_cells(chapter_by_number(number)):
         code = re.sub(r"seed=1\b", f"seed={1 + offset}", cell.code)
         code = re.sub(r"seeds ?= ?range\((\d+)\)", rf"seeds=range({offset}, {offset} + \1)", code)

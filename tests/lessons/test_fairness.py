@@ -5,15 +5,14 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd import OutcomeUnknownError
 from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd_lessons.checks import goals
+from learnetcd_lessons.checks.client_programs.scenarios import late_commit_scenarios
 from learnetcd_lessons.checks.clients import (
     Client,
-    NoAnswer,
-    Refused,
-    V3Event,
-    late_commit_scenarios,
 )
+from learnetcd_lessons.checks.etcd_client import Etcd
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import exercise_by_id
@@ -96,30 +95,8 @@ def test_guards_check_only_the_learners_commands():
     "faults", late_commit_scenarios(READY, ETCD), ids=lambda faults: faults.late_after
 )
 def test_a_write_that_timed_out_commits_between_later_requests(faults: ClientScenario):
-    client = Client(faults)
-    with pytest.raises(NoAnswer):
-        client.v3_put("x", "1")
-    seen = [client.v3_get("x") is not None for _ in range(4)]
+    etcd = Etcd(Client(faults))
+    with pytest.raises(OutcomeUnknownError):
+        etcd.put("x", "1")
+    seen = [etcd.get("x") is not None for _ in range(4)]
     assert seen.index(True) == faults.late_after
-
-
-def test_a_program_can_use_revisions_watches_and_leases():
-    compact = ("write 4", "settle; v3 compact S1 {revision}; settle")
-    client = Client(ClientScenario("quiet", READY, (compact,), ETCD))
-    lease = client.v3_grant(5)
-    first, second = client.v3_put("a/1", "x"), client.v3_put("a/2", "y", lease)
-    keys, revision = client.v3_range("a/")
-    assert ([key.key for key in keys], revision) == (["a/1", "a/2"], second)
-    assert client.v3_get("a/2", revision=first) is None
-    assert client.v3_keep_alive(lease) == 5
-    assert client.v3_watch("a/", second + 1, prefix=True) == [
-        V3Event("DELETE", "a/2", "", second + 1)
-    ]
-    assert client.v3_keep_alive(lease) == 0
-    with pytest.raises(Refused):
-        client.v3_put("a/2", "y", lease)
-    assert client.v3_delete("a/1") == 1
-    with pytest.raises(Refused, match="compacted"):
-        client.v3_watch("a/1", first)
-    with pytest.raises(NoAnswer):
-        client.v3_watch("a/1", timeout_s=1)

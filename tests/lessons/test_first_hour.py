@@ -82,7 +82,7 @@ def test_the_hours_answers_leave_those_of_chapter_1_alone(lesson_folder):
     "name", ["forwarding", "v3-serializable-read", "first-leader", "service-discovery"]
 )
 def test_a_stored_notebook_of_the_first_hour_finds_its_scenes(name):
-    assert Lesson(HOUR.name, hooks=True).scene(name).members
+    assert Lesson(HOUR.name).scene(name).members
 
 
 @pytest.mark.parametrize("method", ["lesson.terminal", "plane.run"])
@@ -122,7 +122,7 @@ def test_chapter_1_keeps_the_rules_of_the_hour():
 
 @pytest.mark.parametrize(("number", "scene"), [(1, "lost-response"), (3, "yes-to-everybody")])
 def test_the_first_chapters_open_their_scenes_at_the_start(number, scene):
-    player = Lesson(number, hooks=True).scene(scene)._display_()
+    player = Lesson(number).scene(scene)._display_()
     assert (player.shown["stage"]["poster"], player.shown["stage"]["number"]) == (None, 0)
 
 
@@ -131,10 +131,6 @@ def test_the_hour_keeps_each_answer_a_picture_away_from_its_question():
     for quiz, scene in pairwise(cells):
         if "lesson.quiz(" in "".join(quiz["source"]):
             assert scene["outputs"][0]["data"]["text/html"][0].startswith("<img")
-
-
-def test_a_stored_notebook_of_chapter_1_finds_the_blocks_that_the_text_has_dropped():
-    assert [block.server for block in Lesson(1)._blocks] == [*["three"] * 3, "alone"]
 
 
 def test_no_chapter_shows_a_raw_request_or_watch_expression():
@@ -167,9 +163,14 @@ def test_the_readme_has_the_size_of_the_tiny_edition():
 
 
 def test_the_first_scene_opens_at_its_start_but_is_saved_at_its_point():
-    player = Lesson(1, hooks=True).scene("failover")._display_()
+    player = Lesson(1).scene("failover")._display_()
     assert (player.shown["stage"]["poster"], player.shown["stage"]["number"]) == (None, 0)
-    caption = build_poster(player.bridge.stage.stage)["beat"]["caption"]
+    caption = build_poster(player.bridge.stage)["beat"]["caption"]
     assert caption in "".join(player.still())
-    player.runner.session.seek(player.view().step + 1)
+    player.bridge.session.seek(player.bridge.session.view().step + 1)
     assert caption not in "".join(player.still())
+
+
+def test_a_cell_may_have_blank_lines_and_comments(capsys):
+    ControlPlane().run("etcdctl put x 1\n\n  # read it\n  etcdctl get x\n")
+    assert capsys.readouterr().out == "$ etcdctl put x 1\nOK\n$ etcdctl get x\nx\n1\n"

@@ -43,7 +43,7 @@ def test_the_reference_solution_ticks_the_goal(chapter, exercise):
 def test_a_notebooks_cluster_saves_its_solution_without_a_check(tmp_path: Path):
     folder.write(tmp_path / folder.PROGRESS_FILE, folder.NO_PROGRESS)
     folder.reset(tmp_path, "3.2")
-    cluster = Lesson(3, tmp_path).open("split_vote")
+    cluster = Lesson(3, tmp_path).open("split_vote")._display_()
     for member in (1, 2, 3):
         assert not Progress.read(tmp_path).for_exercise("3.2").done
         cluster.bridge.handle_message({"stage": {"do": "time_out", "target": f"member {member}"}})
@@ -51,8 +51,8 @@ def test_a_notebooks_cluster_saves_its_solution_without_a_check(tmp_path: Path):
     assert Progress.read(tmp_path).for_exercise("3.2").done
     assert grade(tmp_path, "3.2").passed
 
-    cluster.session.seek(0)
-    cluster.session.crash(1)
+    cluster.bridge.session.seek(0)
+    cluster.bridge.session.crash(1)
     cluster.show()
     assert cluster.shown["stage"]["goals"][0]["is_reached"]
 

@@ -2,11 +2,13 @@
 
 import csv
 import io
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd.old_files import engine_1
 from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict, Right, Round
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, Run
@@ -151,23 +153,6 @@ def test_a_failure_shows_the_command_to_watch_its_file(lessons_dir: Path):
     ("command", "message"),
     [
         ("run 1 s", "Oak still holds the lock"),
-        ("crash S1\ncrash S2\ncrash S3", "Oak still holds the lock"),
-        ("delete S1 lock", "Oak's lock was deleted."),
-        ("put S1 lock=elm", "Oak's lock was overwritten."),
-    ],
-)
-def test_a_lock_that_did_not_expire_by_ttl_is_explained(
-    lessons_dir: Path, command: str, message: str
-):
-    folder.reset(lessons_dir, "15.1")  # a new folder has no file for a retired exercise
-    append_commands(lessons_dir, "15.1", f"put S3 prices=oak\n{command}\nsettle")
-    assert message in grade(lessons_dir, "15.1").sentence
-
-
-@pytest.mark.parametrize(
-    ("command", "message"),
-    [
-        ("run 1 s", "Oak still holds the lock"),
         ("crash S1\ncrash S2\ncrash S3", "No member is running."),
         ("v3 delete S1 lock", "Let its lease expire instead."),
         ("v3 put S1 lock=elm", "Let its lease expire instead."),
@@ -299,9 +284,11 @@ def test_a_sheet_that_is_not_utf8_is_reported(lessons_dir: Path):
     assert grade(lessons_dir, "3.quiz").sentence.startswith("quiz.txt is not valid UTF-8 (line 1).")
 
 
-def test_holding_proposals_does_not_count_as_a_changed_setup(lessons_dir: Path):
+def test_an_old_answers_corrections_do_not_count_as_a_changed_setup(lessons_dir: Path):
     setup = parse("stub", folder.path_of(lessons_dir, "3.2").read_text()).setup
-    assert not describe_setup_change(Run(setup.with_corrections(), []), Run(setup, []))
+    old = replace(setup, engine=1)
+    assert not describe_setup_change(Run(engine_1.with_corrections(old), []), Run(old, []))
+    assert describe_setup_change(Run(setup.with_knobs(hold_proposals=False), []), Run(setup, []))
 
 
 @pytest.mark.parametrize("name", ["=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t=1", "a;=1"])
@@ -359,9 +346,9 @@ def test_an_unchanged_stub_is_reported_without_running_it(tmp_path: Path):
 
 def test_an_earlier_releases_stub_is_unchanged_too(tmp_path: Path):
     folder.write(
-        folder.path_of(tmp_path, "1.4"), (Path(__file__).parent / "stub_0.8.0.txt").read_bytes()
+        folder.path_of(tmp_path, "19.1"), (Path(__file__).parent / "released_stub.txt").read_bytes()
     )
-    assert "is unchanged" in grade(tmp_path, "1.4").sentence
+    assert "is unchanged" in grade(tmp_path, "19.1").sentence
 
 
 def test_a_wrong_answer_that_no_listed_belief_explains_gets_no_headline():

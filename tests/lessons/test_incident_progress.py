@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.folder_merge import merge_progress
@@ -19,7 +19,7 @@ REPAIR = CHAPTER.scene(NAME).incident.repair
 class Operator:
     def __init__(self, lessons_dir=None):
         self.session = WorkSaver(CHAPTER, lessons_dir).open_scene(CHAPTER.scene(NAME))
-        self.player = BrowserBridge(self.session).stage
+        self.player = StageBridge.for_session(self.session)
 
     def type(self, *lines):
         """Return the incident as the player shows it, and the prompt's lines."""

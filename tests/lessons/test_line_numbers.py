@@ -48,7 +48,7 @@ def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
 
 
 @pytest.mark.parametrize("mistake", MISTAKES)
-@pytest.mark.parametrize("id_", ["1.4", "3.3"])  # a plain function, and a part of a member
+@pytest.mark.parametrize("id_", ["1.1", "3.3"])  # a plain function, and a part of a member
 def test_the_site_counts_from_the_top_of_its_editor(site, id_: str, mistake: str):
     (stub, body), (code, offsets) = stub_of(id_), MISTAKES[mistake]
     text = "\n\n" + stub[: body.start()] + code + stub[body.end() :]
@@ -57,7 +57,7 @@ def test_the_site_counts_from_the_top_of_its_editor(site, id_: str, mistake: str
     assert site({"exercise": id_})["text"] == text
 
 
-@pytest.mark.parametrize("id_", ["1.4", "3.3"])
+@pytest.mark.parametrize("id_", ["1.1", "3.3"])
 def test_a_notebook_counts_from_the_top_of_the_cell_as_it_was_typed(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, id_: str
 ):

@@ -43,7 +43,7 @@ def test_the_solution_below_an_exercise_is_the_one_that_lint_grades(id_):
 
 
 def test_a_failed_check_offers_the_hints(lesson_folder):
-    opened = Lesson(3, lesson_folder, hooks=True)
+    opened = Lesson(3, lesson_folder)
     output = opened.check("split_vote", opened.open("split_vote"))
     hints = opened.chapter.hints(opened.chapter.exercise("split_vote"))
     assert hints_html(hints) in output._repr_mimebundle_()["text/html"]

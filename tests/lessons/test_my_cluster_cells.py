@@ -16,7 +16,7 @@ def run_cells(lesson_folder):
 
     def run_cells_of(place):
         chapter = PAGES[place].subfolder() if place in PAGES else chapter_by_number(place)
-        names = {"lesson": Lesson(chapter.number, lesson_folder, hooks=True)}
+        names = {"lesson": Lesson(chapter.number, lesson_folder)}
         for cell in code_cells(chapter):
             if cell.runs_my_etcd:
                 run(cell.code, names)

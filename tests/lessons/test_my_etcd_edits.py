@@ -3,6 +3,7 @@
 import ast
 import json
 import re
+import shutil
 import subprocess
 import sys
 from random import Random
@@ -11,6 +12,7 @@ from types import ModuleType
 
 import pytest
 
+from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.content.definitions import module_text
 from learnetcd_lessons.content.syntax import code_of
@@ -63,6 +65,8 @@ def result_of(path, id_):
 
 def edit(path, old, new):
     assert old.encode() in path.read_bytes()
+    if b"\r\n" in path.read_bytes():  # an editor keeps a file's line endings
+        new = new.replace("\n", "\r\n")
     path.write_bytes(path.read_bytes().replace(old.encode(), new.encode(), 1))
 
 
@@ -309,3 +313,37 @@ def test_a_stub_can_be_pasted_into_its_class(id_, raft):
     heading = f"class {exercise.class_name}:\n"
     edit(path, heading, f"{heading}{indent(method, '    ')}\n")
     assert hasattr(load(path), exercise.class_name)
+
+
+def remove_v3(directory):
+    """Make a copy what it was before the tiny edition had the v3 API."""
+    shutil.rmtree(directory / "v3")
+    edit(directory / "member.py", "        store: Store | None = None,\n", "")
+    edit(directory / "member.py", "store or Store()", "Store()")
+
+
+@pytest.mark.parametrize("newline", [b"\n", b"\r\n"])
+def test_a_copy_without_v3_gains_it_and_keeps_its_edits(newline, raft, tmp_path):
+    member = raft.with_name("member.py")
+    edit(member, "SNAPSHOT_COUNT = 100", "SNAPSHOT_COUNT = 77")
+    expected = member.read_bytes().replace(b"\n", newline)
+    remove_v3(raft.parent)
+    member.write_bytes(member.read_bytes().replace(b"\n", newline))
+    my_etcd.build(tmp_path, {})
+    assert member.read_bytes() == expected
+    assert (raft.parent / "v3/store.py").read_text("utf-8") == released_texts()["v3/store.py"]
+    assert "--v3" not in my_etcd.summarize(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new"),
+    [("member.py", "= Store()", "= make_store()"), ("__main__.py", "--v3", "--other")],
+)
+def test_a_module_that_cannot_gain_v3_is_left_alone_with_advice(name, old, new, raft, tmp_path):
+    remove_v3(raft.parent)
+    module = raft.with_name(name)
+    text = module.read_text("utf-8").replace(old, new)
+    module.write_text(text, "utf-8")
+    my_etcd.build(tmp_path, {})
+    assert module.read_text("utf-8") == text
+    assert f"my_etcd/{name}: To use --v3" in my_etcd.summarize(tmp_path)

@@ -4,13 +4,14 @@ import pytest
 
 from learnetcd.util import platforms
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import course, shipped_scenes
+from learnetcd_lessons.content import course
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading import folder, grader_process
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import lab, layout, notebook, progress_view
 from learnetcd_lessons.jupyter.cells import Lesson, show_contents
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile, write_contents
+from learnetcd_lessons.old_files import shipped_scenes
 from learnetcd_lessons.terminal.pages import correct_letter
 
 PASSED = ExerciseResult(True, "")
@@ -144,6 +145,18 @@ def test_an_update_renews_only_the_scenes_that_were_not_edited(lesson_folder, mo
     lab.handle_outdated(lesson_folder, update=True)
     assert untouched.read_bytes() == current
     assert edited.read_bytes().endswith(b"crash S1\n")
+
+
+def test_an_updated_notebook_shows_what_is_solved(lesson_folder, monkeypatch):
+    monkeypatch.setenv("JUPYTER_DATA_DIR", str(lesson_folder.parent / "jupyter"))
+    lesson = Lesson(3, lesson_folder)
+    for number, quiz in enumerate(lesson.chapter.quizzes, 1):
+        lesson.quiz(quiz.name, correct_letter("3.quiz", number))
+    file = NotebookFile(lesson_folder, lesson.chapter)
+    file.path.write_text(notebook.serialize_notebook([]))
+    file.update()
+    assert "✓ The quiz" in file.path.read_text()
+    assert not file.is_outdated()
 
 
 def test_an_update_says_where_a_begun_exercise_has_moved(lesson_folder, monkeypatch, capsys):

@@ -18,12 +18,10 @@ PREDICTIONS = {
     if isinstance(exercise, Predict)
 }
 DECIDED_BY_TIME = {
-    "2.six_words": {4},
     "4.far_members": {2, 4, 5},
     "5.when_answered": {2},
     "5.what_a_follower_knows": {1},
     "6.survives": {2},
-    "13.does_it_work": {1, 4, 5},
     "15.seven_statements": {4},
     "15.lease_outcomes": {1, 3, 6},
     "16.whose_rules": {1, 3, 5, 6},

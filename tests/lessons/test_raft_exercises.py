@@ -28,14 +28,14 @@ def send(bridge, action, **arguments):
 
 
 def assert_solved(bridge):
-    (goal,) = bridge.stage.script()["goals"]
+    (goal,) = bridge.script()["goals"]
     assert goal["is_reached"], goal["note"]
 
 
 @pytest.mark.parametrize(("number", "name"), TYPED_SOLUTIONS)
 def test_the_reference_solution_works_at_the_prompt_without_scene_language(number, name):
     lesson = Lesson(number)
-    bridge = lesson.open(name).bridge
+    bridge = lesson.open(name)._display_().bridge
     for line in lesson.chapter.text(f"{name}/solution.txt").splitlines():
         if line and not line.startswith("#"):
             assert TYPED.match(line)
@@ -44,7 +44,7 @@ def test_the_reference_solution_works_at_the_prompt_without_scene_language(numbe
 
 
 def test_a_committed_write_is_lost_with_clicks():
-    bridge = Lesson(6).open("lost_write").bridge
+    bridge = Lesson(6).open("lost_write")._display_().bridge
     session = bridge.controller.session
     send(bridge, "put", target="member 1", words="x=1")
     for _ in range(20):

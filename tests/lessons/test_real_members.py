@@ -75,20 +75,12 @@ def test_only_a_cell_that_is_run_out_of_order_says_that_it_repeats_others(open_l
     lesson = open_lesson("run")
     for block in (1, 2, 3, 4):  # the fourth returns to a single member
         lesson.terminal("true", block=block)
-    assert "(Repeating " not in capsys.readouterr().out
+    in_order = capsys.readouterr().out
     lesson.terminal("true", block=4)
-    assert "(Repeating " in capsys.readouterr().out
-
-
-def test_a_stored_notebook_of_the_first_hour_finds_its_blocks(open_lesson, capsys):
-    lesson = open_lesson("hour")
-    assert [block.server for block in lesson._blocks[:8]] == [
-        "alone",
-        *["three"] * 2,
-        *["alone"] * 5,
-    ]
-    lesson.terminal("etcdctl get color --rev=2\netcdctl get orders", block=8)
-    assert capsys.readouterr().out.endswith("color\nred\n$ etcdctl get orders\norders\n41\n")
+    again = capsys.readouterr().out
+    for notice in ("(Repeating ", "are gone, with any keys"):
+        assert notice not in in_order
+        assert notice in again
 
 
 def test_a_stored_notebook_that_has_a_v2_block_can_be_resumed(open_lesson, capsys):
@@ -124,6 +116,42 @@ def test_even_a_frozen_member_ends_with_a_kernel_that_cannot_clean_up(shell):
     assert not members.keep_alive()
     members.close()
     assert not members.folder.exists()
+
+
+def test_the_readers_own_shell_settings_have_no_effect(tmp_path, monkeypatch):
+    history, marker = tmp_path / "history", tmp_path / "ran"
+    history.write_text("ls\n" * 2000)
+    (tmp_path / "startup").write_text(f"touch {marker}")
+    settings = {
+        "HISTFILE": str(history),
+        "PROMPT_COMMAND": f"touch {marker}",
+        "PS0": f"$(touch {marker})",
+        "PS1": f"$(touch {marker})",
+        "BASH_ENV": str(tmp_path / "startup"),
+        "BASH_FUNC_echo%%": f"() {{ touch {marker}; }}",
+        "SHELLOPTS": "history:noclobber",
+    }
+    for name, value in settings.items():
+        monkeypatch.setenv(name, value)
+    members = Members(1)
+    try:
+        *_, options = Shell(members).run("bash -c true\necho $-")
+    finally:
+        members.close()
+    assert set(options).isdisjoint("mC")  # with job control, bash 3.2 keeps ^C from a command
+    assert history.read_text() == "ls\n" * 2000
+    assert not marker.exists()
+
+
+def test_an_interrupted_cell_has_no_traceback(open_lesson, monkeypatch):
+    def run(commands):
+        yield commands
+        raise KeyboardInterrupt
+
+    lesson = open_lesson("run")
+    monkeypatch.setattr(lesson._sessions, "run", run)
+    with pytest.raises(UserError, match="Interrupted"):
+        lesson.terminal("sleep 9")
 
 
 def test_the_shell_keeps_its_variables_and_directory_and_takes_input(shell):

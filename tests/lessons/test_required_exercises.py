@@ -54,7 +54,7 @@ def test_v2_sessions_are_in_the_appendix_whose_work_is_optional(chapter: Chapter
     assert [part.text for part in terminals if "v2" in part.apis] == []
     names = re.findall(r"\{(?:exercise|quiz)\} (\w+)", chapter.appendix_text())
     items = [item for item in (*chapter.exercises, *chapter.quizzes) if item.name in names]
-    assert [item.name for item in items if not item.optional or chapter.is_retired(item)] == []
+    assert [item.name for item in items if not item.optional] == []
 
 
 @pytest.mark.parametrize(("chapter", "exercise"), PREDICTIONS)

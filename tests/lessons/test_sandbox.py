@@ -29,7 +29,7 @@ seed = "the-secret"
 students = ["ann", "bob", "cy", "dee", "eve", "fay", "gus", "hal"]
 [points]
 predict.elections = 5
-1.4 = 1
+1.1 = 1
 3.2 = 2
 3.3 = 4
 """
@@ -78,17 +78,17 @@ def homework(tmp_path_factory: pytest.TempPathFactory, sandbox: Sandbox) -> Path
             is_wrong = student == "bob" and number > 3
             letter = "ABCDEF"[question.correct_index() - is_wrong]
             sheet.write_text(answer_sheet.with_answer(sheet.read_text(), number, letter))
-        for id_ in ("1.4", "3.2", "3.3"):
+        for id_ in ("1.1", "3.2", "3.3"):
             submit(home / student, id_, solution(id_))
     submit(home / "bob", "3.3", "def grant_vote(voter, request):\n    return True\n")
     submit(home / "cy", "3.3", "from learnetcd.student_code.reference import grant_vote\n")
-    submit(home / "cy", "1.4", "while True:\n    pass\n")
-    submit(home / "dee", "1.4", "data = bytearray(2 << 30)\n" + solution("1.4"))
+    submit(home / "cy", "1.1", "while True:\n    pass\n")
+    submit(home / "dee", "1.1", "data = bytearray(2 << 30)\n" + solution("1.1"))
     submit(home / "dee", "3.2", b"\x00\xff")
     submit(home / "dee", "3.3", "def grant_vote(:\n")
     (home / "dee" / folder.PROGRESS_FILE).write_text("[" * 10_000)
     submit(home / "eve", "3.3", FORGERY)
-    submit(home / "eve", "1.4", "import os\nos.kill(os.getppid(), 9)\nos._exit(0)\n")
+    submit(home / "eve", "1.1", "import os\nos.kill(os.getppid(), 9)\nos._exit(0)\n")
     shutil.rmtree(home / "fay")
     shutil.copytree(home / "ann", home / "fay")
     shutil.rmtree(home / "gus")
@@ -107,7 +107,7 @@ def test_a_class_with_broken_submissions_is_graded(
     assert main([*command, *map(str, folders)]) == 2
     output = capsys.readouterr()
     rows = {row["student"]: row for row in csv.DictReader(io.StringIO(output.out))}
-    columns = ("predict.elections", label_of("1.4"), "3.2", "3.3", "total")
+    columns = ("predict.elections", label_of("1.1"), "3.2", "3.3", "total")
     points = {
         name: [float(row[column]) if row[column] else None for column in columns]
         for name, row in rows.items()
@@ -193,10 +193,10 @@ for name, attempt in attempts.items():
         pass
 raise RuntimeError(" ".join(worked))
 """
-        submit(submission, "1.4", program)
-        inside = check_exercises(sandbox, submission, ["1.4"])["1.4"].result.sentence
+        submit(submission, "1.1", program)
+        inside = check_exercises(sandbox, submission, ["1.1"])["1.1"].result.sentence
         assert not planted.exists()
-        outside = check_exercises(Sandbox(), submission, ["1.4"])["1.4"].result.sentence
+        outside = check_exercises(Sandbox(), submission, ["1.1"])["1.1"].result.sentence
     assert inside.endswith("RuntimeError: scratch loopback.")
     assert outside.endswith("RuntimeError: read write submission connect scratch loopback.")
 
@@ -265,8 +265,8 @@ def test_a_detached_process_ends_with_its_check_even_without_a_sandbox(tmp_path:
         "import subprocess\n"
         "raise RuntimeError(subprocess.Popen(['sleep', '60'], start_new_session=True).pid)\n"
     )
-    submit(tmp_path, "1.4", program)
-    sentence = check_exercises(Sandbox(), tmp_path, ["1.4"])["1.4"].result.sentence
+    submit(tmp_path, "1.1", program)
+    sentence = check_exercises(Sandbox(), tmp_path, ["1.1"])["1.1"].result.sentence
     with pytest.raises(ProcessLookupError):
         os.kill(int(sentence.split()[-1].rstrip(".")), 0)
 
@@ -275,9 +275,9 @@ def test_a_certificates_program_runs_in_the_sandbox(
     sandbox: Sandbox, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     marker, home = tmp_path / "ran", tmp_path / "raft"
-    folder.write(home / folder.PROGRESS_FILE, '{"1.4": {"done": true}}')
+    folder.write(home / folder.PROGRESS_FILE, '{"1.1": {"done": true}}')
     mark = f"try:\n    open({str(marker)!r}, 'w').close()\nexcept OSError:\n    pass\n"
-    submit(home, "1.4", f"{solution('1.4')}\n{mark}")
+    submit(home, "1.1", f"{solution('1.1')}\n{mark}")
     monkeypatch.chdir(home)
     assert main(["lesson", "certificate"]) == 0
     marker.unlink()

@@ -159,13 +159,11 @@ def test_an_update_keeps_whatever_the_learner_added_but_mentions_only_edits(
     file.create()
     contents = json.loads(file.path.read_text())
     if not has_checksum:  # as up to 0.15.0
-        listed = current_folder / "checksums.txt"
-        listed.write_text(contents["metadata"].pop(notebook_file.CELLS_KEY))
+        del contents["metadata"][notebook_file.CELLS_KEY]
         del contents["metadata"][notebook_file.CONTENTS_KEY]
-        monkeypatch.setattr(notebook_file, "EARLIER_CHECKSUMS", listed)
     contents["cells"][1] |= change
     file.path.write_text(json.dumps(contents))
-    assert (file.update() is not None) == is_mentioned
+    assert (file.update() is not None) == (is_mentioned or not has_checksum)
     copies = [json.loads(copy.read_text()) for copy in current_folder.glob("*/*.before*")]
     assert copies == ([contents] if change or not has_checksum else [])
 

@@ -7,7 +7,12 @@ from xml.etree import ElementTree
 
 import pytest
 
-from learnetcd.views.widgets import Cluster, still
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.widgets import still
+from learnetcd.views.widgets.player_widget import Player
+from learnetcd.views.widgets.stage_bridge import StageBridge
+from learnetcd_lessons.content.lesson import Prose
+from learnetcd_lessons.content.transcripts import _title_after
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.jupyter.cells import Lesson
 
@@ -29,13 +34,15 @@ def stills(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 
 def test_a_still_follows_its_displayed_cluster_and_user_text_stays_text(stills: list[str]):
-    cluster = Cluster(3, api="v3", seed=7)
-    cluster.run_until("leader")
+    cluster = Player.of(StageBridge.for_session(Session.open(api="v3", seed=7)))
+    cluster.bridge.session.run_until("leader")
+    cluster.show()
     assert stills == []
     cluster._ipython_display_()
     cluster.show()
     assert len(stills) == 1
-    cluster.etcdctl("""put "<b>'#%" 1""")
+    cluster.bridge.controller.prompt.run("""put "<b>'#%" 1""")
+    cluster.show()
     assert "&lt;b&gt;" in stills[-1]
     assert "<b>" not in stills[-1]
     svg = unquote(re.search(r'src="data:image/svg\+xml,([^"#]*)"', stills[-1])[1])
@@ -56,7 +63,7 @@ def test_a_wrong_answer_opens_a_player_unless_the_next_cell_has_that_run(lesson:
     players = {}
     for letter, text in zip("ABC", card.buttons.question["options"], strict=True):
         card.answer(letter)
-        players[text] = [player.session.view().scene for player in card.children[1:]]
+        players[text] = [player.bridge.session.view().scene for player in card.children[1:]]
     assert players == {
         "After 20 ms.": [],
         "After 35 ms.": [],
@@ -89,13 +96,14 @@ def test_questions_open_despite_a_corrupt_sheet(lesson: Lesson, sheet: bytes):
 
 
 def test_a_solved_exercise_reopens_as_reached_with_a_new_cluster(lesson: Lesson):
-    cluster = lesson.open("split_vote")
+    cluster = lesson.open("split_vote")._display_()
     assert not cluster.shown["stage"]["goals"][0]["is_reached"]
     for member in ("S1", "S2", "S3"):
-        cluster.act(f"time out {member}")
-    reopened = lesson.open("split_vote")
+        cluster.bridge.session.act(f"time out {member}")
+        cluster.show()
+    reopened = lesson.open("split_vote")._display_()
     assert reopened.shown["stage"]["goals"][0]["is_reached"]
-    assert reopened.view().step < cluster.view().step
+    assert reopened.bridge.session.view().step < cluster.bridge.session.view().step
 
 
 def test_an_export_as_text_has_only_the_latest_state(monkeypatch: pytest.MonkeyPatch):
@@ -105,14 +113,16 @@ def test_an_export_as_text_has_only_the_latest_state(monkeypatch: pytest.MonkeyP
         outputs[display_id] = data["text/plain"]
 
     monkeypatch.setattr(still, "publish", publish)
-    cluster = Cluster(3, api="v3", seed=7)
+    cluster = Player.of(StageBridge.for_session(Session.open(api="v3", seed=7)))
     cluster._ipython_display_()
-    cluster.run_until("leader")
+    cluster.bridge.session.run_until("leader")
+    cluster.show()
     assert "".join(outputs.values()) == repr(cluster)
 
 
 def test_a_transcript_under_a_heading_about_real_members_says_that_it_is_simulated():
-    assert "simulated" in Lesson(1).transcript(1).shown["stage"]["title"]
+    assert "simulated" in _title_after(Prose("## Kill a real one"), "Crashes")
+    assert _title_after(Prose("## Kill one"), "Crashes") == "Kill one"
 
 
 def test_opening_a_chapter_installs_the_scroller_before_any_widget(monkeypatch):

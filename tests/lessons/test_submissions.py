@@ -32,8 +32,8 @@ ROSTER = "Last name,First name,Student ID,E-mail\nO'Neil,Zoë,20231001,o'neil@ex
     "data",
     [
         ROSTER.encode("utf-8-sig"),
-        ROSTER.replace(",", "\t").encode("utf-16"),
-        f"sep=;\n{ROSTER}".replace(",", ";").replace("\n", "\r\n").encode("cp1252"),
+        ROSTER.replace(",", "\t").encode(),
+        f"sep=;\n{ROSTER}".replace(",", ";").replace("\n", "\r\n").encode(),
         f"Distributed Systems, fall,,\n\n{ROSTER},,,\nTotal,1,,\n".encode(),
         ROSTER.replace("20231001", "20231001.0").encode(),
         "Student,ID,Email\nPoints Possible\n\"O'Neil, Zoë\",20231001,o'neil@example.edu".encode(),
@@ -79,15 +79,15 @@ def assign(tmp_path: Path, roster: str | bytes) -> Assignment:
         ("学生名单 / 姓 名 / 张三", "张三"),
         ("学号,姓名,邮箱 / 20231001,张三,z@x.cn", "z@x.cn"),
         ("学号,Name / 20231001,San Zhang", "San Zhang"),
-        ("序号,姓名\n1,张三".encode("gbk"), "张三"),
-        ("姓名\n張三".encode("cp950"), "張三"),
-        ("氏名\n山田 太郎".encode("cp932"), "山田 太郎"),
-        ("이름\n김민수".encode("cp949"), "김민수"),
-        ("Фамилия;Имя\nИванов;Иван".encode("cp1251"), "Иван Иванов"),  # Russian
-        ("Nom;Prénom\nRoy;Zoë".encode("cp1252"), "Zoë Roy"),
+        ("序号,姓名 / 1,张三", "张三"),
+        ("姓名 / 張三", "張三"),
+        ("氏名 / 山田 太郎", "山田 太郎"),
+        ("이름 / 김민수", "김민수"),
+        ("Фамилия;Имя / Иванов;Иван", "Иван Иванов"),  # Russian
+        ("Nom;Prénom / Roy;Zoë", "Zoë Roy"),
         ("jpost / nome", "jpost nome"),
         ("Name;Courriel / Zoë Roy;zr@x.org", "Zoë Roy"),
-        ("Name\nZoë Müller\nÉmile Côté".encode("cp1252"), "Zoë Müller Émile Côté"),
+        ("Name / Zoë Müller / Émile Côté", "Zoë Müller Émile Côté"),
     ],
 )
 def test_every_student_is_found(tmp_path: Path, roster: str | bytes, students: str):
@@ -114,13 +114,17 @@ def test_a_doubtful_row_gets_no_folder(tmp_path: Path, roster: str | bytes, mess
 
 
 @pytest.mark.parametrize(
-    ("name", "encoding", "read"),
-    [("Ana Muñoz", "cp1252", "Ana Muñoz"), ("Jiří Dvořák", "cp1250", "Jiøí Dvoøák")],
+    "roster",
+    [
+        "Name\nJan Dvořák".encode("cp1250"),
+        "姓名\n张三".encode("gbk"),
+        "Name\nAnn".encode("utf-16"),
+        b"PK\x03\x04\x14\0\x06\0\x08\0\0\0\x21\0\xa4",  # a workbook
+    ],
 )
-def test_a_name_in_an_unknown_encoding_is_shown_as_read(tmp_path: Path, name, encoding, read):
-    assignment = assign(tmp_path, f"Name\nAnn\nBob\n{name}\nCy".encode(encoding))
-    assert read in assignment.students
-    assert f"line 4 as {read}" in describe_students(assignment, tmp_path)
+def test_a_roster_in_another_encoding_names_nobody(tmp_path: Path, roster: bytes):
+    with pytest.raises(UserError, match="save it as CSV UTF-8"):
+        assign(tmp_path, roster)
 
 
 @pytest.mark.parametrize("row", ["Note,Kim,", 'Roy,Bob,broy,"late\nLee,Cy,clee,'])
@@ -134,13 +138,24 @@ def test_a_doubtful_row_does_not_prevent_grading(tmp_path: Path, row: str):
 def test_an_existing_assignment_keeps_its_folders_and_questions(tmp_path: Path):
     for name in ("1", "Søren Roy"):
         folder.write(tmp_path / "hw/students" / name / handout.FILE, "{}")
-    assert assign(tmp_path, "Name\nSøren Roy".encode("cp1252")).students == ("Søren Roy",)
+    assert assign(tmp_path, "Name / Søren Roy").students == ("Søren Roy",)
     roster = "No,Student ID,Name / 1,20231001,Ann Lee / 2,20231002,Bob Roy"
     assert assign(tmp_path, roster).students == ("1", "20231002")
     graded = read_assignment(tmp_path / "hw.toml")
     for label in ("1", "Ann Lee_4712_assignsubmission_file"):
         assert identify_sender(graded, label, ["1"]) == Sender("20231001", "1")
     assert identify_sender(graded, "20231002", ["20231002"]) == Sender("20231002", "20231002")
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["{}.zip", "{}.ZIP", "{}.zip.zip", "{}.rar", "{}.7z", "{}.tar.gz", "{} (1).zip", "{}(1).zip",
+     "{} - Copy.zip", "{}_hw1.zip", "{}-hw1-final.zip", "HW1 {}.zip", "hw1_{}_v2.zip", "{}-main"],
+)  # fmt: skip
+@pytest.mark.parametrize("student", ["ann", "bob@example.edu"])
+def test_a_student_is_known_by_the_name_of_an_archive(name: str, student: str):
+    assignment = Assignment(students=("ann", "bob@example.edu"))
+    assert identify_sender(assignment, name.format(student), []) == Sender(student, student)
 
 
 def test_assign_says_whom_it_found_and_what_it_skipped(tmp_path: Path):
@@ -165,7 +180,6 @@ def test_canvas_ids_tell_namesakes_apart(tmp_path: Path):
         (f"{ROSTER}Lee,Kim,20231002,o'neil@example.edu\n", "line 3: o'neil@example.edu is listed"),
         ("ID\n2.02E+07\n", "rounded"),
         ("Room,Seat\nA,1\n", "no column named Email"),
-        ("PK\x03\x04", "Save it as CSV"),
         ("", "no students"),
     ],
 )
@@ -305,7 +319,7 @@ def stage(tmp_path: Path, files: dict[str, str | bytes], id_: str = "3.3") -> su
         {f"bob/{PLACE}": STUB, f"bob (1)/{PLACE}": WORK},
         {f"bob/{PLACE}": WORK, f"bob copy/{PLACE}": WORK.replace("\n", "\r\n")},
         {"3_grant_vote.py": STUB, "3_grant_vote (1).py": WORK},
-        {"3_grant_vote.py.txt": WORK.encode("utf-16")},
+        {"3_grant_vote.py.txt": WORK.encode("utf-8-sig")},
         {"solution.py": WORK},
         {PLACE: WORK, "03_leader_election/3_grant_vote_old.py": "x = 1", "notes.zip": "broken"},
         {
@@ -318,6 +332,10 @@ def stage(tmp_path: Path, files: dict[str, str | bytes], id_: str = "3.3") -> su
 def test_work_is_found_however_it_was_packaged(tmp_path: Path, files: dict[str, str | bytes]):
     assert not stage(tmp_path, files).problem
     assert folder.path_of(tmp_path / "copy", "3.3").read_text() == WORK
+
+
+def test_work_in_utf_16_is_not_graded(tmp_path: Path):
+    assert "UTF-8" in stage(tmp_path, {PLACE: WORK.encode("utf-16")}).problem
 
 
 def test_a_programs_own_modules_come_with_it(tmp_path: Path):

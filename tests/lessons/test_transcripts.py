@@ -7,7 +7,7 @@ from dataclasses import asdict, replace
 import pytest
 
 from learnetcd.util.transcript_format import match_output, parse_steps
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book import in_page
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
@@ -31,7 +31,7 @@ GOAL_SOLUTIONS = {
 """What reaches all goals of a transcript, after its own commands."""
 
 
-def type_line(bridge: BrowserBridge, line: str) -> dict[str, str]:
+def type_line(bridge: StageBridge, line: str) -> dict[str, str]:
     """Type a line as a browser does, and return what each terminal prints, without hints."""
     known = len(bridge.controller.prompt.lines())
     bridge.handle_message({"stage": {"do": "run", "words": line}})
@@ -43,12 +43,12 @@ def type_line(bridge: BrowserBridge, line: str) -> dict[str, str]:
     return printed
 
 
-def check_transcript(bridge: BrowserBridge, transcript: Transcript, text: str) -> None:
+def check_transcript(bridge: StageBridge, transcript: Transcript, text: str) -> None:
     """Press Enter for each step of a transcript, and compare the output with its text."""
     ids: dict[str, str] | None = {}
     terminals = [line.partition("$ ")[0] for line in transcript.earlier if "$ " in line]
     for position, step in enumerate(parse_steps(text, terminals)):
-        state = bridge.stage.prompt.state()
+        state = bridge.prompt.state()
         assert (state["position"], state["is_next_ready"]) == (position, True)
         printed = type_line(bridge, state["commands"][position])
         printed[step.terminal] = printed.pop("", "") + printed.get(step.terminal, "")
@@ -63,12 +63,12 @@ def check_transcript(bridge: BrowserBridge, transcript: Transcript, text: str) -
 @pytest.mark.parametrize("name", TRANSCRIPTS)
 def test_the_prompt_prints_what_the_chapter_says(name: str):
     part, transcript = TRANSCRIPTS[name]
-    bridge = BrowserBridge.for_transcript(transcript)
+    bridge = StageBridge.for_transcript(transcript)
     check_transcript(bridge, transcript, part.text)
-    assert not any(goal.is_reached for goal in bridge.stage.stage.goals())
+    assert not any(goal.is_reached for goal in bridge.stage.goals())
     for command in GOAL_SOLUTIONS.get(name, []):
         type_line(bridge, command)
-    assert [goal.is_reached for goal in bridge.stage.stage.goals()] == [True] * len(part.goals)
+    assert [goal.is_reached for goal in bridge.stage.goals()] == [True] * len(part.goals)
 
 
 def txn(compare: str, value: str) -> list[str]:
@@ -98,12 +98,12 @@ ATTEMPTS = [
 @pytest.mark.parametrize(("name", "lines", "expected"), ATTEMPTS)
 def test_a_goal_judges_the_outcome_and_says_why_it_is_open(name, lines, expected):
     transcript = TRANSCRIPTS[name][1]
-    bridge = BrowserBridge.for_transcript(transcript)
+    bridge = StageBridge.for_transcript(transcript)
     for _ in transcript.commands if name.startswith("10") or name == "11-1" else ():
-        bridge.stage.prompt.run_next_command()
+        bridge.prompt.run_next_command()
     for line in lines:
         type_line(bridge, line)
-    goals = bridge.stage.stage.goals()
+    goals = bridge.stage.goals()
     assert "".join("✓" if one.is_reached else "?" if one.why else "○" for one in goals) == expected
 
 
@@ -133,14 +133,14 @@ def test_a_transcript_stays_printed_after_one_that_needs_real_members(
 
 def test_the_next_command_waits_for_the_readers_own_and_returns_after_going_back():
     transcript = Transcript("Try it", ("etcdctl put x 1", "etcdctl del x"), ("etcdctl put y 1",))
-    bridge = BrowserBridge.for_transcript(transcript)
+    bridge = StageBridge.for_transcript(transcript)
     opening, positions = bridge.controller.session.view().step, []
     for line in ("etcdctl put x 1", "get y", "clear", "del x"):
         type_line(bridge, line)
-        positions.append(bridge.stage.prompt.state()["position"])
+        positions.append(bridge.prompt.state()["position"])
     assert positions == [1, 1, 1, 2]
     bridge.handle_message({"stage": {"do": "seek", "step": opening}})
-    assert bridge.stage.prompt.state()["position"] == 0
+    assert bridge.prompt.state()["position"] == 0
 
 
 def test_a_transcript_runs_with_terminals_input_and_the_real_ids(monkeypatch: pytest.MonkeyPatch):
@@ -154,24 +154,24 @@ def test_a_transcript_runs_with_terminals_input_and_the_real_ids(monkeypatch: py
     parts = [TerminalPart("alone", text) for text in (first, second)]
     monkeypatch.setattr(Chapter, "body", lambda _: parts)
     transcript = transcripts.__wrapped__(chapter_by_number(10))[parts[1]]
-    bridge = BrowserBridge.for_transcript(transcript)
-    assert "694d" not in str(bridge.stage.prompt.state()["commands"])
+    bridge = StageBridge.for_transcript(transcript)
+    assert "694d" not in str(bridge.prompt.state()["commands"])
     check_transcript(bridge, transcript, second)
 
 
 @pytest.mark.parametrize(("typed", "is_ready"), [("Ann$ txn -i", True), ("Eve$ txn -i", False)])
 def test_enter_interrupts_only_a_transaction_of_the_transcript(typed: str, is_ready: bool):
     commands = ("Ann$ txn -i", "Bob$ put x 1", "> ", "> put x 2", "> ", "> ")
-    bridge = BrowserBridge.for_transcript(Transcript("Try it", commands))
+    bridge = StageBridge.for_transcript(Transcript("Try it", commands))
     type_line(bridge, typed)
-    assert bridge.stage.prompt.state()["is_next_ready"] == is_ready
+    assert bridge.prompt.state()["is_next_ready"] == is_ready
 
 
 def test_the_next_button_runs_the_next_command():
-    bridge = BrowserBridge.for_transcript(Transcript("Try it", ("put x 1", "del x")))
+    bridge = StageBridge.for_transcript(Transcript("Try it", ("put x 1", "del x")))
     for _ in range(3):
         bridge.handle_message({"stage": {"do": "next"}})
-    lines = [line["text"] for line in bridge.stage.prompt.state()["lines"]]
+    lines = [line["text"] for line in bridge.prompt.state()["lines"]]
     assert lines == ["$ put x 1", "OK", "$ del x", "1"]
 
 
@@ -197,13 +197,13 @@ def test_a_notebook_opens_a_transcript_with_its_prompt():
 )
 def test_an_exercise_is_solved_by_typing_its_commands_at_the_prompt(number: int, name: str):
     lesson = Lesson(number)
-    bridge = lesson.open(name).bridge  # type: ignore[attr-defined]
+    bridge = lesson.open(name)._display_().bridge
     solution = lesson.chapter.text(f"{name}/solution.txt").splitlines()
     commands = [line.lstrip("> ") for line in solution if not line.startswith("#")]
     for line in ("v3 pot S1 x=1", *commands):
-        assert not bridge.stage.script()["goals"][0]["is_reached"]
+        assert not bridge.script()["goals"][0]["is_reached"]
         type_line(bridge, line)
-    script = bridge.stage.script()
+    script = bridge.script()
     assert script["goals"][0]["is_reached"]
     assert script["prompt"]["is_open"]
     _welcome, _command, mistake, *echoed = script["prompt"]["lines"]

@@ -82,7 +82,17 @@ def test_start_at_the_prompt_erases_a_disk_only_in_a_file_from_0_4_0(tmp_path, c
     chapter = chapter_by_number(6)
     exercise, path = chapter.exercise("worst_disk"), tmp_path / "worst_disk.txt"
     header = chapter.stub_header(exercise)
-    path.write_text(header.replace("; corrections on", "") + commands)
+    path.write_text(header.replace("; engine 2", "") + commands)
     assert grade_exercise(chapter, exercise, path).passed
     path.write_text(header + commands)
     assert not grade_exercise(chapter, exercise, path).passed
+
+
+@pytest.mark.parametrize(("setup", "passes"), [("; corrections on", True), ("; engine 2", False)])
+def test_an_answer_that_needs_engine_1_keeps_its_credit_only_if_it_is_old(tmp_path, setup, passes):
+    """With an etcd profile, a member now rejects a change that endangers the quorum."""
+    path = tmp_path / "first_failover.txt"
+    header = CHAPTER.stub_header(FAILOVER).replace("; engine 2", setup)
+    unsafe = "crash S3\nchange S1 +S4 learner\nrun 100 ms\nrestart S3\nrun 1 s\n"
+    path.write_text(header + unsafe + CHAPTER.text("first_failover/right/crashes_two_leaders.txt"))
+    assert grade_exercise(CHAPTER, FAILOVER, path).passed == passes

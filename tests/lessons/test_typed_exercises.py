@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.goals import with_guards
 from learnetcd_lessons.checks.typed_commands import run_lines
@@ -59,7 +59,7 @@ class Learner:
         self.chapter = chapter_by_number(int(full_name.partition(".")[0]))
         self.exercise = TYPED[full_name]
         self.session = open_exercise_session(self.exercise, WorkSaver(self.chapter, lessons_dir))
-        self.player = BrowserBridge(self.session).stage
+        self.player = StageBridge.for_session(self.session)
 
     def type(self, lines):
         for line in lines.split(", "):

@@ -86,7 +86,7 @@ REQUESTS: list[tuple[str, str, str | bytes, str]] = [
     ("GET", f"{ROLES}_hid", "", ""),
     ("GET", "/v2/auth/roles", "", ""),
     ("GET", "/v2/auth/roles?a=%zz", "", ""),
-    ("PUT", f"{USERS}long", json.dumps({"user": "long", "password": "x" * 100}), ""),
+    ("PUT", f"{USERS}long", json.dumps({"user": "long", "password": "x" * 72}), ""),
     ("PUT", f"{USERS}long", '{"user":"long","grant":["clerk"]}', ""),
     # accounts are on
     ("PUT", "/v2/keys/two", "", ""),

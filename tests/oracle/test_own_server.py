@@ -26,7 +26,7 @@ def test_bug_exposed_by_real_ids_stops_the_server_without_a_traceback(tmp_path: 
     )
     path = tmp_path / MEMBER_FILE
     path.write_text(wrong_attempt.text)
-    (member,) = local_members(tmp_path, free_addresses(1), options=[f"--own={path}"])
+    (member,) = local_members(tmp_path, free_addresses(1), options=[f"--impl={path}"])
     result = subprocess.run(
         member.command, env=environment(), capture_output=True, text=True, timeout=300, check=False
     )

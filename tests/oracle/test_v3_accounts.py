@@ -105,7 +105,7 @@ def test_lagging_member_of_the_other_kind_gets_all_users(tmp_path, commands, lea
         cluster.end(1)
         cluster.wait_for_leader()
         add_user(cluster.processes[leader].port, "new")
-        cluster.put_many(leader, "/n", MORE_THAN_A_LEADER_KEEPS)
+        cluster.put_many(leader, "/n", MORE_THAN_A_LEADER_KEEPS, user="root:secret")
         cluster.start(1).wait_until_serving()
         assert check_user_access(cluster.processes[1].port, "new")
         assert "snapshot" in cluster.processes[1].server_log()

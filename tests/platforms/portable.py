@@ -78,8 +78,8 @@ def test_the_tui_plays_the_readmes_keys(monkeypatch):
         return app.return_code or 0
 
     monkeypatch.setattr(tui, "has_screen", lambda: True)
-    monkeypatch.setattr(tui, "run_application", lambda app: asyncio.run(play(app)))
-    assert main(["tui", "--no-animation"]) == 0
+    monkeypatch.setattr(tui, "run_application", lambda app, release: asyncio.run(play(app)))
+    assert main(["tui", "--full", "--no-animation"]) == 0  # Wine cannot run trio
 
 
 @pytest.mark.filterwarnings("ignore:Proactor event loop")  # from Jupyter's client on Windows

@@ -35,8 +35,18 @@ def test_the_portable_tests_pass():
     assert result.code == 0, result.printed
 
 
-def test_the_tui_starts(start):
-    test_main_uses.test_the_tui_starts_an_election(start)
+def test_the_tiny_edition_writes_a_key_recovers_a_member_and_saves_its_run(start, tmp_path):
+    tui = start("tui --no-animation")
+    right = test_main_uses.RIGHT
+    for keys, expected in [
+        (b"", b"Tour"),
+        (right * 4 + b"P\r" + right * 3, b"Created"),
+        (b"KU", b"restarts"),
+        (b"w%s\r" % bytes(tmp_path / "my.run"), b"Saved"),
+    ]:
+        os.write(tui.master_fd, keys)
+        tui.wait_for(expected)
+    assert_quits_normally(tui)
 
 
 def test_jupyterlab_starts(tmp_path):

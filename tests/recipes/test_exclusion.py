@@ -52,6 +52,29 @@ def test_v3_lock_uses_etcds_key_layout_and_the_oldest_key_wins(recipe, value):
     run_on_cluster(program)
 
 
+@pytest.mark.parametrize("recipe", [lock.locked, election.leading])
+def test_all_v3_clients_exclude_each_other_and_their_tokens_rise(recipe):
+    async def program(cluster, nursery):
+        etcd, inside, tokens = connect(cluster), [], []
+
+        async def take_a_turn(api):
+            async with recipe(connect(cluster, api), "db", api) as held:
+                assert not any(other.is_valid for other in inside)
+                inside.append(held)
+                tokens.append(held.token)
+                # What ETCD_LOCK_REV would be for a holder in this place.
+                tokens.append((await etcd.put("other", "")).revision)
+                await trio.sleep(1)
+
+        async with trio.open_nursery() as holders:
+            for api in ("files", "v3", "files", "v3"):
+                holders.start_soon(take_a_turn, api)
+        assert len(tokens) == 8
+        assert tokens == sorted(set(tokens))
+
+    run_on_cluster(program)
+
+
 def test_a_waiter_leaves_when_cancelled_and_rejoins_when_its_lease_expires():
     async def program(cluster, nursery):
         etcd = connect(cluster)
@@ -132,7 +155,7 @@ def test_lock_holders_never_overlap_while_members_pause_and_restart(api, seed):
                     async with lock.locked(client, "db", f"c{number}") as held:
                         assert not any(other.is_valid for other in inside)
                         inside.append(held)
-                        turns.append(held.index)
+                        turns.append(held.token)
                         await trio.sleep(3)
                 except ClientError:
                     pass

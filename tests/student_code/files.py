@@ -23,7 +23,7 @@ def read_log(log, running=0):
         end = at + 8 + size + padding
         try:
             record = walpb.Record.decode(log[at + 8 : at + 8 + size])
-        except Malformed:
+        except MalformedMessageError:
             return ReadLog(tuple(records), at, True)
         whole = len(word) == 8 and end <= len(log) and record.data is not None
         if not whole or crc32c.extend(running, record.data) != record.crc:

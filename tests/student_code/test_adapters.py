@@ -161,7 +161,7 @@ def test_student_code_is_not_serialized_in_a_setup():
 def test_the_search_reports_a_violation_caused_by_student_code(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     Path("mine.py").write_text(files.ANY_TERM_COMMITS, encoding="utf-8")
-    assert cli.main(["check", "search", "--impl", "mine.py", "--minutes", "1"]) == 1
+    assert cli.main(["check", "model", "--impl", "mine.py", "--minutes", "1"]) == 1
     output = capsys.readouterr().out
     assert "was violated in" in output
     assert "With the reference instead of your code, the same steps violate nothing." in output

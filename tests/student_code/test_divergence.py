@@ -221,19 +221,19 @@ def test_an_early_subprocess_exit_is_reported(tmp_path):
 def test_the_own_command_reports_the_divergence_and_how_to_watch_it(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     Path("mine.py").write_text(files.ANY_LOG_WINS, encoding="utf-8")
-    assert cli.main(["own", "mine.py", "--scene", "newer-beats-longer"]) == 1
+    assert cli.main(["exercise", "mine.py", "--scene", "newer-beats-longer"]) == 1
     output = capsys.readouterr().out
     assert "yours granted the vote, but the reference rejected it" in output
     assert "learnetcd tui --impl mine.py --recording own-grant_vote.recording --step " in output
     assert Path("own-grant_vote.recording").exists()
-    assert cli.main(["own", "mine.py", "--scene", "first-leader"]) == 0
+    assert cli.main(["exercise", "mine.py", "--scene", "first-leader"]) == 0
     assert "mine.py matches the reference" in capsys.readouterr().out
 
 
 def test_the_own_command_prints_a_stub_and_rejects_unknown_parts(capsys):
-    assert cli.main(["own", "--stub", "wal"]) == 0
+    assert cli.main(["exercise", "--stub", "wal"]) == 0
     assert "def read_log(log: bytes, running: int = 0) -> ReadLog:" in capsys.readouterr().out
-    assert cli.main(["own", "--stub", "votes"]) == 2
+    assert cli.main(["exercise", "--stub", "votes"]) == 2
     assert "There is no part 'votes'" in capsys.readouterr().err
-    assert cli.main(["own"]) == 2
+    assert cli.main(["exercise"]) == 2
     assert "Expected a file" in capsys.readouterr().err

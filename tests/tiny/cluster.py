@@ -30,9 +30,9 @@ class TinyMember:
         self.port, self.peer_port = free_ports(2)
         self.url, self.peer_url = url_of(self.port), url_of(self.peer_port)
 
-    def start(self, cluster: str):
+    def start(self, cluster: str, *options: str):
         flags = [f"--name={self.name}", f"--data-dir={self.data}", f"--initial-cluster={cluster}"]
-        command = [*TINY, *flags, f"--listen-client-urls={self.url}", "--trace"]
+        command = [*TINY, *flags, f"--listen-client-urls={self.url}", "--trace", *options]
         with self.log.open("wb") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log)
 
@@ -57,7 +57,8 @@ class TinyMember:
 
 
 class TinyCluster:
-    def __init__(self, folder: Path, size: int = 3):
+    def __init__(self, folder: Path, size: int = 3, options=()):
+        self.options = options
         self.members = [TinyMember(folder, f"m{number + 1}") for number in range(size)]
         self.flag = ",".join(f"{member.name}={member.peer_url}" for member in self.members)
 
@@ -75,7 +76,7 @@ class TinyCluster:
 
     def start(self, *members: TinyMember):
         for member in members:
-            member.start(self.flag)
+            member.start(self.flag, *self.options)
         for member in members:
             member.wait_until_serving()
 

@@ -11,17 +11,10 @@ from tempfile import TemporaryDirectory
 
 from animation import AnimationFrame, animate
 
-from learnetcd.stepping.session.opening import new_cluster
-from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.simulator.defaults import default_setup
-from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.stepping.tiny_cluster.scenarios.search import Search
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
-from learnetcd.views.controller.controller import Controller
-from learnetcd_tui.app.application import Application
 from learnetcd_tui.app.folder_application import FolderApplication
-from learnetcd_tui.app.run_application import RunApplication
-from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
+from tests.stepping.tiny_cluster.copies import copy_with
 from tests.support.paths import ROOT
 from tests.tui import screen_helpers
 
@@ -40,31 +33,27 @@ ELECTION = [
     AnimationFrame("→", "The cluster is ready.", seconds=1.5),
     AnimationFrame("P", "Write a key.", seconds=1.5),
     AnimationFrame("↵", "The leader replicates the entry.", seconds=3),
-    AnimationFrame(".", "Deliver one message at a time.", seconds=3),
-    AnimationFrame(".", "Deliver one message at a time.", seconds=2),
-    AnimationFrame(".", "Two of three commit it. The third ack is still on its way."),
-    AnimationFrame("↑", "Select any row to light its causes.", seconds=6, presses=5),
+    AnimationFrame("→", "The followers save their copies.", seconds=3),
+    AnimationFrame("→", "Two of three commit it. The third ack is still on its way."),
+    AnimationFrame("↑", "Select any row to light its causes.", seconds=6, presses=4),
     AnimationFrame("?", "Ask why, at any time.", seconds=6),
     AnimationFrame("?", "Ask again for the lines of code that ran.", seconds=6),
 ]
 
-STILL_FRAME = 11
+STILL_FRAME = 10
 """The scene for viewers that ask for less motion."""
 
 INSIDE = [
     AnimationFrame("Tab", "Tab opens up the leader, with a box for each part.", seconds=3),
-    AnimationFrame("→", "The HTTP server receives a write.", seconds=2),
-    AnimationFrame("?", "Below the lit box is its code.", seconds=3, presses=2),
+    AnimationFrame("→", "The HTTP server receives a write. Below is its code.", seconds=4),
     AnimationFrame("→", "Raft appends the write to the log."),
     AnimationFrame("→", "The WAL saves it on disk."),
-    AnimationFrame("→", "The followers save their copies.", seconds=3),
-    AnimationFrame("→", "Their acknowledgments are still in flight.", seconds=3),
+    AnimationFrame("→", "The followers save their copies.", seconds=3, presses=4),
     AnimationFrame("→", "A majority commits it.", seconds=5),
-    AnimationFrame("→", "The store applies it.", seconds=5),
+    AnimationFrame("e", "The store applies it.", seconds=5, presses=2),
     AnimationFrame("→", "The HTTP server responds.", seconds=3),
-    AnimationFrame("→", "With --snapshot-count 1, a snapshot is now due.", seconds=5),
 ]
-INSIDE_STILL_FRAME = 8
+INSIDE_STILL_FRAME = 6
 
 WRITE = [
     AnimationFrame("", "A write reaches the tiny edition's HTTP handler."),
@@ -106,31 +95,35 @@ def deleted_line() -> str:
 
 
 def trio_tasks() -> str:
-    """The SVG of the tiny edition."""
-    run = open_run()
-    play_until(run, "idle")
-    act(run, "Write to S1")
-    application = RunApplication(run, animates=False)
+    """The SVG of the trio tasks."""
+    application = _after_election()
+    run = application.controller.run
+    next(action for action in run.actions() if action.verb == "put").perform("x=1")
+    application.controller.round = None
     application.open_tab("code")
     return asyncio.run(animate(application, WRITE, WRITE_STILL_FRAME))
 
 
 def inside() -> str:
     """The SVG of a write's boxes."""
-    setup = default_setup().with_knobs(
-        snapshot_entries=1, keep_entries=0, remember_commit_index=True
-    )
-    application = Application(Controller(Session(new_cluster(setup))), animates=False)
-    for _ in screen_helpers.ELECTION:
+    application = _after_election()
+    application.player.perform(application.controller.find_action("put"))
+    for _ in range(4):
         application.player.next()
-    application.player.run_command("put S2 x=1")
     return asyncio.run(animate(application, INSIDE, INSIDE_STILL_FRAME))
 
 
 def first_election() -> str:
-    """The SVG of the full edition."""
-    application = Application(Controller(Session(new_cluster())), animates=False)
+    """The SVG of the first steps."""
+    application = screen_helpers.tiny_app()
     return asyncio.run(animate(application, ELECTION, STILL_FRAME))
+
+
+def _after_election():
+    application = screen_helpers.tiny_app()
+    for _ in screen_helpers.ELECTION:
+        application.player.next()
+    return application
 
 
 if __name__ == "__main__":

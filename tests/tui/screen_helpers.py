@@ -2,11 +2,14 @@
 
 from pathlib import Path
 
+from learnetcd.cli import build_parser
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app.application import Application
+from learnetcd_tui.saved_state import Preferences
+from learnetcd_tui.tiny import open_tiny
 from tests.support.stored import assert_stored
 
 SNAPSHOTS = Path(__file__).parent / "snapshots"
@@ -19,9 +22,15 @@ ELECTION = ("right",) * 6
 
 
 def new_app(session=None, **options):
-    """The TUI without animation, by default on the cluster of `learnetcd tui`."""
+    """The TUI without animation, by default on the cluster of `learnetcd tui --full`."""
     controller = Controller(session or Session(new_cluster()))
     return Application(controller, **{"animates": False} | options)
+
+
+def tiny_app(*options, is_new=False):
+    """What `learnetcd tui` opens with these options, without animation."""
+    run, build = open_tiny(build_parser().parse_args(["tui", *options]))
+    return build(run, animates=False, preferences=Preferences() if is_new else None)
 
 
 def scene_app(name, **options):

@@ -59,8 +59,8 @@ def browser(tmp_path: Path) -> Iterator[Browser]:
 
 def test_tui_runs_in_a_browser_and_closing_the_page_loses_nothing(browser: Browser, tmp_path: Path):
     browser.wait_for("Tour")
-    browser.send(b"D", b"n")
-    browser.wait_for("candidate")
+    browser.send(b"D", b"K")
+    browser.wait_for("crashed")
     browser.send(b"M", json.dumps({"type": "quit"}).encode())
     _, stderr = browser.process.communicate(timeout=TIMEOUT_S)
     assert browser.process.returncode == 0

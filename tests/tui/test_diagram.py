@@ -300,8 +300,11 @@ def test_a_member_that_has_not_started_cannot_be_clicked():
 
 def test_each_timer_shows_the_time_that_is_left():
     stage = played()
+    stage.next()  # the opening has a panel for them
     expected = [member.timer_ms / 1000 for member in stage.view().beat.after.members]
-    assert list(map(float, re.findall(r"(\d\.\d)s", rows_of(stage)[2]))) == expected
+    assert list(map(float, re.findall(r"(\d\.\d)s", rows_of(stage)[2]))) == [
+        round(seconds, 1) for seconds in expected
+    ]
 
 
 def test_timers_drain_and_then_arrows_grow_while_no_row_moves():

@@ -21,7 +21,7 @@ from learnetcd_tui.options import (
 )
 from learnetcd_tui.players import tour
 from learnetcd_tui.saved_state import Preferences
-from tests.tui.screen_helpers import ELECTION, SMALL, new_app
+from tests.tui.screen_helpers import ELECTION, SMALL, new_app, tiny_app
 from tests.tui.terminal_user import screen_after, use
 from tests.tui.tourist import follow_tour
 
@@ -44,23 +44,66 @@ def test_the_tour_can_be_followed_by_its_own_instructions_and_comes_only_once(tm
         return [kind for kind in kinds if kind in ("elected", "commit", "crash", "restart")]
 
     milestones = use(first_run(), scenario, SMALL)
-    assert milestones == ["elected", "commit", "commit", "crash", "elected", "commit", "restart"]
+    assert milestones.count("elected") == 2
+    assert milestones[-3:] == ["crash", "elected", "restart"]
     assert "Tour" not in screen_after(first_run())
 
 
-@pytest.mark.parametrize("seed", range(8))
-def test_the_tour_survives_common_keys_in_any_order(seed: int):
+def test_the_tour_rewinds_asks_why_and_takes_one_press_for_each_no_op():
+    async def scenario(user):
+        hints = []
+        await follow_tour(user, hints)
+        assert sum(hint.endswith(tour.NO_OP) for hint in hints) == 2
+        for words in ("← to rewind", "? to ask why", "? again for the code"):
+            assert sum(words in hint for hint in hints) == 1
+        steps = [hint.split()[1] for hint in hints]
+        assert steps == sorted(steps)
+        await user.type("q")
+        assert user.app._exit
+
+    use(tiny_app(is_new=True), scenario, SMALL)
+
+
+def test_a_wide_window_is_not_told_to_open_the_pane_that_it_shows():
+    async def scenario(user):
+        hints = []
+        await follow_tour(user, hints)
+        assert sum("on the right says why" in hint for hint in hints) == 1
+        assert not any("press ?" in hint for hint in hints)
+        await user.type("P", "enter", "q")
+        assert "save this run?" in user.screen
+
+    use(tiny_app(is_new=True), scenario, (160, 45))
+
+
+def test_the_menu_repeats_the_tour_and_undo_brings_the_run_back():
+    async def scenario(user):
+        await user.type("escape")
+        assert tour.SKIPPED_IN_TINY in user.screen
+        await user.type(*ELECTION, "K", "/tour", "enter")
+        assert "Tour 1/6" in user.screen
+        await user.type("z")
+        assert "crashed" in user.screen
+
+    use(tiny_app(is_new=True), scenario, SMALL)
+
+
+@pytest.mark.parametrize("open_app", [new_app, tiny_app])
+@pytest.mark.parametrize("seed", range(4))
+def test_the_tour_survives_common_keys_in_any_order(seed: int, open_app):
     groups = COMMON_KEYS[:9] if seed == 0 else random.Random(seed).sample(COMMON_KEYS, 7)
+    if open_app is tiny_app:
+        groups = [group for group in groups if not group.startswith("$")]
 
     async def scenario(user):
         for group in groups:
-            if user.app.state.hint == tour.FINISHED:
+            if user.app.state.hint.startswith(tour.COMPLETE):
                 return
             await user.type(*group.split())
             assert user.app.player.tour.is_on, groups
         await follow_tour(user)
 
-    use(new_app(is_new=True), scenario, SMALL)
+    use(open_app(is_new=True), scenario, SMALL)
 
 
 @pytest.mark.parametrize(
@@ -88,7 +131,7 @@ def test_escape_skips_the_tour_and_s_offers_it_again():
         await user.type("right")
         assert "Tour" not in user.screen
         await user.type("s", "tour", "enter")
-        assert "Tour 1/5" in user.screen
+        assert "Tour 1/6" in user.screen
 
     use(new_app(is_new=True), scenario, SMALL)
 

@@ -1,5 +1,6 @@
 """The words on the screen wait until the picture shows what they report."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -186,9 +187,10 @@ def test_the_request_and_the_tally_stay_with_their_caption_while_requests_overla
 
 def test_a_racing_timer_is_a_bar_in_ascii():
     states = states_of_play(new_app(animates=True).player, 4)
-    rows = [picture(state).splitlines()[2] for state in states if state.is_racing]
-    assert "====" in to_ascii(rows[0])
-    assert not any("a" in to_ascii(row) for row in rows)
+    lines = (line for state in states if state.is_racing for line in picture(state).splitlines())
+    rows = [to_ascii(line) for line in lines if line.startswith("│ S1 ")]
+    assert re.search(r"([=#])\1{3}", rows[0])
+    assert not any("a" in row for row in rows)
     assert to_ascii("x=1█") == "x=1a"
 
 

@@ -94,7 +94,7 @@ def test_the_editor_keeps_the_spaces_and_joiners_of_other_scripts():
 
 
 def test_an_invalid_byte_is_replaced_and_the_tui_goes_on(start: Callable):
-    tui = start("tui")
+    tui = start("tui --full")
     tui.wait_for(b"Tour")
     os.write(tui.master_fd, NOT_UTF_8 + BAD_SEQUENCES + PASTE + b"$put ol\xe9 1\r")
     tui.wait_for("put ol\ufffd 1".encode())

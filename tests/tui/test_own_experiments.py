@@ -64,7 +64,7 @@ def test_a_restart_undoes_the_last_crash(make_app, first, last):
 def test_an_idle_cluster_suggests_nothing_beside_an_instruction(keys):
     screen = screen_after(new_app(is_new=True), *WRITTEN, *keys, *["right"] * 3, size=SMALL)
     assert "Nothing more will happen" in screen
-    assert "Shift-K to crash" in screen
+    assert "← to rewind" in screen
     assert "Try" not in screen
 
 

@@ -20,11 +20,12 @@ from learnetcd_tui.players.player import Player
 from learnetcd_tui.theme import to_ascii
 from tests.lectures.helpers import lecture_app, start_presentation
 from tests.samples.logs import stage_right_after
-from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
+from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app, tiny_app
 from tests.tui.terminal_user import screen_after, use
 
 LAPTOP = (120, 36)
 MAXIMIZED = (180, 50)
+TITLES = ("╭ Election timers", "╭ S2 counts votes")
 
 
 def picture(stage, width=120, height=29, **changes):
@@ -45,7 +46,7 @@ def remarks(stage):
 def test_no_panel_moves_between_steps(size, keys):
     async def scenario(user):
         await user.type(*(ELECTION if keys else ()), *keys)
-        opening = [] if keys else [[], ["right"], ELECTION[1:]]
+        opening = [] if keys else [["right"], ELECTION[1:]]
         places = set()
         for step in (*opening, ["P", "enter"], *[["right"]] * 3, ["K"], *[["right"]] * 3):
             await user.type(*step)
@@ -56,6 +57,18 @@ def test_no_panel_moves_between_steps(size, keys):
 
     (places,) = use(new_app(), scenario, size)
     assert len(places) >= (1 if size == SMALL else 3)
+
+
+def test_why_and_code_leave_the_panels_beside_the_diagram():
+    async def scenario(user):
+        columns = set()
+        for key in ("right", "?", "?"):
+            await user.type(key)
+            rows = user.screen.splitlines()
+            columns |= {row.index(title) for row in rows for title in TITLES if title in row}
+        return columns
+
+    assert len(use(tiny_app(), scenario, LAPTOP)) == 1
 
 
 @pytest.mark.plain(reason="compiled code cannot be traced")

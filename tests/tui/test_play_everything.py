@@ -93,6 +93,7 @@ def test_every_page_of_a_chapter_and_every_answer_plays_to_its_end(number: int):
 @pytest.mark.parametrize("name", LECTURES)
 def test_a_lecture_plays_to_its_end(name: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    monkeypatch.setattr("learnetcd_lectures.lecturer.presenter.MIN_VOTE_S", 0)  # no class votes
     presentation = start_presentation(name)
     app = lecture_app(presentation, animates=True)
 

@@ -7,7 +7,8 @@ from test_narrate import narration_output
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.widgets import Cluster
+from learnetcd.views.widgets.player_widget import Player
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_tui.painters.caption import draw_caption
 from learnetcd_tui.players.session_player import SessionPlayer
 from learnetcd_tui.saved_state import SavedScore
@@ -70,7 +71,7 @@ def test_predictions_work_in_narration_mode_and_in_a_notebook():
     output = narration_output("A", "A b")
     assert "  B S2" in output
     assert any(line.startswith("Correct: S2.") for line in output)
-    cluster = Cluster(3)
+    cluster = Player.of(StageBridge.for_session(Session.open()))
     for key in "AB":
         cluster._handle_message(cluster, {"stage": {"do": "key", "words": key}}, [])
     assert "Correct: S2." in cluster.shown["stage"]["question"]["verdict"]
@@ -116,7 +117,7 @@ def test_a_scene_can_set_the_watch_expression(tmp_path: Path):
     assert "can_commit = False" in screen_after(new_app(session))
     session.act("elect S1")
     assert "can_commit = True" in screen_after(new_app(session))
-    cluster = Cluster(session=session)
+    cluster = Player.of(StageBridge.for_session(session))
     assert "can_commit = True" in cluster.shown["stage"]["status"]
     cluster.close()
 

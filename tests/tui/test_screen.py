@@ -13,10 +13,10 @@ from tests.tui.screen_helpers import (
     ELECTION,
     LARGE,
     SMALL,
-    SNAPSHOTS,
     assert_looks_like,
     new_app,
     scene_app,
+    tiny_app,
 )
 from tests.tui.tabs_host import page_text, subject_of
 from tests.tui.terminal_user import screen_after, use
@@ -41,7 +41,7 @@ def test_the_manual_shows_the_real_screen():
     manual = ROOT / "docs" / "using-the-screen.md"
     text = manual.read_text("utf-8")
     blocks = re.findall(r"^```\w*\n(.*?)^```", text, re.M | re.S)
-    screen = (SNAPSHOTS / "commit-80x24.txt").read_text("utf-8")
+    screen = screen_after(tiny_app(), *WRITE, size=SMALL)
     assert_stored(manual, text.replace(max(blocks, key=len), screen))
 
 
@@ -68,10 +68,10 @@ def test_the_light_theme_shows_the_same_words():
     use(new_app(), scenario)
 
 
-def test_why_is_beside_the_picture_and_code_is_below_it():
+def test_why_and_then_code_are_below_the_picture():
     async def scenario(user):
         await user.type(*WRITE, "?")
-        assert any("follower" in row and "Why" in row for row in user.screen.splitlines())
+        assert user.screen.index("╭ Logs") < user.screen.index("? Why")
         assert "Raft §5.3" in user.screen
         await user.type("?")
         assert user.screen.index("✓ commits x=1") < user.screen.index("advance_commit")

@@ -7,8 +7,9 @@ from unittest.mock import Mock
 from learnetcd.stepping.stage.captions import endings
 from learnetcd.util.garbage_collection import TUI_THRESHOLD
 from learnetcd.views.controller.keys import KEYS
+from learnetcd_tui import measure_steps
 from learnetcd_tui.app import stage_app
-from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
+from learnetcd_tui.measure import SCRIPT, key_event
 from learnetcd_tui.painters.diagram.row import draw_row
 from tests.support.waiting import eventually
 from tests.tui.screen_helpers import ELECTION, new_app
@@ -85,5 +86,9 @@ def test_every_key_but_quit_is_measured():
     assert missed == {"quit", "choose_member"}  # members 3 to 7
 
 
-def test_the_first_frame_of_the_real_command_is_measured():
-    assert time_first_frame() > 0
+def test_the_steps_and_the_first_frame_of_both_editions_are_measured(monkeypatch):
+    monkeypatch.setattr(measure_steps, "EARLY", 1)
+    monkeypatch.setattr(measure_steps, "PRESSES", 1)
+    figures = list(measure_steps.figures(late=2))
+    assert len(figures) == 5
+    assert all(float(figure.value.removesuffix(" x")) > 0 for figure in figures)

@@ -1,4 +1,4 @@
-"""A window size has one arrangement, and a log entry has one color."""
+"""A window size has one arrangement after the opening, and a log entry has one color."""
 
 import re
 from collections import defaultdict
@@ -72,14 +72,25 @@ def corners(state, width, height):
 
 
 @pytest.mark.parametrize("run", RUNS)
-def test_a_window_size_has_one_arrangement_from_the_first_frame_on(run):
-    states = states_of(run)
+def test_a_window_size_has_one_arrangement_after_the_opening(run):
+    states = states_of(run)[1:]
     second = states[1]
     moving = replace(second, elapsed_s=duration_s(second.view.beat) / 3, is_in_flight=True)
     for width, height in ROOMS:
         places = {corners(state, width, height) for state in [*states, moving]}
         assert len(places) == 1, (width, height, places)
         assert places != {()}
+
+
+@pytest.mark.parametrize("run", ["full 3", "tiny 3", "tiny 5"])
+@pytest.mark.parametrize(("width", "height"), ROOMS[1:])
+def test_the_opening_shows_each_timer_once_across_the_window(run, width, height):
+    state = states_of(run)[0]
+    rows = [line.text for line in draw_picture(state, width, height, height)]
+    bars = [row for row in rows if re.search(r"\d\.\d+ ?s", row)]
+    assert len(bars) == len(state.frame.members)
+    assert max(len(re.findall("[█▆]", row)) for row in bars) > width / 2
+    assert not any("━" in row for row in rows)
 
 
 @pytest.mark.parametrize("run", ["full 3", "tiny 3", "cut-leader"])

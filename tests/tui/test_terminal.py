@@ -17,12 +17,13 @@ import pytest
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app.application import Application
-from learnetcd_tui.recovery import save_recovery_file
+from learnetcd_tui.recovery import write_recovery_file
 from tests.suite import cpu_time
 from tests.support.waiting import TIMEOUT_S, eventually, wait_until
 from tests.tui.terminal_user import use
 
 COMMAND = [sys.executable, "-m", "learnetcd", "tui"]
+FULL = [*COMMAND, "--full"]
 
 
 # --- tmux ----------------------------------------------------------------------------------------
@@ -91,9 +92,10 @@ class Tmux:
 
 
 @pytest.fixture
-def terminal(tmp_path: Path) -> Iterator[Tmux]:
+def terminal(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Tmux]:
     """80x24, as over a slow line; it fails where there is no tmux."""
-    tmux = Tmux(tmp_path / "socket", 80, 24, XDG_STATE_HOME=str(tmp_path))
+    arguments = getattr(request, "param", ())
+    tmux = Tmux(tmp_path / "socket", 80, 24, arguments=arguments, XDG_STATE_HOME=str(tmp_path))
     yield tmux
     tmux.kill()
 
@@ -116,6 +118,27 @@ def test_ctrl_z_leads_to_the_shell_and_fg_back(tmp_path: Path, wrapper: str):
         terminal.kill()
 
 
+def test_the_offered_switch_presses_the_key_in_the_full_edition_and_q_returns(terminal: Tmux):
+    terminal.wait_for("q quit")
+    terminal.press("Right", "$")
+    terminal.wait_for("Only the full edition has etcdctl")
+    terminal.press("*")
+    terminal.wait_for("Tab complete")
+    terminal.press("Escape")
+    terminal.wait_for("q quit")
+    terminal.press("q")
+    assert "S2 times out" in terminal.wait_for("You are back in the tiny edition")
+
+
+def test_keys_that_are_typed_while_the_full_edition_opens_reach_it(terminal: Tmux):
+    terminal.wait_for("q quit")
+    terminal.press("*")
+    terminal.wait_for("the full edition")
+    terminal.press("$", "put a 1", "Enter")
+    terminal.wait_for("OK")
+
+
+@pytest.mark.parametrize("terminal", [("--full",)], indirect=True)
 def test_escape_cancels_a_long_command(terminal: Tmux):
     terminal.wait_for("q quit")
     terminal.press("Z", "run 600 s", "Enter")
@@ -142,8 +165,9 @@ def test_the_c_locale_gets_ascii(tmp_path: Path):
         terminal.kill()
 
 
+@pytest.mark.parametrize("terminal", [(), ("--full",)], indirect=True)
 def test_a_typical_session_works_in_a_real_terminal(terminal: Tmux):
-    terminal.wait_for("Tour 1/5")
+    terminal.wait_for("Tour 1/6")
     terminal.press("Right", "Right", "Right", "P", "y=2", "Enter", "C", "1|23", "Enter")
     terminal.wait_for("put y=2")
     terminal.wait_for("partition: S1 | S2 S3")
@@ -181,7 +205,7 @@ class PtyApplication:
             "LC_ALL": "C.UTF-8",
         }
         self.process = subprocess.Popen(
-            command or COMMAND,
+            command or FULL,
             stdin=slave_fd,
             stdout=slave_fd,
             stderr=slave_fd,
@@ -216,16 +240,16 @@ class PtyApplication:
                 self.output += chunk
 
     def recovery_files(self) -> list[Path]:
-        return list(self.state.rglob("recovery-*.recording"))
+        return list(self.state.rglob("recovery-*"))
 
 
-@pytest.fixture
-def running_tui(tmp_path: Path) -> Iterator[PtyApplication]:
-    """A lecture that has begun and in which one step was made."""
-    tui = PtyApplication(tmp_path)
+@pytest.fixture(params=[COMMAND, FULL], ids=["tiny", "full"])
+def running_tui(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[PtyApplication]:
+    """Either edition, after the user has crashed a member."""
+    tui = PtyApplication(tmp_path, request.param)
     tui.wait_for(b"no leader yet")
-    os.write(tui.master_fd, b"n")
-    tui.wait_for(b"candidate")
+    os.write(tui.master_fd, b"K")
+    tui.wait_for(b"crashed")
     yield tui
     if tui.process.poll() is None:
         tui.process.kill()
@@ -247,7 +271,7 @@ def test_a_signal_saves_the_run_and_restores_the_terminal(
     assert b"\x1b[?1049l" in running_tui.output  # the screen that was there before is back
     (saved,) = running_tui.recovery_files()
     assert saved.name.encode() in running_tui.output.split(b"\x1b[?1049l")[-1]
-    assert "timer S" in saved.read_text()
+    assert "crash" in saved.read_text()
 
 
 @pytest.mark.parametrize("shell_command", ["", "exec make --file={makefile}"])
@@ -263,12 +287,12 @@ def test_a_killed_terminal_leaves_no_process_behind(tmp_path: Path, shell_comman
         tmp_path / "socket", 80, 24, shell_command=shell_command, XDG_STATE_HOME=str(tmp_path)
     )
     tmux.wait_for("no leader yet")
-    tmux.press("n", "n", "Space")
+    tmux.press("n", "K", "Space")
     tmux.wait_for("space pause")
     process = tmux.pid()
     tmux.kill()
     wait_until(lambda: not is_alive(process))
-    assert len(list(tmp_path.rglob("recovery-*.recording"))) == 1
+    assert len(list(tmp_path.rglob("recovery-*"))) == 1
 
 
 def is_alive(process: int) -> bool:
@@ -343,9 +367,8 @@ def test_recovery_falls_back_to_the_temporary_folder(
     monkeypatch.setenv("XDG_STATE_HOME", str(in_the_way))
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path / "elsewhere"))
     session = Session.open()
-    assert save_recovery_file(session) is None  # nothing happened yet
     session.time_out(1)
-    saved = save_recovery_file(session)
+    saved = write_recovery_file(session.save, ".recording")
     assert saved is not None
     assert saved.parent == tmp_path / "elsewhere"
     assert Session.load(saved).digest() == session.digest()

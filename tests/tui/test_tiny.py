@@ -77,7 +77,7 @@ def test_a_tour_that_was_closed_in_one_edition_is_over_in_both(tmp_path):
         preferences = Preferences(tmp_path / "tui.json")
         return RunApplication(open_run(), animates=False, preferences=preferences)
 
-    assert "Tour 1/5" in screen_after(new_tiny_app(), "e", "escape", size=SMALL)
+    assert "Tour 1/6" in screen_after(new_tiny_app(), "e", "escape", size=SMALL)
     screen_after(new_tiny_app(), "escape", size=SMALL)
     full = new_app(is_new=True, preferences=Preferences(tmp_path / "tui.json"))
     assert not full.player.tour.is_on
@@ -197,12 +197,12 @@ def test_an_entry_that_is_committed_before_it_is_saved_has_both_marks():
 
 
 def test_without_a_diagram_a_commit_shows_the_acknowledgment_that_caused_it():
-    keys = "→15 3K →5 1K →2 C 2|13 enter →5 3U →9 H →4 3P name=bob enter →7"
+    keys = "→15 3K →5 1K →2 C 2|13 enter →5 3U →9 H →4 3P name=bob enter →5"
     screen = screen_of(43, keys, SMALL)
     assert re.search("S3 ★ .* ack no-op from S2", screen)
 
 
 def test_several_entries_that_end_in_a_read_are_named_by_its_index():
-    screen = screen_of(1, "→9 2P name=bob enter →9 2T →10 1K →11 G name enter →9 " + "e" * 13)
+    screen = screen_of(1, "→9 2P name=bob enter →8 2T →10 1K →11 G name enter →7 " + "e" * 13)
     assert "learns ✓ up to entry 4" in screen
     assert "The client handler sends its response" in screen

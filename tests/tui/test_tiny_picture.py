@@ -27,8 +27,8 @@ def test_a_commit_is_one_broadcast_without_a_second_acknowledgment():
     controller = after_write(idle())
     captions_until(controller, "commit-learned")
     for _ in range(2):  # also once the round is past
-        text = picture(controller)
-        assert re.search("●─+ commit x=1 ─+▶─+ S1→S3: commit x=1 ─+▶", text)
+        text = picture(controller, height=24)
+        assert len(re.findall("●─+ commit x=1 ─+▶", text)) == 2
         assert text.count("ack x=1") == 2
         controller.next()
 
@@ -41,15 +41,24 @@ def test_an_entry_that_a_member_lacks_is_not_drawn_as_a_commit():
 
 
 @pytest.mark.parametrize(("size", "width"), [(3, 80), (3, 160), (5, 80)])
-def test_a_broadcast_names_its_sender_beyond_each_head(size, width):
+def test_a_broadcast_from_an_outer_member_does_not_look_like_a_relay(size, width):
     controller = idle(size=size)
     leader = controller.run.moment.leader
     act(controller.run, f"Write to {leader}")
     for topic in ("append", "stored"):
         captions_until(controller, topic)
-        routes = re.findall(rf"{leader}→S(\d)", picture(controller, width))
-        distant = [id_ for id_ in range(1, size + 1) if abs(id_ - int(leader[1])) > 1]
-        assert list(map(int, routes)) == distant != []
+        text = picture(controller, width, 30)
+        assert len(re.findall("[─╌] x=1 [─╌]", text)) == size - 1
+        assert not re.search("[▶▷][─╌]|[─╌][◀◁]", text)
+
+
+def test_a_broadcast_to_six_shares_a_line_and_names_its_sender_beyond_each_head():
+    controller = idle(size=7)
+    leader = controller.run.moment.leader
+    act(controller.run, f"Write to {leader}")
+    captions_until(controller, "stored")
+    routes = re.findall(rf"{leader}→S(\d)", picture(controller, 120, 24))
+    assert list(map(int, routes)) == [id_ for id_ in range(1, 8) if abs(id_ - int(leader[1])) > 1]
 
 
 def test_with_room_each_receiver_has_an_arrow_of_its_own():
@@ -60,14 +69,16 @@ def test_with_room_each_receiver_has_an_arrow_of_its_own():
     assert [line.count("▶") for line in text.splitlines() if "─ x=1 ─" in line] == [1, 1]
 
 
-def test_a_message_says_that_a_partition_blocks_it():
+def test_a_cross_at_a_partition_needs_no_words():
     controller = idle()
     act(controller.run, "Isolate S1")
     act(controller.run, "Write to S1")
     captions_until(controller, "append")
-    assert re.search(r"x=1 ─+✕ \(blocked\)", picture(controller))
     captions_until(controller, "timeout")
-    assert "vote? (blocked)" in picture(controller)
+    text = picture(controller)
+    assert re.search(r"x=1 ×\d+ ─+✕", text)  # the leader's repeated attempts share a row
+    assert re.search("✕─+ vote", text)
+    assert "blocked" not in text
 
 
 def test_a_request_from_a_key_is_the_readers():

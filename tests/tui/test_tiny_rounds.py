@@ -283,7 +283,16 @@ def test_a_commit_says_what_it_applies_and_what_its_messages_are_for():
     sent = [item for item in beat.occurrences if getattr(item, "phase", "") == "sent"]
     assert {item.receiver: item.label for item in sent} == {2: "commit x=1", 3: "commit x=1"}
     assert "applies" in caption
-    assert "has not counted S3" in beat.why
+    assert "resends" not in beat.why  # S3 has the entry, so no arrow shows it again
+
+
+def test_a_commit_says_why_the_entry_goes_again_to_a_follower_that_lacks_it():
+    controller = idle()
+    act(controller.run, "Write to S1", "x=1")
+    captions_until(controller, "append", "x=1")
+    act(controller.run, "Drop AppendEntries from S1 to S3")
+    captions_until(controller, "commit", "x=1")
+    assert "has not counted S3, so it resends" in controller.view().beat.why
 
 
 def test_only_unedited_code_has_guarantees_and_a_known_heartbeat(tmp_path):

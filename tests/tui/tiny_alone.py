@@ -1,4 +1,4 @@
-"""A program that plays `learnetcd tui --tiny` while the full edition cannot be imported.
+"""A program that plays `learnetcd tui` while the full edition cannot be imported.
 
 It prints how many of our lines it has loaded. `tests/test_imports.py` runs it.
 """
@@ -20,7 +20,25 @@ def play_tour(app):
         for text, keys in [
             (tour.FINISHED_IN_TINY.splitlines()[0], ["P", "enter", "e"]),
             ("tasks take turns", ["?"]),
-            ("Why", ["k", "d", "i", "tab", "tab", "K", "right", "U", "/"]),
+            (
+                "Why",
+                [
+                    "k",
+                    "d",
+                    "i",
+                    "tab",
+                    "tab",
+                    "K",
+                    "right",
+                    "U",
+                    "tab",
+                    "g",
+                    "escape",
+                    "w",
+                    "escape",
+                    "/",
+                ],
+            ),
             ("Actions", ["escape"]),
         ]:
             assert text in user.screen, user.screen
@@ -41,7 +59,7 @@ def main():
 
     tui.has_screen = lambda: True
     App.run = play_tour
-    code = cli.main(["tui", "--tiny", "--no-animation"])
+    code = cli.main(["tui", "--no-animation"])
     ours = [module for name, module in sys.modules.items() if name.startswith("learnetcd")]
     print(sum(Path(module.__file__).read_bytes().count(b"\n") for module in ours if module))
     return code

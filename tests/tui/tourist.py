@@ -3,7 +3,7 @@
 from learnetcd_tui.players import tour
 
 
-async def follow_tour(user):
+async def follow_tour(user, hints=None):
     """Press the first key that each hint names, and return the kinds of the beats."""
     kinds = []
     boxes = 0
@@ -17,8 +17,18 @@ async def follow_tour(user):
         assert hint.startswith("Tour"), kinds
         assert len(kinds) < 40, hint
         assert " ".join(hint.split()) in " ".join(user.screen.split()) or user.app.state.notice
+        if hints is not None:
+            hints.append(hint)
         key = hint.lower().partition("press ")[2].split()[0].removeprefix("shift-")
-        names = {"→": "right", "→.": "right", "p,": "P enter", "↑": "up enter", "tab": "tab"}
+        names = {
+            "→": "right",
+            "→.": "right",
+            "p,": "P enter",
+            "←": "left",
+            "esc": "escape",
+            "↑": "up enter",
+            "tab": "tab",
+        }
         await user.type(*names.get(key, key.upper()).split())
         kinds.append(user.app.state.view.beat.kind)
     return kinds

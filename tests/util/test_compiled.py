@@ -9,7 +9,7 @@ from types import ModuleType
 
 import pytest
 
-from learnetcd.etcd.raft import entry
+from learnetcd.etcd.raft import entry, transfer
 from learnetcd.etcd.store_v2 import event_json
 from learnetcd.stepping.simulator import machine
 from learnetcd.stepping.simulator.invariants import stores
@@ -148,3 +148,11 @@ def test_the_build_stops_and_names_a_pattern_that_no_longer_matches(build, monke
         build.write_copies(tmp_path)
     assert "FRAME_INTERVAL" not in str(stopped.value)
     assert list(tmp_path.iterdir()) == []
+
+
+def test_a_function_that_engine_1_replaces_is_called_through_a_variable(rewrite):
+    """The compiler would call a function directly, and ignore its replacement."""
+    module = rewrite(transfer)
+    assert "must_postpone_takeover" in module.__annotations__
+    assert module.must_postpone_takeover.__name__ != "must_postpone_takeover"
+    assert module.handle_timeout_now.__name__ == "handle_timeout_now"

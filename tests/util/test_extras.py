@@ -11,7 +11,6 @@ import pytest
 
 from learnetcd.util import extras, platforms
 from learnetcd.util.extras import install_command
-from learnetcd.views import widgets
 from tests.support.paths import ROOT
 
 EXTRAS = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"][
@@ -46,7 +45,7 @@ def test_the_command_uses_the_installer_of_the_environment(
     monkeypatch.setattr(sys, "prefix", str(environment))
     monkeypatch.setattr(sys, "executable", "/my venv/bin/python")
     monkeypatch.setattr(extras, "find_spec", lambda name: has_pip)
-    assert install_command("tls") == f"{installer} {shlex.join(EXTRAS['tls'])}"
+    assert install_command("dask") == f"{installer} {shlex.join(EXTRAS['dask'])}"
 
 
 @pytest.mark.parametrize(
@@ -113,12 +112,6 @@ def test_no_doc_or_message_installs_learnetcd_by_name():
         for match in INSTALL_BY_NAME.finditer((ROOT / name).read_text("utf-8"))
     ]
     assert found == []
-
-
-def test_a_widget_without_its_packages_shows_how_to_install_them(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setitem(sys.modules, "anywidget", None)  # as if it were not installed
-    with pytest.raises(ImportError, match=r"needs a few more packages: .*\[widgets\]"):
-        _ = widgets.Cluster
 
 
 @pytest.mark.usefixtures("from_a_wheel")

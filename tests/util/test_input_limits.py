@@ -10,12 +10,11 @@ import pytest
 
 from learnetcd.cli.entry_point import main
 from learnetcd.errors import UserError
-from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator import share
 from learnetcd.stepping.simulator.class_vote import KEYWORD, ClassVote
 from learnetcd.stepping.simulator.decisions import parse
 from learnetcd.stepping.simulator.language import scene_file
-from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.setup import Setup, recorded_lines
 from learnetcd.util import input_limits
 from learnetcd.util.input_limits import Limit, parse_nested
 from learnetcd_lectures.class_record import ClassRecord
@@ -27,7 +26,7 @@ from learnetcd_lessons.grading.progress import Progress
 from tests.support.paths import ROOT
 
 DEEP = "[" * 3_000 + "]" * 3_000
-ASSIGNMENT = 'seed = "0123456789abcdef"\nstudents = "class.csv"\n[points]\n"13.a" = 1\n'
+ASSIGNMENT = 'seed = "0123456789abcdef"\nstudents = "class.csv"\n[points]\n"13.b" = 1\n'
 
 
 @pytest.fixture
@@ -117,7 +116,7 @@ def test_a_share_code_is_made_only_if_it_opens(monkeypatch, name):
     setup = Setup(members=(1,))
     steps = [parse("timer S1")] * 3
     longer_code = share.make_share_code(setup, steps)
-    size = 2 if name == "SHARED_STEPS" else len("\n".join(setup.lines()) + "\nrun") + 18
+    size = 2 if name == "SHARED_STEPS" else len("\n".join(recorded_lines(setup)) + "\nrun") + 18
     monkeypatch.setattr(share, name, getattr(share, name)._replace(maximum=size))
     assert len(share.read_code(share.make_share_code(setup, steps[:2])).decisions) == 2
     with pytest.raises(UserError, match="as a recording"):
@@ -145,15 +144,9 @@ def test_a_wrong_file_gives_a_short_report(tmp_path, error_of, first_line, comma
 
 def test_a_large_file_that_is_no_recording_is_rejected_at_its_first_line(tmp_path, error_of):
     with (tmp_path / "a.recording").open("wb") as file:
-        file.write(b"a video")
+        file.write(b"a video\xff")
         file.truncate(900 * input_limits.MB)
-    assert "a.recording begins with 'a video" in error_of("replay a.recording")
-
-
-def test_recordings_and_share_codes_have_the_expected_first_line():
-    session = Session.open()
-    for text in (session.recording().text(), session.share_code()):
-        assert input_limits.FIRST_LINES["recording"].match(text)
+    assert "is not valid UTF-8" in error_of("replay a.recording")
 
 
 @pytest.mark.plain("lowers the limit")

@@ -25,16 +25,19 @@ def test_a_text_is_the_same_however_an_editor_saved_it(tmp_path: Path, saved: by
     assert read_text(tmp_path / "x", "scene") == "a\nä\n"
 
 
-@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "utf-16-be"])
-def test_a_utf_16_file_is_reported_as_such(tmp_path: Path, encoding: str):
-    (tmp_path / "x").write_bytes("claim: A.\n".encode(encoding))
-    with pytest.raises(UserError, match=r"x is encoded as UTF-16\. Save it as UTF-8"):
-        read_text(tmp_path / "x", "scene")
-
-
-def test_invalid_utf_8_is_rejected_with_its_line(tmp_path: Path):
-    (tmp_path / "x").write_bytes("one\nzwölf\n".encode("latin-1"))
-    with pytest.raises(UserError, match=r"x is not valid UTF-8 \(line 2\)"):
+@pytest.mark.parametrize(
+    ("data", "line"),
+    [
+        ("claim: A.\n".encode("utf-16"), 1),
+        ("one\nzwölf\n".encode("latin-1"), 2),
+        ("ä\n".encode() * 500_000 + b"\xff", 500_001),
+        ("one\nä".encode()[:-1], 2),
+    ],
+    ids=["UTF-16", "code page", "in a later chunk", "truncated"],
+)
+def test_invalid_utf_8_is_rejected_with_its_line(tmp_path: Path, data: bytes, line: int):
+    (tmp_path / "x").write_bytes(data)
+    with pytest.raises(UserError, match=rf"x is not valid UTF-8 \(line {line}\).* as UTF-8"):
         read_text(tmp_path / "x", "scene")
 
 
@@ -66,6 +69,6 @@ def test_arbitrary_bytes_round_trip_through_text():
     "name",
     ["wal/0000000000000000-0000000000000000.wal", "snap/0000000000000003-0000000000000017.snap"],
 )
-def test_a_binary_file_is_not_mistaken_for_text_in_another_encoding(name):
-    with pytest.raises(UserError, match="is a binary file"):
+def test_a_binary_file_is_rejected(name):
+    with pytest.raises(UserError, match="is not valid UTF-8"):
         read_text(VECTORS / "cluster/a/member" / name, "recording")

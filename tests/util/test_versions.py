@@ -14,7 +14,7 @@ from learnetcd.util.versions import upgrade_advice
 from tests.support.paths import ROOT
 
 SETUP = Setup.parse(["members 3"])
-NEW_SETUP = SimpleNamespace(lines=lambda: [*SETUP.lines(), "knob teleport on"])
+NEW_SETUP = SimpleNamespace(engine=SETUP.engine, lines=lambda: [*SETUP.lines(), "knob teleport on"])
 NEW_DECISION = SimpleNamespace(text=lambda: "teleport S1")
 
 

@@ -50,6 +50,8 @@ def connection_settings(args: Namespace) -> tuple[list[str], Credentials]:
     user = _user(args, is_downgraded=is_downgraded)
     login = _load({"username": user})
     credentials = replace(certificates, username=login.username, password=login.password)
+    if ":" in (args.user or "") and args.password and not _value(args, "username"):
+        return urls, replace(certificates, username=args.user, password=args.password)  # as etcdctl
 
     exported = os.environ.get(env_var_for_flag("password"))
     was_asked = user and ":" not in user

@@ -15,8 +15,10 @@ from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.plaintext_secrets import NEEDS_SHOW_SECRETS
 from learnetcd.stepping.simulator.recording import HEADER
 from learnetcd.util.platforms import shell_command
+from learnetcd.util.private_files import make_private
 from learnetcd.util.text import read_text
 from learnetcd.views.figures.exports import FORMATS, ExportRequest, export, export_step_range
 from learnetcd.views.figures.previews import animation
@@ -42,12 +44,16 @@ def run(args: argparse.Namespace) -> int:
     if args.output is not None and Path(args.output).exists():
         raise UserError(f"{args.output} already exists. Choose another name, or remove it first.")
     session = load_recording(args.recording)
+    if session.has_real_values and not args.show_secrets:
+        raise UserError(NEEDS_SHOW_SECRETS)
     if session.missing:
         print(session.missing, file=sys.stderr)
     content = render_export(session, request, light=args.light)
     if args.output is None:
         show(content, request.form)
         return 0
+    if session.has_real_values:
+        make_private(Path(args.output))
     Path(args.output).write_text(content, encoding="utf-8")
     print(f"wrote {args.output} ({request.form})")
     if Path(args.output).suffix.lower() in BINARY_SUFFIXES:

@@ -27,7 +27,6 @@ from time import perf_counter, process_time
 from typing import NamedTuple
 
 from textual import events
-from textual.drivers.headless_driver import HeadlessDriver
 from textual.pilot import Pilot
 
 from learnetcd.checks.bench.figure import Figure, at_most
@@ -37,6 +36,7 @@ from learnetcd.stepping.simulator.timeline import FRAME_INTERVAL
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.keys import key_of_label
 from learnetcd_tui.app.application import Application
+from learnetcd_tui.fake_terminal import FirstFrameDriver, TimingDriver
 from learnetcd_tui.long_work import LongWork
 
 SIZE = (120, 40)
@@ -90,7 +90,7 @@ def figures() -> Sequence[Figure]:
     held_ms = 1000 * asyncio.run(time_held_key())
     setup = f"{SIZE[0]}x{SIZE[1]}, five members, {ENTRIES:,} entries"
     return (
-        _time("Time to first frame, warm start", time_first_frame(), "CPU time", 1_000),
+        _time("Time to first frame, warm start", time_first_frame("--full"), "CPU time", 1_000),
         _time("Key press to frame, median", median_ms, f"{setup}; {len(latencies)} keys", 50),
         _time("Cost of a key press, median", median_cpu, "CPU time", 50),
         _ratio("... the longest stall, relative to that", stall_ratio, f"the key {worst.key}", 10),
@@ -120,17 +120,6 @@ def output_of(command: Sequence[str], variables: Mapping[str, str] = os.environ)
 
 
 # --- keys -----------------------------------------------------------------------------------------
-
-
-class TimingDriver(HeadlessDriver):
-    """A fake terminal that discards its output and records the time of the last write."""
-
-    is_headless = False  # otherwise Textual skips encoding text and colors as bytes
-    drawn_at = 0.0
-
-    def write(self, data: str) -> None:
-        """Record the time of a write."""
-        self.drawn_at = perf_counter()
 
 
 class TimedWork(LongWork):
@@ -230,21 +219,11 @@ def key_event(label: str) -> events.Key:
 # --- the start ------------------------------------------------------------------------------------
 
 
-class FirstFrameDriver(TimingDriver):
-    """A fake terminal that prints the process's CPU time at the first frame, and then ends it."""
-
-    def write(self, data: str) -> None:
-        """Wait for a frame that shows the last member."""
-        if "S3" in data:
-            os.write(1, str(1000 * process_time()).encode())  # Textual has replaced `sys.stdout`
-            os._exit(0)
-
-
-def time_first_frame() -> float:
+def time_first_frame(*options: str) -> float:
     """Start `learnetcd tui` twice, and return the second start's CPU time up to its first frame."""
-    command = [sys.executable, "-m", "learnetcd", "tui"]
+    command = [sys.executable, "-m", "learnetcd", "tui", *options]
     variables = os.environ | {
-        "TEXTUAL_DRIVER": f"{__name__}:{FirstFrameDriver.__name__}",
+        "TEXTUAL_DRIVER": f"{FirstFrameDriver.__module__}:{FirstFrameDriver.__name__}",
         "COLUMNS": str(SIZE[0]),
         "LINES": str(SIZE[1]),
     }

@@ -27,8 +27,6 @@ from learnetcd.util.platforms import IS_WINDOWS, STOP_SIGNALS
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer
 
-    from learnetcd.stepping.session.real.read_only import ReadableSession
-
 EXIT_CODES = {int(number): 128 + number for number in STOP_SIGNALS}
 """The exit code for each signal, following the shell convention."""
 INTERNAL_ERROR_EXIT_CODE = 70
@@ -38,17 +36,17 @@ TIMEOUT_S = 30.0
 
 
 def install_signal_handlers(
-    session: Callable[[], ReadableSession], end: Callable[[int], None], release: Callable[[], None]
+    save: Callable[[], None], end: Callable[[int], None], release: Callable[[], None]
 ) -> None:
     """End the application on these signals, forcing an exit if it doesn't finish in time.
 
     A stuck terminal accepts no output, so a program that writes to it would block forever.
-    `end` starts the clean shutdown. A forced exit only saves `session()` and calls `release`.
+    `end` starts the clean shutdown. A forced exit only calls `save` and `release`.
     """
 
     def force_exit(number: int) -> None:
         try:  # the application may still change what is saved here
-            save_recovery_file(session())
+            save()
             release()
         finally:
             os._exit(EXIT_CODES[number])
@@ -118,14 +116,12 @@ class Terminal(io.FileIO):
             return memoryview(data).nbytes
 
 
-def save_recovery_file(session: ReadableSession) -> Path | None:
-    """Save an unsaved run and return its path; None if it is already saved or can't be written."""
-    if not session.unsaved:
-        return None
-    name = f"recovery-{datetime.now():%Y%m%d-%H%M%S-%f}.recording"
+def write_recovery_file(write: Callable[[Path], object], suffix: str) -> Path | None:
+    """Save a run under a new name, and return its path; None if it can't be written."""
+    name = f"recovery-{datetime.now():%Y%m%d-%H%M%S-%f}{suffix}"
     for folder in (user_state_path("learnetcd"), Path(tempfile.gettempdir())):
         with contextlib.suppress(OSError):
             folder.mkdir(parents=True, exist_ok=True)
-            session.full().save(str(folder / name))
+            write(folder / name)
             return folder / name
     return None

@@ -48,7 +48,7 @@ WRITE_EVERY = 40
 ROUNDS = 25
 """Many short rounds, so that changes in machine load affect all candidates equally."""
 
-EXTRA_MODULES = ("learnetcd_tui.measure",)
+EXTRA_MODULES = ("learnetcd_tui.measure", "learnetcd_tui.measure_steps")
 """Optional modules that contribute their own figures through `figures()`."""
 
 
@@ -62,7 +62,7 @@ def run(args: Namespace) -> int:
         ("Many short runs", hooks.measure_many_runs),
         ("Many writes", hooks.measure_growth),
         ("Drawing", drawing.measure_drawing),
-        ("The tiny edition", tiny.measure_rewind),
+        ("The tiny edition", tiny.measure_costs),
         ("Seeking", measure_seek),
         ("Memory", measure_memory),
         ("Determinism", lambda: measure_determinism(args.seeds)),

@@ -97,6 +97,14 @@ def format_measurement(figure: Figure) -> str:
     return f"  {figure.name:<48} {figure.value:>14}   {figure.details}{goal}"
 
 
+def ratio_figure(name: str, seconds: float, baseline_s: float, *, goal: float) -> Figure:
+    """The ratio of two CPU times, which should not exceed a goal."""
+    ratio = seconds / baseline_s
+    details = f"CPU times: {1000 * seconds:,.1f} and {1000 * baseline_s:,.1f} ms"
+    missed = at_most(ratio, goal, "x")
+    return Figure(name, f"{ratio:.1f} x", details, is_ratio=True, missed_goal=missed)
+
+
 def at_least(value: float, goal: float, unit: str = "") -> str:
     """Describe the goal if the value is below it."""
     return "" if value >= goal else f"{goal:,} {unit}".rstrip()

@@ -1,36 +1,39 @@
-"""The cost of `learnetcd.TinyCluster`: of writes, and of acting after a rewind."""
+"""The cost of `learnetcd.TinyCluster`, relative to a `Cluster`: of a write, and of a rewind."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Iterator
 
-from learnetcd import TinyCluster
-from learnetcd.checks.bench.figure import Figure, at_most
+from learnetcd import Cluster, TinyCluster
+from learnetcd.checks.bench.figure import Figure, ratio_figure
 
-PUTS = 100
+PUTS = 30
+FULL_PUTS = 1000
+IDLE_S = 20
 
 
-def measure_rewind(puts: int = PUTS) -> Iterator[Figure]:
-    """Write some keys, go back one step and crash a member, which replays the whole run."""
+def measure_costs(puts: int = PUTS, full_puts: int = FULL_PUTS) -> Iterator[Figure]:
+    """Write some keys and wait. Then go back one step and crash a member, which replays the run."""
+    full_s = time_puts(Cluster(), full_puts)
     cluster = TinyCluster()
-    leader = cluster.wait_for_leader()
+    put_s = time_puts(cluster, puts) / puts
+    yield ratio_figure("A put, TinyCluster to Cluster", put_s, full_s / full_puts, goal=30)
+
+    cluster.run(seconds=IDLE_S)
+    cluster.draw()  # as in the TUI, the run has its pictures
+    began = time.process_time()
+    cluster.back()
+    cluster.members[0].crash()
+    rewind_s = time.process_time() - began
+    name = f"A fault after a rewind, to {full_puts:,} Cluster puts"
+    yield ratio_figure(name, rewind_s, full_s, goal=1.3)
+
+
+def time_puts(cluster: Cluster | TinyCluster, puts: int) -> float:
+    """Return the CPU time of writing new keys, without the election."""
+    cluster.wait_for_leader()
     began = time.process_time()
     for number in range(puts):
         cluster.put(f"key{number}", "1")
-    puts_s = time.process_time() - began
-    yield Figure(f"{puts} puts in a TinyCluster", f"{puts_s:.1f} s", "CPU time, with new keys")
-
-    began = time.process_time()
-    cluster.back()
-    leader.crash()
-    rewind_s = time.process_time() - began
-    yield Figure("... and an action after a rewind", f"{rewind_s:.1f} s", "it replays those puts")
-    ratio = rewind_s / puts_s
-    yield Figure(
-        "A TinyCluster's replay, its first run = 1",
-        f"{ratio:.2f} x",
-        f"{puts} puts",
-        is_ratio=True,
-        missed_goal=at_most(ratio, 0.5, "x"),
-    )
+    return time.process_time() - began

@@ -97,8 +97,11 @@ def server_start_states(setup: Setup) -> list[StartState]:
     """The same start states with a server's settings, and with its no-op and stored commit index.
 
     CheckQuorum stays off. Time does not pass in a search, so its members would ignore candidates.
+    The profile stays the paper's, in which a crash loses no message unless the search drops it.
     """
-    setup = replace(setup, profile="etcd-3.3").with_knobs(check_quorum=False, **SERVER_SETTINGS)
+    setup = setup.with_knobs(
+        empty_entry=True, answer_old_terms=False, remember_commit_index=True, **SERVER_SETTINGS
+    )
     return [replace(start, name=f"{start.name}, as a server") for start in start_states(setup)]
 
 

@@ -116,8 +116,8 @@ ACCOUNTS = (
         "lets every user change accounts and members",
         ACCESS_CONTROL,
         module="etcd.api_v2.credentials",
-        old="        return then() if user is not None and accounts.is_root(user) else rejection\n",
-        new="        return then() if user is not None else rejection\n",
+        old="then() if user is not None and accounts.is_root(user) else NOT_ALLOWED\n",
+        new="then() if user is not None else NOT_ALLOWED\n",
     ),
 )
 """Bugs in authentication and authorization."""

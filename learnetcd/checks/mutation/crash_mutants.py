@@ -14,6 +14,7 @@ from learnetcd.checks.mutation.mutant import (
     LEADER_COMPLETENESS,
     LIVENESS,
     LOG_MATCHING,
+    Edit,
     Mutant,
 )
 
@@ -82,8 +83,9 @@ CRASH_MUTANTS = (
         "lets the marker of an interrupted installation take effect later",
         LIVENESS,
         module="etcd.storage.markers",
-        old="self._abandons = abandons",
-        new="self._abandons = False",
+        old="for at, marker in self._pending if at < index)",
+        new="for at, marker in self._pending)",
+        further_edits=(Edit("etcd.storage.markers", " if at != index)", ")"),),
         tests=("tests/etcd/storage",),
     ),
     crash_mutant(
@@ -92,8 +94,8 @@ CRASH_MUTANTS = (
         "writes the entries after the leader's snapshot before the record that decides it",
         LOG_MATCHING,
         module="etcd.member.persistence",
-        old="            effects.append(WriteWal((), state))\n",
-        new="            pass\n",
+        old="        effects.append(WriteWal((), state))\n",
+        new="        pass\n",
     ),
     crash_mutant(
         "C09",
@@ -101,7 +103,7 @@ CRASH_MUTANTS = (
         "applies old membership changes on top of a snapshot that arrived during an fsync",
         LEADER_COMPLETENESS,
         module="etcd.member.apply",
-        old="if member.config.atomic_install and member.raft.log.pending_snapshot is not None:",
+        old="if awaits_snapshot(member):",
         new="if False:",
         tests=("tests/stepping/simulator/disks",),
     ),

@@ -54,10 +54,16 @@ GUARANTEE_MUTANTS = (
         "tells a client that its lease has expired before the revocation is committed",
         LINEARIZABILITY,
         module="etcd.member.leases",
-        old="if member.config.correction_level < 1 or not isinstance(request, V3Request):",
-        new="if True:",
+        old="return message.ID if isinstance(message, LeaseKeepAliveRequest) else None",
+        new="return None",
         further_edits=(
-            Edit("etcd.member.leases", "if member.config.correction_level >= 1:", "if False:"),
+            Edit(
+                "etcd.member.leases",
+                "clock.restart(lease, now_ns(member))\n"
+                "    return LeaseKeepAliveResponse(header, lease_id, lease.TTL)",
+                "ttl = clock.renew(lease, now_ns(member))\n"
+                "    return LeaseKeepAliveResponse(header, lease_id, ttl)",
+            ),
         ),
         known_from="learnetcd 0.16",
     ),
@@ -107,8 +113,8 @@ GUARANTEE_MUTANTS = (
         further_edits=(
             Edit(
                 "etcd.raft.transfer",
-                "must_wait = raft.config.",
-                "must_wait = False and raft.config.",
+                "must_wait = must_postpone_takeover(raft)",
+                "must_wait = False",
             ),
         ),
     ),

@@ -74,10 +74,11 @@ class _Location(NamedTuple):
 class Program:
     """A student's module. Every call into it goes through `call`."""
 
-    def __init__(self, module: ModuleType) -> None:
+    def __init__(self, module: ModuleType, source: str | None = None) -> None:
+        """By default, the source is that of the module's file."""
         self.module: Any = module
         self.path = Path(str(module.__file__))
-        self.source = read_text(self.path, "Python file")
+        self.source = read_text(self.path, "Python file") if source is None else source
         self.counts_lines = False
         """Whether to detect an endless loop by counting lines, as replays do."""
         self.around_call: Callable[[], AbstractContextManager[object]] = nullcontext

@@ -1,20 +1,13 @@
 """A stage's result as text: the tests, the shrunk run, the property, and the rule to reread."""
 
-from textwrap import fill
-from unittest.mock import patch
-
-from learnetcd.checks.raft_lab.film import Film, record, verdict
-from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.checks.raft_lab.film import Film, verdict
 from learnetcd.checks.raft_lab.retries.runner import TESTS, RetryFailure
-from learnetcd.checks.raft_lab.runner import Failure, first_failure
+from learnetcd.checks.raft_lab.runner import Failure
 from learnetcd.checks.raft_lab.stages import STAGES
-from learnetcd.errors import unknown_name_error
-from learnetcd.tiny import raft
 
 HEALTHY_LINES = 4
 """How many captions are shown after the faults end, in a run that makes no progress."""
 MAX_LINES = 40
-WIDTH = 76
 
 
 def test_names(stage: str) -> list[str]:
@@ -47,17 +40,3 @@ def describe_failure(failure: Failure | RetryFailure, film: Film) -> str:
     if shown:
         ending.append("")
     return "\n".join([*shown, *ending, verdict(failure), *film.advice.splitlines()])
-
-
-def run_lab_test(subclass: type[raft.Raft], name: str) -> str:
-    """Run one test on a subclass of the tiny edition's `Raft`, and describe the result."""
-    tests = {test.name: test for stage in STAGES.values() for test in stage}
-    if name not in tests:
-        raise unknown_name_error("test", name, tuple(tests))
-    # A test sets the module's `MAX_ENTRIES`. Patching it with its own value restores it afterward.
-    with patch.multiple(raft, Raft=subclass, MAX_ENTRIES=raft.MAX_ENTRIES):
-        program = Program(raft)
-        if (failure := first_failure(program, [tests[name]])) is None:
-            return "The test passes."
-        text = describe_failure(failure, record(program, failure))
-    return "\n".join(fill(line, WIDTH) for line in text.split("\n"))

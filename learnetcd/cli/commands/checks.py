@@ -379,9 +379,9 @@ With --etcd, some members run etcd; disk faults affect only the others.
         summary="test the tiny edition, or your copy of it, under faults",
         description="""\
 Runs three members of the tiny edition (learnetcd/tiny) with a simulated clock, network and
-disk. Fixed scenarios test the whole program, including its WAL. Then random runs lose messages
-and crash members. It checks Raft's safety properties after each step, and that the clients'
-history is linearizable. The Raft lab's tests run last. Exits with status 1 if a check fails.
+disk. Fixed scenarios test the whole program, including its WAL. The Raft lab's tests follow, and
+then random runs that lose messages and crash members. It checks Raft's safety properties after
+each step, and that the clients' history is linearizable. Exits with status 1 if a check fails.
 """,
         examples="""\
   learnetcd check tiny                       about twenty seconds

@@ -77,6 +77,7 @@ def add_export_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--light", action="store_true", help="cast, html: dark text on a light background"
     )
+    add_show_secrets_option(parser)
     parser.add_argument("-o", dest="output", metavar="FILE", help="write to FILE instead of stdout")
 
 

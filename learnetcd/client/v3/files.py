@@ -54,7 +54,7 @@ class Files:
 
     def __init__(self, client: Client) -> None:
         """Wrap a v3 client."""
-        self._client = client
+        self.client = client
 
     # -- reading ------------------------------------------------------------------------------
 
@@ -64,7 +64,7 @@ class Files:
         return Change("get", to_node(pair), None, revision)
 
     async def _read(self, key: str, quorum: bool) -> tuple[Pair, int]:
-        result = await self._client.get(clean(key), serializable=not quorum)
+        result = await self.client.get(clean(key), serializable=not quorum)
         if result.pair is None:
             raise v2_error(KEY_NOT_FOUND, key, result.revision)
         return result.pair, result.revision
@@ -77,29 +77,29 @@ class Files:
     async def _read_all(self, directory: str, quorum: bool) -> KeyValueResult:
         for prefix in (clean(directory), prefix_of(directory)):
             with suppress(PermissionDeniedError):
-                return await self._client.get(prefix, prefix=True, serializable=not quorum)
-        return await self._client.get(clean(directory), serializable=not quorum)
+                return await self.client.get(prefix, prefix=True, serializable=not quorum)
+        return await self.client.get(clean(directory), serializable=not quorum)
 
     async def now(self) -> int:
         """Return the current revision."""
         with suppress(PermissionDeniedError):
-            return (await self._client.get("/", serializable=True)).revision
-        return (await self._client.txn()).revision  # without keys, it needs no permission
+            return (await self.client.get("/", serializable=True)).revision
+        return (await self.client.txn()).revision  # without keys, it needs no permission
 
     def watch(self, key: str, *, after: int) -> Changes:
         """Iterate over changes to a file or directory tree after the revision `after`."""
         narrower = (
-            self._client.watch(prefix_of(key), prefix=True, after=after),
-            self._client.watch(clean(key), after=after),
+            self.client.watch(prefix_of(key), prefix=True, after=after),
+            self.client.watch(clean(key), after=after),
         )
-        return Changes(self._client.watch(clean(key), prefix=True, after=after), key, *narrower)
+        return Changes(self.client.watch(clean(key), prefix=True, after=after), key, *narrower)
 
     # -- writing ------------------------------------------------------------------------------
 
     async def set(self, key: str, value: str, *, ttl_s: int | None = None) -> Change:
         """Write a file, overwriting any existing value."""
         result = await self._with_lease(
-            ttl_s, lambda lease: self._client.put(clean(key), value, lease=lease, previous=True)
+            ttl_s, lambda lease: self.client.put(clean(key), value, lease=lease, previous=True)
         )
         return change_for_put("set", key, value, result)
 
@@ -115,11 +115,11 @@ class Files:
     async def _append(self, directory: str, value: str, lease: int) -> Change:
         counter = f"{clean(directory)}/"
         while True:
-            last = (await self._client.get(counter)).pair
+            last = (await self.client.get(counter)).pair
             version = last.version if last else 0
             number = version + 1
             key = f"{counter}{number:020}"  # padded, so that the keys sort by number
-            result = await self._client.txn(
+            result = await self.client.txn(
                 when=[Key(counter).version == version],
                 then=[put(counter, ""), put(key, value, lease=lease)],
             )
@@ -148,7 +148,7 @@ class Files:
         remaining_s = 0
         if pair.lease:
             try:
-                remaining_s = await self._client.lease(pair.lease, ttl_s).renew()
+                remaining_s = await self.client.lease(pair.lease, ttl_s).renew()
             except LeaseNotFoundError:
                 raise v2_error(KEY_NOT_FOUND, key, revision) from None
         if remaining_s < ttl_s:  # a lease's TTL is fixed when it is granted
@@ -174,9 +174,9 @@ class Files:
     async def _delete_all(self, path: str) -> Change:
         delete_below = delete(prefix_of(path), prefix=True)
         try:
-            result = await self._client.txn(then=[delete(path), delete_below])
+            result = await self.client.txn(then=[delete(path), delete_below])
         except PermissionDeniedError:
-            result = await self._client.txn(then=[delete_below])
+            result = await self.client.txn(then=[delete_below])
         if not any(deletion.count for deletion in result.results):
             raise v2_error(KEY_NOT_FOUND, path, result.revision)
         return _change_for_delete(path, result.revision)
@@ -188,7 +188,7 @@ class Files:
         if ttl_s is None:
             return await write(0)  # no lease
         while True:
-            lease = await self._client.grant(ttl_s)
+            lease = await self.client.grant(ttl_s)
             # A pause or an outage can outlast the lease. The write is then rejected, so repeat it.
             with suppress(LeaseNotFoundError):
                 return await write(lease.id)
@@ -211,7 +211,7 @@ class Files:
         self, key: str, request: Request, when: list[Compare], code: int = COMPARE_FAILED
     ) -> KeyValueResult:
         """Modify a file conditionally, raising the equivalent v2 error if a condition fails."""
-        result = await self._client.txn(when=when, then=[request], otherwise=[get(clean(key))])
+        result = await self.client.txn(when=when, then=[request], otherwise=[get(clean(key))])
         if result.succeeded:
             return result.results[0]
         if result.results[0].pair is None:

@@ -44,7 +44,7 @@ from learnetcd.etcd.api_v2.accounts import (
     User,
 )
 from learnetcd.etcd.api_v2.call import Call
-from learnetcd.etcd.api_v2.credentials import NOT_ALLOWED, require_root
+from learnetcd.etcd.api_v2.credentials import require_root
 from learnetcd.etcd.api_v2.form import parse_form
 from learnetcd.etcd.api_v2.http import HttpResponse, Result, SlowWork, Submission
 from learnetcd.etcd.api_v2.responses import (
@@ -65,6 +65,7 @@ from learnetcd.etcd.member.request import (
 from learnetcd.etcd.store_v2.errors import KEY_EXISTS, KEY_NOT_FOUND, EtcdError
 from learnetcd.etcd.store_v2.event_json import encode_value
 from learnetcd.etcd.store_v2.path import child
+from learnetcd.etcd.store_v3.passwords import TOO_LONG, is_too_long
 
 PREFIX = "/v2/auth"
 
@@ -101,7 +102,7 @@ def run_as_root(call: Call, handler: Callable[[], Result]) -> Result:
             result = json_error(error.status, str(error))
         return result.with_headers((call.facts.cluster_header,))
 
-    return require_root(call.member, call.facts, call.request, respond_to_user, NOT_ALLOWED)
+    return require_root(call.member, call.facts, call.request, respond_to_user)
 
 
 # -- reading ----------------------------------------------------------------------------------
@@ -238,6 +239,8 @@ def user_json(user: User) -> str:
 
 def hash_password_then(call: Call, password: str, then: Callable[[str], Result]) -> Result:
     """Hash a password off the event loop, then pass the hash to `then`."""
+    if is_too_long(password):
+        raise AuthHttpError(400, f"auth: {TOO_LONG}")
 
     def work() -> Callable[[], Result]:
         return partial(then, call.facts.passwords.hash_password(password))

@@ -47,7 +47,9 @@ def health(call: Call) -> Result:
     meters = call.facts.meters
     if has_alarm(call) or not call.member.raft.leader:
         return health_response(meters, is_healthy=False)
-    request = KeyRequest(Method.GET, "/", read=ReadKind.QUORUM)
+    # As in etcd 3.5, a member without the v2 API puts no v2 request in the log.
+    read = ReadKind.QUORUM if call.facts.enable_v2 else ReadKind.INDEX
+    request = KeyRequest(Method.GET, "/", read=read)
     return Submission(request, partial(health_from_response, meters), timeout_ms=TIMEOUT_MS)
 
 

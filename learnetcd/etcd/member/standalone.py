@@ -95,13 +95,11 @@ def commit_known_entries(
     return commit_sole_voter_entries(replace(stored, hard_state=state), member_id)
 
 
-def commit_sole_voter_entries(
-    stored: StoredState, member_id: int, *, validates: bool = True
-) -> StoredState:
+def commit_sole_voter_entries(stored: StoredState, member_id: int) -> StoredState:
     """Mark as committed the entries that a member saved while it was the only voter.
 
     Its own disk formed the quorum, and it may have responded to a client before saving the commit
-    index. Without `validates`, rejected membership changes count too, as old simulated runs expect.
+    index.
     """
     configuration = stored.snapshot.configuration
     commit_index = stored.hard_state.commit_index
@@ -113,10 +111,8 @@ def commit_sole_voter_entries(
                 break
             commit_index = entry.index
         change = entry.payload
-        if not validates:
-            configuration = configuration_after(configuration, [entry])
         # A rejected change, such as a second member with the same URL, is in the log too.
-        elif isinstance(change, ConfigChange) and not cluster.validate_change(store, change):
+        if isinstance(change, ConfigChange) and not cluster.validate_change(store, change):
             with suppress(ConfigChangeError):
                 configuration = apply_config_change(configuration, change)
                 cluster.write_change(store, change)

@@ -177,6 +177,11 @@ class ClientConnection:
         """Whether nothing unexpected, such as end-of-file, has arrived."""
         return not self._socket.is_readable()
 
+    def send_eof(self) -> None:
+        """Close our side of the connection, and keep reading."""
+        with errors_as_no_response():
+            self._socket.shutdown(socket.SHUT_WR)
+
     def close(self) -> None:
         """Close at once."""
         self._socket.close()

@@ -5,7 +5,7 @@
 
 A member receives them in its configuration. `learnetcd.student_code` builds them from the
 plain functions that a student writes. A member that serves real clients has none, unless it was
-started with `learnetcd serve --own`, so it takes no branch that begins with `if exercise :=`.
+started with `learnetcd serve --impl`, so it takes no branch that begins with `if exercise :=`.
 """
 
 from __future__ import annotations

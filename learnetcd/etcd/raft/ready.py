@@ -40,7 +40,7 @@ class Save:
     alone does not, because it can always be relearned."""
 
     commits_change: bool = False
-    """Whether `hard_state` newly commits a membership change (see `Config.durable_changes`)."""
+    """Whether `hard_state` newly commits a membership change, so that it must be synced."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -17,7 +17,7 @@ messages arrive over sockets, and writes go to files that must be synced.
 | `local` | a cluster of processes on this machine |
 | `stepped` | real members that the user steps |
 
-Modules, in reading order: `clock`, `pacing`, `server_log`, `failures`, `data_directory`,
-`waiting_client`, `group_commit`, `applier`, `database`, `tokens`, `purging`, `gates`,
-`effect_queue`, `member_driver`, `notify`, `ports`, `assembly`, `shutdown`, `server`.
+Modules, in reading order: `clock`, `pacing`, `server_log`, `failures`, `later_releases`,
+`data_directory`, `waiting_client`, `group_commit`, `applier`, `database`, `tokens`, `purging`,
+`gates`, `effect_queue`, `member_driver`, `notify`, `ports`, `assembly`, `shutdown`, `server`.
 """

@@ -15,6 +15,7 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 from pathlib import Path
+from tempfile import TemporaryFile
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.member import bootstrap, standalone
@@ -23,12 +24,12 @@ from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.raft.entry import Entry, StoredState
 from learnetcd.etcd.server import server_log
 from learnetcd.etcd.server.bootstrap.preflight import Cluster
+from learnetcd.etcd.server.later_releases import check_release
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.recovery import has_heard_from_leader, is_new
 from learnetcd.etcd.storage.storage import Storage, create, open_storage
-from learnetcd.etcd.storage.versions import NEWEST, find_release, release_name
 from learnetcd.etcd.store_v3.mvcc import Mvcc
 from learnetcd.etcd.wire.etcdserverpb import Metadata
 from learnetcd.util.fast_dataclass import fast_dataclass
@@ -83,6 +84,17 @@ def is_first_start(files: Files, settings: Settings) -> bool:
     return is_new(files, Directory(settings.data_dir, settings.wal_dir))
 
 
+def check_writable(settings: Settings) -> None:
+    """Check that the data directory could be created, without creating it."""
+    directory = Directory(settings.data_dir, settings.wal_dir)
+    for folder in (Path(directory.snap), Path(directory.wal_parent)):
+        try:
+            existing = next(path for path in (folder, *folder.parents) if path.exists())
+            TemporaryFile(dir=existing).close()
+        except OSError as error:
+            raise UserError(f"cannot create {folder}: {error.strerror}.") from error
+
+
 def open_or_create_data(files: Files, settings: Settings, cluster: Cluster | None) -> MemberData:
     """Open the member's data directory, or create it for `cluster` on the first start."""
     if cluster is None:
@@ -121,22 +133,6 @@ def log_lacks_v3_data(stored: StoredState) -> bool:
         return False
     is_from_backup = not isinstance(stored.entries[0].payload, ConfigChange)
     return is_from_backup and bool(standalone.committed_configuration(stored).voters)
-
-
-def check_release(files: Files, settings: Settings) -> None:
-    """Refuse data in a format that we do not know, and warn if etcd may not take it back."""
-    release = find_release(files, Directory(settings.data_dir, settings.wal_dir))
-    etcd = release_name(release)
-    if release > NEWEST:
-        raise UserError(
-            f"{settings.data_dir} is from {etcd}, and learnetcd knows the formats up to "
-            f"{release_name(NEWEST)}. Nothing was changed. Use {etcd}, or a newer learnetcd."
-        )
-    if release >= (3, 6):
-        server_log.warn(
-            f"this data is from {etcd}, which may not start on the directory after learnetcd has "
-            "used it. To go back, save a snapshot and restore it"
-        )
 
 
 def commit_through_v3_index(stored: StoredState) -> StoredState:

@@ -35,8 +35,6 @@ from learnetcd.etcd.storage.files import Files
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 PRIVATE_FOLDER = 0o700
-PRIVATE_FILE = 0o600
-SNAPSHOT_FILE = 0o644
 
 _SEGMENT = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
 _SNAPSHOT = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap")

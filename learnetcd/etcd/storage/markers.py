@@ -24,11 +24,9 @@ Marker = TypeVar("Marker")
 class PendingMarkers(Generic[Marker]):
     """The markers that are neither valid nor abandoned yet, as the WAL is read in order."""
 
-    __slots__ = ("_abandons", "_pending")
+    __slots__ = ("_pending",)
 
-    def __init__(self, *, abandons: bool = True) -> None:
-        """Without `abandons`, a marker waits forever, as old simulated runs expect."""
-        self._abandons = abandons
+    def __init__(self) -> None:
         self._pending: tuple[tuple[int, Marker], ...] = ()
 
     def __bool__(self) -> bool:
@@ -41,13 +39,12 @@ class PendingMarkers(Generic[Marker]):
 
     def read_marker(self, index: int, marker: Marker) -> None:
         """Add the marker of the snapshot at `index`. Call `take_valid` next."""
-        if self._abandons:
-            self._pending = tuple((at, old) for at, old in self._pending if at != index)
+        self._pending = tuple((at, old) for at, old in self._pending if at != index)
         self._pending += ((index, marker),)
 
     def read_entry(self, index: int) -> None:
         """Abandon the markers whose snapshots would cover the entry at `index`."""
-        if self._abandons and self._pending:
+        if self._pending:
             self._pending = tuple((at, marker) for at, marker in self._pending if at < index)
 
     def take_valid(self, commit_index: int) -> list[Marker]:
@@ -58,6 +55,6 @@ class PendingMarkers(Generic[Marker]):
 
     def fork(self) -> PendingMarkers[Marker]:
         """Return an independent copy."""
-        copy: PendingMarkers[Marker] = PendingMarkers(abandons=self._abandons)
+        copy: PendingMarkers[Marker] = PendingMarkers()
         copy._pending = self._pending
         return copy

@@ -24,7 +24,6 @@ import shutil
 import struct
 import sys
 
-from learnetcd.etcd.storage.directory import PRIVATE_FILE
 from learnetcd.etcd.storage.errors import FileLockedError
 from learnetcd.etcd.storage.files import File
 from learnetcd.util.platforms import IS_UNIX, require_unix
@@ -179,8 +178,3 @@ class ReadOnlyFiles(RealFiles):
         """Open an existing file for reading."""
         require_unix("Opening a real member's files")
         return RealFile(path, os.open(path, os.O_RDONLY | os.O_CLOEXEC))
-
-
-def open_privately(path: str, flags: int) -> int:
-    """An `opener` for the built-in `open` that creates files accessible only to their owner."""
-    return os.open(path, flags, PRIVATE_FILE)

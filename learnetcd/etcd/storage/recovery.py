@@ -85,7 +85,7 @@ class RecoveredState:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class _Markers:
+class Markers:
     """The snapshot markers in a WAL."""
 
     valid: dict[int, SnapshotName]
@@ -160,9 +160,8 @@ def recover(
     rules: Rules = DEFAULT_RULES,
     *,
     with_v3: bool = True,
-    abandons: bool = True,
 ) -> RecoveredState:
-    """Read a data directory without modifying it. For `abandons`, see `PendingMarkers`.
+    """Read a data directory without modifying it.
 
     Raises `CorruptDataError` if it cannot be trusted.
     """
@@ -170,13 +169,13 @@ def recover(
     if not wal_scan.segments:
         require_finished(files, directory)
         raise CorruptDataError(directory.wal, None, "no WAL files found")
-    markers = _read_markers(directory, wal_scan, abandons)
+    markers = read_markers(directory, wal_scan)
     try:
         # A snapshot file without a marker may be left over from a save that a crash interrupted.
         recovered = _recover_log(files, directory, wal_scan, markers, markers.valid.values(), rules)
     except CorruptDataError as error:
         # etcd and learnetcd 0.15 adopt an abandoned snapshot, and then purge the log before it.
-        confirmed = _confirmed_by_log(files, directory, wal_scan, markers) if abandons else []
+        confirmed = confirmed_by_log(files, directory, wal_scan, markers)
         if not confirmed:
             raise
         try:
@@ -195,7 +194,7 @@ def _recover_log(
     files: Files,
     directory: Directory,
     wal_scan: Scan,
-    markers: _Markers,
+    markers: Markers,
     candidates: Collection[SnapshotName],
     rules: Rules,
 ) -> RecoveredState:
@@ -244,39 +243,39 @@ def _decode_snapshot(directory: Directory, selected: raftpb.Snapshot) -> Snapsho
         raise CorruptDataError(path, None, str(error)) from None
 
 
-def _read_markers(directory: Directory, wal_scan: Scan, abandons: bool) -> _Markers:
+def read_markers(directory: Directory, wal_scan: Scan) -> Markers:
     """Find out which markers have taken effect."""
-    pending: PendingMarkers[int] = PendingMarkers(abandons=abandons)
+    pending: PendingMarkers[int] = PendingMarkers()
     found: dict[int, SnapshotName] = {}
     valid: list[int] = []
     state: LocatedRecord | None = None
 
     def commit_index() -> int:
-        return 0 if state is None else _decode_record(directory, state, raftpb.HardState).commit
+        return 0 if state is None else decode_record(directory, state, raftpb.HardState).commit
 
     # Decoding is slow, so it is done only while a marker is pending.
     for position, record in enumerate(wal_scan.records):
         if record.type is RecordType.SNAPSHOT:
-            marker = _decode_record(directory, record, walpb.Snapshot)
+            marker = decode_record(directory, record, walpb.Snapshot)
             found[position] = SnapshotName(marker.term, marker.index)
             pending.read_marker(marker.index, position)
         elif record.type is RecordType.STATE:
             state = record
         elif record.type is RecordType.ENTRY and pending:
-            pending.read_entry(_decode_record(directory, record, raftpb.Entry).index)
+            pending.read_entry(decode_record(directory, record, raftpb.Entry).index)
         if pending:
             valid += pending.take_valid(commit_index())
     invalid = set(found.values()) - {found[position] for position in valid}
-    return _Markers(
+    return Markers(
         valid={position: found[position] for position in valid},
         pending=[found[position] for position in pending.all()],
-        invalid=invalid if abandons else set(),
+        invalid=invalid,
         commit_index=commit_index(),
     )
 
 
-def _confirmed_by_log(
-    files: Files, directory: Directory, wal_scan: Scan, markers: _Markers
+def confirmed_by_log(
+    files: Files, directory: Directory, wal_scan: Scan, markers: Markers
 ) -> list[SnapshotName]:
     """The snapshot files without a valid marker whose last entries are committed in the log."""
     candidates = set(names.snapshots(files, directory)) - set(markers.valid.values())
@@ -310,7 +309,7 @@ def _entries(directory: Directory, wal_scan: Scan) -> Iterator[Entry]:
     """Yield every entry still in the WAL, in the order written."""
     for record in wal_scan.records:
         if record.type is RecordType.ENTRY:
-            yield mapping.from_entry(_decode_record(directory, record, raftpb.Entry))
+            yield mapping.from_entry(decode_record(directory, record, raftpb.Entry))
 
 
 def _replay_record(directory: Directory, record: LocatedRecord, replay: Replay) -> None:
@@ -318,13 +317,13 @@ def _replay_record(directory: Directory, record: LocatedRecord, replay: Replay) 
     try:
         match record.type:
             case RecordType.ENTRY:
-                entry = _decode_record(directory, record, raftpb.Entry)
+                entry = decode_record(directory, record, raftpb.Entry)
                 replay.read_entry(mapping.from_entry(entry))
             case RecordType.STATE:
-                state = _decode_record(directory, record, raftpb.HardState)
+                state = decode_record(directory, record, raftpb.HardState)
                 replay.read_state(mapping.from_hard_state(state))
             case RecordType.SNAPSHOT:
-                marker = _decode_record(directory, record, walpb.Snapshot)
+                marker = decode_record(directory, record, walpb.Snapshot)
                 replay.read_marker(marker.index, marker.term)
             case RecordType.METADATA | RecordType.CRC:
                 pass  # already checked by `scan`
@@ -333,7 +332,7 @@ def _replay_record(directory: Directory, record: LocatedRecord, replay: Replay) 
         raise CorruptDataError(path, record.at.offset, str(error)) from None
 
 
-def _decode_record(
+def decode_record(
     directory: Directory, record: LocatedRecord, message: type[ProtobufT]
 ) -> ProtobufT:
     """Decode a record's data as the given message type."""

@@ -24,7 +24,7 @@ from __future__ import annotations
 from collections.abc import Container
 
 from learnetcd.etcd.storage import directory as names
-from learnetcd.etcd.storage.directory import SNAPSHOT_FILE, Directory, SnapshotName
+from learnetcd.etcd.storage.directory import Directory, SnapshotName
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.wire import crc32c, raftpb, snappb
 from learnetcd.etcd.wire.protobuf import MalformedMessageError
@@ -50,7 +50,7 @@ def write(files: Files, directory: Directory, snapshot: raftpb.Snapshot) -> None
     data = b"".join(snapshot.encode_chunks())
     envelope = b"".join(snappb.Snapshot(checksum(data), data).encode_chunks())
     path = f"{directory.snap}/{snapshot_file_name(snapshot)}"
-    file = files.open(path, create=True, mode=SNAPSHOT_FILE)
+    file = files.open(path, create=True)
     try:
         file.truncate(0)  # a crash may have left a file with this name
         file.write(0, envelope)

@@ -60,7 +60,6 @@ from learnetcd.etcd.storage import mapping, snapshots
 from learnetcd.etcd.storage.backend import Backend
 from learnetcd.etcd.storage.directory import (
     PRIVATE_FOLDER,
-    SNAPSHOT_FILE,
     Directory,
     SegmentName,
     SnapshotName,
@@ -262,16 +261,12 @@ def open_storage(
     *,
     wal_dir: str = "",
     rules: Rules = DEFAULT_RULES,
-    abandons: bool = True,
 ) -> tuple[Storage, StoredState]:
-    """Open an existing data directory. Return the storage and the member's initial state.
-
-    For `abandons`, see `PendingMarkers`.
-    """
+    """Open an existing data directory. Return the storage and the member's initial state."""
     directory = Directory(root, wal_dir)
     with _close_on_failure(f"cannot open {root}") as opened:
         held = _lock_segments(files, directory, opened)
-        recovered = recover(files, directory, segment_bytes, rules, abandons=abandons)
+        recovered = recover(files, directory, segment_bytes, rules)
         files.make_folder(directory.snap, PRIVATE_FOLDER)  # may be missing from a backup
         databases = Databases(files, directory, Backend(files, directory, recovered.v3.saved))
         opened.callback(databases.close)
@@ -334,7 +329,7 @@ def _describe_repairs(directory: Directory, recovered: RecoveredState) -> Iterat
 def _back_up_torn_segment(files: Files, directory: Directory, recovered: RecoveredState) -> None:
     """Save a copy of the segment as the crash left it, for later inspection."""
     path = f"{directory.wal}/{recovered.scan.segments[-1]}"
-    copy = files.open(f"{path}.broken", create=True, mode=SNAPSHOT_FILE)
+    copy = files.open(f"{path}.broken", create=True)
     try:
         copy.truncate(0)
         copy.write(0, files.read(path))

@@ -17,11 +17,16 @@ from learnetcd.etcd.storage.bolt.read_transaction import ReadTransaction
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.errors import CorruptDataError
 from learnetcd.etcd.storage.files import Files
+from learnetcd.etcd.storage.record import RecordType
+from learnetcd.etcd.storage.scan import scan
 from learnetcd.etcd.store_v3 import buckets
+from learnetcd.etcd.wire import raftpb
 
 UNKNOWN: Release = (0, 0)
 NEWEST: Release = (3, 7)
 """The latest release whose files we can read."""
+TYPE_KEY = b"\x08"
+"""The protobuf tag of `Entry.type`. Before 3.7, every encoded entry began with it."""
 
 
 def find_release(files: Files, directory: Directory) -> Release:
@@ -31,6 +36,16 @@ def find_release(files: Files, directory: Directory) -> Release:
             return read_release(ReadTransaction(file, file.path, newest_meta(file)))
     except (OSError, CorruptDataError):
         return UNKNOWN
+
+
+def is_last_written_by_3_7(files: Files, directory: Directory, release: Release) -> bool:
+    """Whether etcd 3.7 wrote the end of a log. Unlike us, it omits a normal entry's type."""
+    records = scan(files, directory).records
+    entries = [record.data for record in records if record.type == RecordType.ENTRY]
+    for encoded in reversed(entries):
+        if raftpb.Entry.decode(encoded).type == raftpb.EntryType.NORMAL:
+            return not encoded.startswith(TYPE_KEY)
+    return release >= (3, 7) and bool(entries)  # etcd's restore writes entries, and ours none
 
 
 def read_release(tx: ReadTransaction) -> Release:

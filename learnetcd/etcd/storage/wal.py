@@ -46,7 +46,6 @@ from contextlib import contextmanager
 
 from learnetcd.etcd.storage import mapping
 from learnetcd.etcd.storage.directory import (
-    PRIVATE_FILE,
     PRIVATE_FOLDER,
     Directory,
     SegmentName,
@@ -284,7 +283,7 @@ class Wal:
         The file's contents are durable, but its name is not yet.
         """
         size = max(self._segment_bytes, len(head) + LENGTH_BYTES)
-        file = self._files.open(path, create=True, mode=PRIVATE_FILE)
+        file = self._files.open(path, create=True)
         try:
             file.lock()
             file.truncate(0)  # what a crash left under this name

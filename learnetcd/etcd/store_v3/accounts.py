@@ -197,6 +197,15 @@ class Accounts:
         require(REVOKE_ROLE, GrantedFacts(role, name, role in user.roles))
         self.put_user(without_role(user, role))
 
+    def revoked_since(self, earlier: Accounts) -> list[str]:
+        """The users whose tokens are no longer valid. Even the same password gets a new hash."""
+        revoked = []
+        for name, user in earlier.users:
+            current = self.users.get(name)
+            if not self.enabled or current is None or current.password != user.password:
+                revoked.append(bytes_to_text(name))
+        return revoked
+
     def put_user(self, user: User) -> None:
         """Store a new or updated user."""
         self.users[user.name] = user

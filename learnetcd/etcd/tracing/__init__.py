@@ -9,7 +9,7 @@ This package is the lowest layer: it depends on no other package, and every othe
 it.
 
 Modules, in reading order: `rule`, `event`, then the event types: `elections`, `replication`,
-`membership`, `storage`, `clients`, `v3`; and `guard`, `log_lines` and `old_clause_names`.
+`membership`, `storage`, `clients`, `v3`; and `guard` and `log_lines`.
 """
 
 from learnetcd.etcd.tracing.event import TraceEvent, Tracer, discard, join_member_names

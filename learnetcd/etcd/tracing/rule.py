@@ -16,7 +16,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Generic, TypeVar
 
-from learnetcd.etcd.tracing.old_clause_names import RENAMED
+from learnetcd.old_files.names import CLAUSES
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 Facts = TypeVar("Facts")
@@ -108,12 +108,12 @@ class Rule(Generic[Facts]):
 
     def clause(self, name: str) -> Clause[Facts]:
         """Find a clause by its name."""
-        current_name = RENAMED.get(name, name)
+        current_name = CLAUSES.get(name, name)
         return next(clause for clause in self.clauses if clause.name == current_name)
 
     def without(self, *names: str) -> Rule[Facts]:
         """Return a deliberately broken copy of the rule that omits the named clauses."""
-        omitted = {RENAMED.get(name, name) for name in names}
+        omitted = {CLAUSES.get(name, name) for name in names}
         unknown = omitted - {clause.name for clause in self.clauses}
         assert not unknown, f"rule {self.name!r} has no clause {sorted(unknown)}"
         remaining = tuple(clause for clause in self.clauses if clause.name not in omitted)

@@ -32,8 +32,8 @@ import trio
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.etcd.etcdctl import credentials
-from learnetcd.etcd.net.credentials import Credentials, credentials_from_environment
-from learnetcd.etcd.net.http_client import NO_CREDENTIALS, HttpClient, NoResponseError
+from learnetcd.etcd.net.credentials import credentials_from_environment
+from learnetcd.etcd.net.http_client import HttpClient, NoResponseError
 from learnetcd.etcd.server.local.local_cluster import Terminal, wait_until_responding
 from learnetcd.etcd.server.local.local_member import (
     LocalMember,
@@ -148,15 +148,10 @@ async def run_demo(args: Namespace) -> DemoResult:
 async def run_demo_on_cluster(
     args: Namespace,
     urls: Sequence[str],
-    access: Access | Credentials = NO_CREDENTIALS,
+    access: Access,
     kill_leader: Callable[[], Awaitable[None]] | None = None,
-    *,
-    shown: Credentials | None = None,
 ) -> DemoResult:
-    """Run a demo on this cluster. `shown` is the old name of `access`, and means the v2 API."""
-    access = shown or access
-    if isinstance(access, Credentials):
-        access = Access(access)
+    """Run a demo on this cluster."""
     terminal = Terminal(NAMES)
     with ExitStack() as cleanup:
 

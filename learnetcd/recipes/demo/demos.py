@@ -248,12 +248,12 @@ async def demo_lock(runner: DemoRunner, naive: bool) -> DemoResult:
     second = runner.program("b")
 
     async def write(program: Program) -> None:
-        async with lock.locked(program.client, "db", program.name, TTL_S) as held:
-            program.log(f"acquires the lock with fencing token {held.index}")
+        async with lock.locked(program.client, "/locks/db", program.name, TTL_S) as held:
+            program.log(f"acquires the lock with fencing token {held.token}")
             await program.simulate_work(1)
             turns.append(program)
             try:
-                write_to_storage(program.name, held.index)
+                write_to_storage(program.name, held.token)
             except lock.StaleTokenError as error:
                 program.log(f"is rejected: {error}")
             else:
@@ -347,12 +347,14 @@ async def demo_election(runner: DemoRunner, naive: bool) -> DemoResult:
 
     async def campaign(program: Program) -> None:
         while True:
-            async with election.leading(program.client, "web", program.name, TTL_S) as leadership:
-                program.log(f"becomes the leader, term {leadership.index}")
+            async with election.leading(
+                program.client, "/elections/web", program.name, TTL_S
+            ) as leadership:
+                program.log(f"becomes the leader, term {leadership.token}")
                 leaders.append(program)
                 has_leader.set()
                 while naive or leadership.is_valid:
-                    actions.append(_Action(leadership.index, program.name))
+                    actions.append(_Action(leadership.token, program.name))
                     await program.simulate_work(0.2)
                 program.log("can no longer be sure that it is the leader, and stops")
 

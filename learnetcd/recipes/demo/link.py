@@ -107,6 +107,10 @@ class DelayedBody:
         await self.after_receive()
         return chunk
 
+    def send_eof(self) -> None:
+        """Close our side of the underlying connection."""
+        self.body.send_eof()
+
     def close(self) -> None:
         """Close the underlying body."""
         self.body.close()

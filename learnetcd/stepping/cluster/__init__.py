@@ -12,6 +12,6 @@ Programs import these classes from `learnetcd`, and the events from `learnetcd.e
 Modules, in reading order: `cluster`, `base`, `member`, `client`, `request`, `message`, `entry`,
 `literals`, `decoding`, `runner`, `hooks`, `observer`, `event_table`, `leaders`, `command_lines`,
 `commands`, `membership`, `explanations`, `script`, `settings`, `arguments`, `wrong_attributes`,
-`results`, `notebook`, `live`, `breakpoints`, `transaction`, and the packages `programs` and
-`guesses`.
+`results`, `notebook`, `live`, `breakpoints`, `transaction`, and the packages `common`,
+`programs` and `guesses`.
 """

@@ -3,51 +3,47 @@
 from __future__ import annotations
 
 import warnings
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from itertools import permutations, product
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, ClassVar, TypeAlias, TypeVar, overload
+from typing import TYPE_CHECKING, Any, ClassVar, TypeAlias
 
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
 from learnetcd.events import Event, HttpRequestReceived, InvariantViolated
 from learnetcd.stepping.cluster import arguments, commands, explanations, leaders, notebook
 from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.client import ClientMethods
+from learnetcd.stepping.cluster.common.cluster import CommonCluster, Filter, Value
+from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest
 from learnetcd.stepping.cluster.guesses.errors import (
     corrects_guesses,
-    note_missing_unit,
     with_advice,
 )
 from learnetcd.stepping.cluster.hooks import (
     ALL_EVENTS,
     EventTypes,
     Hook,
-    check_function,
     parse_event_types,
 )
 from learnetcd.stepping.cluster.member import Member
 from learnetcd.stepping.cluster.message import Message
 from learnetcd.stepping.cluster.programs import links as client_links
 from learnetcd.stepping.cluster.programs.links import NamedClient, client_name
-from learnetcd.stepping.cluster.request import LIMIT_MS, Request
+from learnetcd.stepping.cluster.request import Request
 from learnetcd.stepping.cluster.results import WhyResult
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator import decisions, world_queries
-from learnetcd.stepping.simulator.language import limits
 from learnetcd.stepping.simulator.language.scene_header import PICTURES
 
 if TYPE_CHECKING:
     from learnetcd.views.figures.canvas.figure import Figure
 
-Value = TypeVar("Value")
-SomeEvent = TypeVar("SomeEvent", bound=Event)
-Function = TypeVar("Function", bound=Callable[[Any], object])
 LinkEnd: TypeAlias = Member | NamedClient | str
 """A member or a client, or its name."""
 
 
-class BaseCluster(ClientMethods):
+class BaseCluster(ClientMethods, CommonCluster[Member]):
     """The members, clock, network and hooks of a cluster."""
 
     __slots__ = ("__weakref__",)
@@ -65,30 +61,6 @@ class BaseCluster(ClientMethods):
         """The running leader with the highest term, or None. A paused member is not running."""
         leader = leaders.current_leader(self._runner.world)
         return self._runner.member(leader) if leader else None
-
-    @property
-    def followers(self) -> list[Member]:
-        """The running members whose role is `follower`."""
-        return [member for member in self.members if member.running and member.role == "follower"]
-
-    def __getitem__(self, name: Member | str) -> Member:
-        """Return a member by its name, or this cluster's counterpart of a fork's member."""
-        members = {member.name: member for member in self.members}
-        if name is None:
-            raise UserError(
-                "Expected a member, found None. Call wait_for_leader() to get a leader."
-            )
-        if not isinstance(name, Member | str):
-            raise UserError(f"Expected a member or a name such as 'S1', found {name!r}.")
-        if str(name).upper() not in members:
-            raise unknown_name_error("member", str(name), members)
-        return members[str(name).upper()]
-
-    def __iter__(self) -> Iterator[Member]:
-        return iter(self.members)
-
-    def __len__(self) -> int:
-        return len(self.members)
 
     # -- time -------------------------------------------------------------------------------------
 
@@ -108,63 +80,18 @@ class BaseCluster(ClientMethods):
             runner.stepper.execute(decision)
         return events
 
-    @corrects_guesses
-    def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
-        """Run for exactly this long."""
-        if (ms is None) == (seconds is None):
-            raise UserError("run() needs one duration, as in run(ms=500) or run(seconds=2).")
-        if seconds is not None:
-            ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
-        ms = arguments.whole_number("ms", ms)
-        note_missing_unit(self, ms)
+    def _run_for(self, ms: int) -> None:
         with self._runner.move():
             self._runner.run_to(self.now_ms + ms, lambda: None)
 
-    @overload
-    def run_until(
-        self, until: Request[Value], /, *, limit_ms: int = LIMIT_MS
-    ) -> Request[Value]: ...
-    @overload
-    def run_until(
-        self,
-        *until: type[SomeEvent],
-        where: Callable[[SomeEvent], object] | None = None,
-        limit_ms: int = LIMIT_MS,
-    ) -> SomeEvent: ...
-    @overload
-    def run_until(
-        self, until: Callable[[], Value | None], /, *, limit_ms: int = LIMIT_MS
-    ) -> Value: ...
-    def run_until(
-        self, *until: object, where: Callable[[Any], object] | None = None, limit_ms: int = LIMIT_MS
-    ) -> object:
-        """Run until a new event of these types, a true predicate or a done request; return that.
-
-        A predicate is tested before the first step. After `limit_ms`, raise `TimeLimitError`.
-        """
-        match until:
-            case ():
-                raise UserError("run_until() needs a type of event, or a predicate.")
-            case (Request() as request,) if where is None:
-                # The request may belong to the cluster from which this one was forked.
-                return type(request)(self._runner, request._sent).wait(limit_ms=limit_ms)
-            case (predicate,) if not isinstance(predicate, type | tuple | str):
-                check_function("A predicate", predicate)
-                if where is not None:
-                    raise UserError("where= filters events. Add its condition to the predicate.")
-                assert callable(predicate)
-                failure = "The predicate did not become true"
-                return self._runner.run_until(predicate, limit_ms, failure)
-        return self._run_until_event(self._parse_event_types(until), where, limit_ms)
+    def _run_until(
+        self, predicate: Callable[[], Value | None], limit_ms: int, failure: str
+    ) -> Value:
+        return self._runner.run_until(predicate, limit_ms, failure)
 
     def _run_until_event(
-        self, types: EventTypes, where: Callable[[Any], object] | None, limit_ms: int
+        self, types: EventTypes, where: Filter | None, limit_ms: int, failure: str
     ) -> Event:
-        check_filter(where)
-        names = " or ".join(sorted(event_type.__name__ for event_type in types))
-        failure = f"There was no new {names}"
-        if where is not None:
-            failure += " that satisfies where="
         with self._runner.move(), self._runner.collect(types, where) as events:
             self._runner.run_until(lambda: len(events) > 0, limit_ms, failure)
             return events[0]
@@ -312,6 +239,11 @@ class BaseCluster(ClientMethods):
         """All requests so far, in the order in which they were sent."""
         return [Request(self._runner, record) for record in self._runner.world.clients.values()]
 
+    def _counterpart(self, request: CommonRequest[Any]) -> Request[Any]:
+        if not isinstance(request, Request):
+            raise UserError(f"The request `{request.command}` was sent to another cluster.")
+        return type(request)(self._runner, request._sent)
+
     def act(self, command: str) -> Request[Any] | None:
         """Run a scene command, such as `transfer S1 S2`. If it sends a request, return that."""
         return commands.run_scene_commands(self._runner, arguments.text("A command", command))
@@ -331,56 +263,9 @@ class BaseCluster(ClientMethods):
 
     # -- hooks ------------------------------------------------------------------------------------
 
-    @overload
-    def on(
-        self,
-        event_type: type[SomeEvent],
-        /,
-        *,
-        where: Callable[[SomeEvent], object] | None = None,
-        once: bool = False,
-    ) -> Callable[[Callable[[SomeEvent], Value]], Callable[..., Value]]: ...
-    @overload
-    def on(
-        self,
-        *types: type[SomeEvent],
-        where: Callable[[SomeEvent], object] | None = None,
-        once: bool = False,
-    ) -> Callable[[Function], Function]: ...
-    @overload
-    def on(
-        self,
-        event_type: type[SomeEvent],
-        hook: Callable[[SomeEvent], Value],
-        /,
-        *,
-        where: Callable[[SomeEvent], object] | None = None,
-        once: bool = False,
-    ) -> Callable[..., Value]: ...
-    def on(
-        self, *types: object, where: Callable[[Any], object] | None = None, once: bool = False
-    ) -> object:
-        """Call a function for each event of these types, or for every event if there are none.
-
-        Use this as a decorator, or pass the function last. It runs between two steps, where it may
-        inject faults and send requests with `wait=False`.
-        """
-        function = None
-        if types and callable(types[-1]) and not isinstance(types[-1], type):
-            function = types[-1]
-            types = types[:-1]
-        event_types = self._parse_event_types(types)
-        check_filter(where)
-
-        def add(hook: Function) -> Function:
-            check_function("A hook", hook, "event")
-            with self._runner.session.lock:
-                self._runner.hooks.add(
-                    Hook(hook, event_types, where, once, notebook.running_cell())
-                )
-            return hook
-
-        return add if function is None else add(function)
+    def _add_hook(self, hook: Hook) -> None:
+        with self._runner.session.lock:
+            self._runner.hooks.add(hook)
 
     def _parse_event_types(self, given: Iterable[object]) -> EventTypes:
         """Check the types that a program has named, and warn it if none of them can happen."""
@@ -393,42 +278,14 @@ class BaseCluster(ClientMethods):
             )
         return types
 
-    def off(self, hook: Callable[[Any], object] | None = None) -> None:
-        """Remove a function that `on` has added, unless it is already gone, or remove them all."""
-        if hook is not None and (isinstance(hook, type) or not callable(hook)):
-            raise UserError(f"off() takes the function that on() has added, not {hook!r}.")
+    def _remove_hooks(self, function: Callable[..., object] | None) -> None:
         with self._runner.session.lock:
             for added in self._runner.hooks:
-                if not added.is_internal and hook in (None, added.function):
+                if not added.is_internal and function in (None, added.function):
                     self._runner.hooks.remove(added)
 
-    @overload
-    def trace(
-        self, *, where: Callable[[Event], object] | None = None, since: Event | None = None
-    ) -> list[Event]: ...
-    @overload
-    def trace(
-        self,
-        *types: type[SomeEvent],
-        where: Callable[[SomeEvent], object] | None = None,
-        since: Event | None = None,
-    ) -> list[SomeEvent]: ...
-    def trace(
-        self,
-        *types: object,
-        where: Callable[[Any], object] | None = None,
-        since: Event | None = None,
-    ) -> list[Any]:
-        """List the events so far, or those of some types, or since an event's step.
-
-        This replays the run.
-        """
-        check_filter(where)
-        first_step = self._first_step(since)
-        events = self._runner.past_events(
-            self._parse_event_types(types), first_step, self._runner.world.step
-        )
-        return [event for event in events if where is None or where(event)]
+    def _past_events(self, types: EventTypes, since: Event | None) -> list[Event]:
+        return self._runner.past_events(types, self._first_step(since), self._runner.world.step)
 
     def _first_step(self, since: Event | None) -> int:
         if since is None:
@@ -534,9 +391,6 @@ class BaseCluster(ClientMethods):
 
         return view_of(self._runner, None)
 
-    def _ipython_key_completions_(self) -> list[str]:
-        return [member.name for member in self.members]
-
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
@@ -549,9 +403,3 @@ def shorten_notebook_errors() -> None:
         from learnetcd.views.widgets import cell_errors  # lazy: only notebooks need it
 
         cell_errors.install()
-
-
-def check_filter(where: object) -> None:
-    """Reject a `where=` that cannot be called with an event."""
-    if where is not None:
-        check_function("where=", where, "event")

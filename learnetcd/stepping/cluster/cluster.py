@@ -14,11 +14,12 @@ from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.events import Event
 from learnetcd.stepping.cluster import arguments, commands, explanations, membership
 from learnetcd.stepping.cluster.arguments import Duration
-from learnetcd.stepping.cluster.base import BaseCluster, SomeEvent, Value, check_filter
+from learnetcd.stepping.cluster.base import BaseCluster
+from learnetcd.stepping.cluster.common.cluster import SomeEvent, Value, check_filter
+from learnetcd.stepping.cluster.common.request import LIMIT_MS
 from learnetcd.stepping.cluster.guesses.errors import corrects_guesses
 from learnetcd.stepping.cluster.hooks import parse_event_types
 from learnetcd.stepping.cluster.member import Member
-from learnetcd.stepping.cluster.request import LIMIT_MS
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.cluster.script import Script
 from learnetcd.stepping.cluster.settings import build_setup
@@ -48,7 +49,7 @@ class Cluster(BaseCluster):
     keyword arguments set fields of `learnetcd.etcd.raft.Config`, such as `skip_terms`.
 
     Election timeouts are multiples of 100 ms, or of 1 ms if you set `election_timeout_ms` or
-    `heartbeat_ms`. With an etcd profile, `fidelity=0` gives the outcomes of version 0.5.0.
+    `heartbeat_ms`.
     """
 
     __slots__ = ()
@@ -74,7 +75,6 @@ class Cluster(BaseCluster):
         check_quorum: bool | None = None,
         snapshot_entries: int | None = None,
         rules_off: str | Iterable[str] | None = None,
-        fidelity: int | None = None,
         **config: int | bool | str,
     ) -> None:
         setup = build_setup(
@@ -91,7 +91,6 @@ class Cluster(BaseCluster):
             check_quorum=check_quorum,
             snapshot_entries=snapshot_entries,
             rules_off=rules_off,
-            fidelity=fidelity,
             **config,
         )
         self._attach(Runner(Session(new_cluster(setup))))

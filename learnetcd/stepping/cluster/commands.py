@@ -22,7 +22,8 @@ from learnetcd.stepping.cluster.command_lines import (
     is_scene_command,
     split_lines,
 )
-from learnetcd.stepping.cluster.request import LIMIT_MS, Request
+from learnetcd.stepping.cluster.common.request import LIMIT_MS
+from learnetcd.stepping.cluster.request import Request
 from learnetcd.stepping.cluster.results import Output
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.simulator import load
@@ -178,7 +179,7 @@ def run_at_prompt(runner: Runner, line: str) -> Output:
             prompt.run(INTERRUPT)  # or else the next command would become this one's input
             raise UserError(f"{line!r} needs more input. Pass all of its lines in one string.")
     for printed in lines:
-        if printed.kind == "hint" and printed.text in SHORTCUTS and runner.world.setup.fidelity:
+        if printed.kind == "hint" and printed.text in SHORTCUTS and runner.world.setup.follows_etcd:
             print(f"learnetcd: {printed.text}", file=sys.stderr)
     errors = [printed.text for printed in lines if printed.kind == "error"]
     if errors and shell.has_failed:

@@ -15,7 +15,8 @@ from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb.errors import LEARNER_NOT_READY, NOT_ENOUGH_STARTED, UNHEALTHY
 from learnetcd.stepping.cluster import leaders
-from learnetcd.stepping.cluster.request import LIMIT_MS, Request
+from learnetcd.stepping.cluster.common.request import LIMIT_MS
+from learnetcd.stepping.cluster.request import Request
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.cluster.settings import MAX_MEMBERS
 from learnetcd.stepping.simulator import calls
@@ -69,7 +70,7 @@ def remove(runner: Runner, member: int) -> None:
         change = Change(ChangeKind.REMOVE, member)
         leader = _wait_until_allowed(runner, change)
         _change_and_wait(runner, leader, change)
-        exits_on_resume = runner.world.setup.fidelity and runner.world.paused(member)
+        exits_on_resume = runner.world.setup.follows_etcd and runner.world.paused(member)
         if runner.world.alive(member) and not exits_on_resume:
             runner.execute(Crash(member, is_clean=True))
 

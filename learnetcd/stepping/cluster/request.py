@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Generic, Self, TypeVar, cast
+from typing import TYPE_CHECKING, cast
 
 from learnetcd.errors import (
     NoSpaceError,
@@ -17,10 +17,10 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.errors import NO_SPACE
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
+from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest, Result
 from learnetcd.stepping.cluster.decoding import decode_change
 from learnetcd.stepping.cluster.entry import Change
 from learnetcd.stepping.cluster.literals import Status
-from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Cancel
 from learnetcd.stepping.simulator.formatting import request_text
@@ -30,22 +30,8 @@ if TYPE_CHECKING:
     from learnetcd.stepping.cluster.member import Member
     from learnetcd.stepping.cluster.runner import Runner
 
-Result = TypeVar("Result", covariant=True)
-LIMIT_MS = 60_000
-"""How much simulated time a wait may take, unless the caller says otherwise."""
 
-SYNONYMS = {
-    "value": "result()",
-    "response": "result()",
-    "revision": "result()",
-    "ok": 'status == "ok"',
-    "events": "changes",
-    "close": "cancel()",
-}
-"""The attributes that users expect, and what a request has instead."""
-
-
-class Request(Generic[Result]):
+class Request(CommonRequest[Result]):
     """A request that a client has sent, which may still be waiting for its response."""
 
     __slots__ = ("_runner", "_sent")
@@ -75,11 +61,6 @@ class Request(Generic[Result]):
         return self._sent.asked_at
 
     @property
-    def done(self) -> bool:
-        """Whether the client has stopped waiting, with a result or without one."""
-        return not self._record().is_open
-
-    @property
     def status(self) -> Status:
         """`pending`, and then `ok`, `rejected` or `unknown`. A watch that has ended is `closed`."""
         return status_of(self._record())
@@ -102,13 +83,6 @@ class Request(Generic[Result]):
         """The changes that a watch has received so far."""
         return changes_of(self._record())
 
-    def wait(self, *, limit_ms: int = LIMIT_MS) -> Self:
-        """Run the cluster until the request is done, and return it, even if it has failed."""
-        if not self.done:
-            failure = f"`{self.command}` was not done"
-            self._runner.run_until(self._has_ended, limit_ms, failure)
-        return self
-
     def _wait_until_registered(self) -> None:
         """Let a member that was just added join, and then accept or reject this watch."""
         if self._record().answer or not self._runner.may_run or self.member.paused:
@@ -116,18 +90,14 @@ class Request(Generic[Result]):
         failure = f"`{self.command}` was not registered"
         self._runner.run_until(lambda: self._record().answer, LIMIT_MS, failure)
 
+    def _run_until_done(self, limit_ms: int, failure: str) -> None:
+        self._runner.run_until(self._has_ended, limit_ms, failure)
+
     def _has_ended(self) -> bool:
         return not self._runner.world.clients.is_open(self._sent.request_id)
 
-    def result(self, *, limit_ms: int = LIMIT_MS) -> Result:
-        """Run the cluster until the request is done, and return its result or raise its error."""
-        self.wait(limit_ms=limit_ms)
-        if error := self.error:
-            raise error
-        return self._result_from(self._record())
-
-    def _result_from(self, record: ClientRecord) -> Result:
-        return cast("Result", _result_of(record))
+    def _result(self) -> Result:
+        return cast("Result", _result_of(self._record()))
 
     def cancel(self) -> None:
         """Disconnect the client, unless it is done. A write may still take effect."""
@@ -149,37 +119,15 @@ class Request(Generic[Result]):
     def __hash__(self) -> int:
         return hash(self._sent.request_id)
 
-    def _describe_status(self) -> str:
-        """The status, with what a read or a watch has returned, or why the request has failed."""
-        try:
-            record = self._record()
-        except UserError:
-            return "undone"
-        if self.error:
-            return f"{self.status}, {strictly_printable(_failure_reason(record))}"
-        if self.changes:
-            return f"{self.status}, received {[change.value for change in self.changes]}"
-        if self.status != "ok":
-            return self.status
-        text = f"ok after {self.latency_ms:,} ms"
+    def _describe_failure(self) -> str:
+        return _failure_reason(self._record())
+
+    def _describe_result(self) -> str:
+        record = self._record()
         match record.answer:
             case V3MemberResponse(response=kv.RangeResponse() | kv.TxnResponse()):
-                return f"{text}, returned {_result_of(record)!r}"
-        return text
-
-    def __str__(self) -> str:
-        return f"{self.command} at {self.member}: {self._describe_status()}"
-
-    def __repr__(self) -> str:
-        return f"<Request {self.name} at {self.member}, {self.command}: {self._describe_status()}>"
-
-    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
-
-        def __getattr__(self, name: str) -> object:
-            if name in SYNONYMS:
-                message = f"Request has no attribute {name!r}. Use .{SYNONYMS[name]}."
-                raise AttributeError(message, name="")
-            raise no_attribute_error(self, name)
+                return repr(_result_of(record))
+        return ""
 
 
 def _is_same_request(first: ClientRecord, second: ClientRecord) -> bool:

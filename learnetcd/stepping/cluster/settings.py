@@ -27,7 +27,6 @@ MAIN_SETTINGS = (
     "check_quorum",
     "snapshot_entries",
     "rules_off",
-    "fidelity",
 )
 CONFIG_SETTINGS = {field.name for field in fields(Config)} - {"rules", "parts"}
 SYNONYMS = {
@@ -58,7 +57,6 @@ def build_setup(
     fsync_ms: object = None,
     loss: object = 0,
     rules_off: object = (),
-    fidelity: object = None,
     **config: object,
 ) -> Setup:
     """Check the settings, and apply them to the default cluster. None keeps a default."""
@@ -75,8 +73,6 @@ def build_setup(
         weather=(arguments.thousandths("loss", loss, 0, 1), 0, 0),  # no duplication or reordering
         broken_rules=_rule_names(rules_off),
     )
-    if fidelity is not None:
-        setup = replace(setup, fidelity=arguments.whole_number("fidelity", fidelity))
     if latency_ms is not None:
         latency = arguments.duration_range("latency_ms", latency_ms)
         setup = replace(setup, network_ms=latency, link_ms=())

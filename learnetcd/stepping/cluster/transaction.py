@@ -11,7 +11,6 @@ from learnetcd.etcd.api_v3.message_json import from_json, to_json
 from learnetcd.etcd.api_v3.outcomes import unwrap_response
 from learnetcd.etcd.wire.rpcpb.kv import Compare, TxnRequest, TxnResponse
 from learnetcd.stepping.cluster.request import Request
-from learnetcd.stepping.simulator.clients import ClientRecord
 
 EXAMPLE = """For example:
     from learnetcd.client.v3 import Key, get, put
@@ -23,7 +22,8 @@ class Transaction(Request[TxnResult]):
 
     __slots__ = ()
 
-    def _result_from(self, record: ClientRecord) -> TxnResult:
+    def _result(self) -> TxnResult:
+        record = self._record()
         assert record.answer is not None, "a pending request has no result"
         response = unwrap_response(record.answer)
         assert isinstance(response, TxnResponse)

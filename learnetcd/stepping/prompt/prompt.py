@@ -147,7 +147,7 @@ class Prompt:
 def _plan_line(history: History, line: str, is_program: bool) -> Iterator[Decision]:
     """Yield the decisions that a line causes. Each is executed before the next is computed."""
     timeline = history.timeline
-    kind = RunLine if is_program and timeline.setup.fidelity else TypeLine
+    kind = RunLine if is_program and timeline.setup.follows_etcd else TypeLine
     yield kind(json.dumps(line))
     until_ms = None
     while True:

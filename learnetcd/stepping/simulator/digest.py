@@ -11,7 +11,7 @@ because they can differ between processes.
 A digest covers everything except tracers, derived attributes (`NOT_STATE`), and the internals of
 stores and rules, which have their own digests. New member attributes are included automatically, so
 digests change between learnetcd versions and must not be stored in files. A checkpoint digest can
-be stored, because it covers only terms, logs and messages.
+be stored, because it covers only terms, logs, stores, messages and responses.
 """
 
 from __future__ import annotations
@@ -25,15 +25,20 @@ from hashlib import blake2b
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.member.member import Member
+from learnetcd.etcd.member.request import V3MemberResponse
 from learnetcd.etcd.raft.chunks import Chunks
 from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.raft.overrides import Overrides
 from learnetcd.etcd.raft.rules import Rules
 from learnetcd.etcd.store_v2 import Store
 from learnetcd.etcd.store_v2.errors import EtcdError
+from learnetcd.etcd.store_v2.event import Event
+from learnetcd.etcd.store_v2.node import Node
 from learnetcd.etcd.store_v3.mvcc import Mvcc
 from learnetcd.etcd.store_v3.sorted_map import SortedMap
+from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
+from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.disks.disk import BaseDisk, CorruptDiskError, Disk
 
 if TYPE_CHECKING:
@@ -58,7 +63,7 @@ def digest(*values: object) -> str:
 
 def checkpoint_digest(world: World, recent: int | None) -> str:
     """Hash a world's visible state. With `recent`, only the last entries of each log count."""
-    if world.setup.beginnings:  # a replay of a live run
+    if world.setup.is_live:
         return members_digest([world.member(member) for member in world.alive_ids], recent)
     state: list[object] = [world.now, world.step, sorted(world.cuts)]
     for member in world.member_ids:
@@ -69,11 +74,10 @@ def checkpoint_digest(world: World, recent: int | None) -> str:
             state += visible_state(world.member(member), recent)
     for packet in world.packets():
         state += [*packet.key, packet.arrives_at, packet.held, type(packet.message).__name__]
-    request_count = len(world.clients) if recent is None else recent
-    for record in world.clients.latest(request_count):
+    for record in _latest_requests(world, recent):
         outcome = record.answer.outcome if record.answer else None
         state += [record.request_id, record.answered_at, outcome]
-    return digest(state)
+    return digest([*state, *responses(world, recent)])
 
 
 def members_digest(members: Iterable[Member], recent: int | None) -> str:
@@ -82,7 +86,7 @@ def members_digest(members: Iterable[Member], recent: int | None) -> str:
 
 
 def visible_state(member: Member, recent: int | None) -> list[object]:
-    """The visible state of a member: its Raft state, its log, and the digest of its store."""
+    """The visible state of a member: its Raft state, its log, and the digests of its stores."""
     raft = member.raft
     log = member.raft.log
     first = log.first_index if recent is None else max(log.first_index, log.last_index - recent)
@@ -99,7 +103,55 @@ def visible_state(member: Member, recent: int | None) -> list[object]:
         str(raft.configuration),
         member.store.digest(),
         log.entries(first, log.last_index),
+        *v3_state(member, recent),
     ]
+
+
+def v3_state(member: Member, recent: int | None) -> list[object]:
+    """A member's v3 store. With `recent`, only its counters, which cost a server nothing."""
+    store = member.v3.store
+    state: list[object] = [
+        store.revision,
+        store.keys.compact_revision,
+        len(store.leases.by_id),
+        store.accounts.revision,
+        [alarm.encode() for alarm in store.alarms],
+    ]
+    if recent is None:
+        state += [store.keys.digest(), [lease.encode() for lease in store.leases.all()]]
+    return state
+
+
+def responses(world: World, recent: int | None) -> list[object]:
+    """What the clients have received. With `recent`, only the latest responses and events."""
+    received: list[object] = []
+    for record in _latest_requests(world, recent):
+        answer = record.answer
+        if isinstance(answer, V3MemberResponse):
+            error = answer.refused.status.message if answer.refused else ""
+            received += [_contents(answer.response), error]
+        elif answer is not None:
+            received += [_contents(answer.event), answer.error.code if answer.error else 0]
+        notices = record.notices if recent is None else record.notices[-recent:]
+        received.append([_contents(notice) for notice in notices])
+    return received
+
+
+def _latest_requests(world: World, recent: int | None) -> Iterable[ClientRecord]:
+    return world.clients.latest(len(world.clients) if recent is None else recent)
+
+
+def _contents(value: Message | Event | Node | None) -> object:
+    """A response in etcd's terms, so that a change to our classes does not change its digest."""
+    match value:
+        case Message():
+            return value.encode()
+        case Event():
+            return [value.action, _contents(value.node), _contents(value.prev_node)]
+        case Node():
+            children = [_contents(child) for child in value.nodes]
+            return [value.key, value.value, value.modified_index, value.ttl, children]
+    return None
 
 
 def serialize(value: object) -> Iterator[str]:

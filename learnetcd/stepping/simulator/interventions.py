@@ -11,7 +11,7 @@ then changes the world.
 
 A crash aborts the machine's pending work and breaks its client connections. Messages it has already
 sent stay in flight, while messages addressed to it are dropped on arrival unless it has restarted
-by then. With `Setup.fidelity`, those that it sent in the same millisecond may be lost too.
+by then. With `Setup.follows_etcd`, those that it sent in the same millisecond may be lost too.
 
 See `disk_faults` for the other disk faults and their effects on safety.
 """
@@ -228,7 +228,7 @@ def _crash(world: World, decision: Crash) -> None:
             "A torn write needs real file formats. Add `setup: disks files`."
         )
     world.begin_step(world.now)
-    if world.setup.fidelity and not decision.is_clean:
+    if world.setup.follows_etcd and not decision.is_clean:
         world.network.lose_unsent(member, world.now, world.setup.seed)
     world.crash(member, decision.kept, decision.torn)
 
@@ -283,7 +283,7 @@ def _start_with_empty_disk(world: World, member: int) -> None:
     world.add_machine(member, StoredState(Snapshot(0, 0, founders)))
     if origin:
         files.set_origin(world, member, origin)
-    if world.setup.fidelity:  # `member add` may have prepared this machine
+    if world.setup.follows_etcd:  # `member add` may have prepared this machine
         machine = world.writable_machine(member)
         machine.origin = replace(machine.origin, added_at=listings.latest_addition(world, member))
     world.start(member)

@@ -2,6 +2,7 @@
 
     learnetcd recording 3 by 0.1.0                      the version of learnetcd that wrote it
     title Who leads?
+    engine 2                                            absent up to 0.17.0
     members S1 S2 S3
     seed 7
     profile paper
@@ -47,11 +48,13 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.simulator.class_vote import KEYWORD, ClassVote
 from learnetcd.stepping.simulator.decisions import Decision, ImpossibleDecisionError, parse
 from learnetcd.stepping.simulator.invariants import InvariantChecker
-from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.plaintext_secrets import run_has_secrets
+from learnetcd.stepping.simulator.setup import Setup, parse_recorded, recorded_lines
 from learnetcd.stepping.simulator.timeline import FRAME_INTERVAL, Timeline
 from learnetcd.stepping.simulator.world import World
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.input_limits import RECORDING
+from learnetcd.util.private_files import make_private
 from learnetcd.util.text import normalize_newlines, printable, read_text
 from learnetcd.util.versions import upgrade_advice
 
@@ -62,10 +65,6 @@ VERSION_WITH_VOTES = "4"
 """The same format, plus class votes. It is used only for recordings that contain votes."""
 HEADER = "learnetcd recording"
 TRUNCATED_MESSAGE = "The recording is truncated: it ends here, without an end marker."
-ELSEWHERE = (
-    "by another version of learnetcd, or with your own Raft code (replay it with tui --impl)"
-)
-"""Why a replay may differ from its recording. Kept for programs written against 0.1.0."""
 
 _CHECK = re.compile(
     r"(?P<keyword>check|end) (?P<step>\d+) at (?P<now>\d+) ms: "
@@ -85,10 +84,7 @@ class RunCheckpoint:
 
 
 class LazyDecisions(Sequence[Decision]):
-    """Decisions stored as text and parsed on access, which fails for an unknown decision.
-
-    For compatibility with learnetcd 0.1, this supports equality and concatenation like a tuple.
-    """
+    """Decisions stored as text and parsed on access, which fails for an unknown decision."""
 
     def __init__(self, lines: Sequence[str]) -> None:
         """Wrap the decision lines, which must not include check lines."""
@@ -111,9 +107,6 @@ class LazyDecisions(Sequence[Decision]):
 
     def __hash__(self) -> int:
         return hash(tuple(self))
-
-    def __add__(self, more: Sequence[Decision]) -> tuple[Decision, ...]:
-        return (*self, *more)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -179,6 +172,8 @@ class Recording:
 
     def save(self, path: Path) -> None:
         """Write the recording to a file, and then raise `UserError` if it is too large to open."""
+        if self.setup.beginnings or run_has_secrets(self.setup, self.decisions):
+            make_private(path)
         path.write_text(self.text(), encoding="utf-8")
         if path.stat().st_size > RECORDING.maximum:
             raise UserError(
@@ -277,7 +272,7 @@ class RecordingWriter:
         votes = [vote.line() for vote in class_votes]
         version = VERSION_WITH_VOTES if votes else VERSION
         first = header(written_by, version)
-        for line in (first, *title_lines, *votes, *setup.lines(), "run"):
+        for line in (first, *title_lines, *votes, *recorded_lines(setup), "run"):
             self._write_line(line)
 
     def write(self, decision: Decision) -> None:
@@ -417,7 +412,7 @@ def _parse_recording(text: str) -> Recording:
         head = head[1:]
     try:
         votes = [ClassVote.parse(line) for line in head if line.startswith(f"{KEYWORD} ")]
-        setup = Setup.parse(line for line in head if not line.startswith(f"{KEYWORD} "))
+        setup = parse_recorded([line for line in head if not line.startswith(f"{KEYWORD} ")])
     except UserError as error:
         raise _line_error(start + 1, f"the setup above it is invalid: {error}") from None
     decisions, checkpoints = _parse_run(lines[start + 1 :], first_number=start + 2)

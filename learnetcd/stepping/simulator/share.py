@@ -23,7 +23,7 @@ from dataclasses import replace
 from learnetcd.errors import UserError
 from learnetcd.stepping.simulator.decisions import Decision, ImpossibleDecisionError, parse
 from learnetcd.stepping.simulator.recording import Recording
-from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.setup import Setup, parse_recorded, recorded_lines
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.util.input_limits import SHARED_BYTES, SHARED_STEPS
 from learnetcd.util.text import read_text, user_path
@@ -76,7 +76,7 @@ def make_share_code(setup: Setup, decisions: Iterable[Decision]) -> str:
     """Encode a run as a share code. Raise `UserError` if `read_code` would not open it."""
     steps = [decision.text() for decision in decisions]
     SHARED_STEPS.check(len(steps), "This run")
-    data = "\n".join([*setup.lines(), "run", *steps]).encode()
+    data = "\n".join([*recorded_lines(setup), "run", *steps]).encode()
     SHARED_BYTES.check(len(data), "This run")
     packer = zlib.compressobj(zlib.Z_BEST_COMPRESSION, zdict=ZLIB_DICTIONARY)
     packed = packer.compress(data) + packer.flush()
@@ -97,7 +97,7 @@ def read_code(code: str) -> Recording:
         raise UserError("This share code is corrupt. Check that you copied all of it.")
     start = lines.index("run")
     try:
-        timeline = Timeline(Setup.parse(lines[:start]))
+        timeline = Timeline(parse_recorded(lines[:start]))
         decisions = tuple(parse(line) for line in lines[start + 1 :])
     except UserError as error:  # zlib's checksum shows that the lines are intact
         raise UserError(f"{error} {_UPGRADE}") from None

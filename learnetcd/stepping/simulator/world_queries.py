@@ -42,7 +42,6 @@ from learnetcd.stepping.simulator.decisions import (
     Sync,
 )
 from learnetcd.stepping.simulator.disks.disk import CorruptDiskError
-from learnetcd.stepping.simulator.formatting import client_line
 from learnetcd.stepping.simulator.invariants import Violation
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.setup import V3
@@ -329,12 +328,6 @@ def has_response(world: World, request_id: int) -> bool:
     """Whether a client request has received a response."""
     record = world.clients.get(request_id)
     return record is not None and record.answer is not None
-
-
-def state_of_request(world: World, request_id: int) -> str:
-    """A request's status in scene syntax (`c1 done x=1`), or "" if it does not exist."""
-    record = world.clients.get(request_id)
-    return "" if record is None else client_line(record)
 
 
 def notification_count(world: World, request_id: int) -> int:

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import re
+import sys
+from collections.abc import Iterable
+from dataclasses import dataclass
 from functools import lru_cache
 
 import trio
@@ -10,6 +13,7 @@ import trio
 from learnetcd.stepping.tiny_cluster.captions.words import writes_among
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
+from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.system.disk import FileState
 from learnetcd.stepping.tiny_cluster.tasks import is_held, task_name, waiting_frames
 from learnetcd.stepping.tiny_frames.drawing import command_text
@@ -22,29 +26,47 @@ LINE_START = re.compile(rb"[0-9a-f]+\s\{")
 PATH_LENGTH = 2
 
 
-def details_of(machine: Machine) -> dict[Topic, list[str]]:
+@dataclass(frozen=True, slots=True)
+class Details:
+    """A member at one moment. Its store and its disk are put into words only when asked for."""
+
+    state: State
+    files: tuple[FileState, ...]
+    tasks: tuple[str, ...]
+
+    def __getitem__(self, topic: Topic) -> list[str]:
+        match topic:
+            case "store":
+                return _store(self.state)
+            case "disk":
+                return _disk(self.files)
+            case "tasks":
+                return list(self.tasks)
+
+
+def details_of(machine: Machine) -> Details:
     """Describe a member as it is now."""
-    return {"store": _store(machine), "disk": _disk(machine), "tasks": _tasks(machine)}
+    tasks = tuple(map(sys.intern, _tasks(machine)))  # most steps repeat the same lines
+    return Details(machine.state, tuple(machine.disk.files()), tasks)
 
 
-def _store(machine: Machine) -> list[str]:
-    if not machine.state.is_up:
-        return [f"{machine.name} is down, and its store was only in memory."]
-    pairs = [f"{key} = {value}" for key, value in sorted(machine.state.store.items())]
-    state = machine.state
+def _store(state: State) -> list[str]:
+    if not state.is_up:
+        return [f"{state.name} is down, and its store was only in memory."]
+    pairs = [f"{key} = {value}" for key, value in sorted(state.store.items())]
     unapplied = [entry for entry in state.log.entries if entry.index > state.applied_index]
     if writes_among(unapplied):  # after a restart, the store alone would look like data loss
         entries = describe_entries(unapplied[0].index, unapplied[-1].index)
-        note = f"{machine.name} has {entries} in its log, waiting to be applied."
+        note = f"{state.name} has {entries} in its log, waiting to be applied."
         if state.commit_index <= state.applied_index:
             note += " It applies only what it knows to be committed."
         return [*pairs, note] if pairs else [f"No keys yet. {note}"]
     return pairs or ["No keys."]
 
 
-def _disk(machine: Machine) -> list[str]:
+def _disk(files: Iterable[FileState]) -> list[str]:
     lines = []
-    for file in machine.disk.files():
+    for file in files:
         lines.append(
             file.name if file.has_durable_name else f"{file.name} (a new file, not synced)"
         )

@@ -80,7 +80,7 @@ class Replay:
 
     def _act(self, action: Command, before: Moment) -> None:
         run = self.run
-        if obstacle := _obstacle(action, before, run.moment):
+        if obstacle := find_obstacle(action, before, run.moment):
             verb = action.verb.replace("_", " ")
             self.skipped.append(
                 f"Your {verb} after step {run.number} no longer applies: {obstacle}."
@@ -118,7 +118,8 @@ def _parts(moment: Moment) -> dict[Part, object]:
         parts[Part("store", member.name)] = state.store
         parts[Part("disk", member.name)] = moment.details[member.name]["disk"]
         # The picture has no mark for an index beyond the end of the log.
-        parts[Part("state", member.name)] = member, state.commit_index, state.applied_index
+        card = replace(member, heartbeat_ms=None)  # only unedited code shows that
+        parts[Part("state", member.name)] = card, state.commit_index, state.applied_index
         parts[Part("sent", member.name)] = [
             (message.receiver, message.detail)
             for message in frame.messages
@@ -167,14 +168,14 @@ def _is_ready(now: Moment, before: Moment, action: Command | None) -> bool:
     if (before.leader and not now.leader) or _waiting_clients(now) > _waiting_clients(before):
         return False
     can_wait = action is not None and action.verb in ("deliver", "drop", "time_out", "snapshot")
-    return not (action and can_wait and _obstacle(action, before, now))
+    return not (action and can_wait and find_obstacle(action, before, now))
 
 
 def _waiting_clients(moment: Moment) -> int:
     return sum(response.state == "waiting" for response in moment.responses)
 
 
-def _obstacle(action: Command, before: Moment, now: Moment) -> str:
+def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
     """Why an action is impossible now, or ""."""
     name = action.name
     match action.verb:

@@ -51,6 +51,13 @@ class Status(NamedTuple):
     saved: Sequence[Entry] = ()
 
 
+class Position(NamedTuple):
+    """A message's term, and the index that it acknowledges, if any."""
+
+    term: int
+    acknowledged: int
+
+
 class Journal:
     """Collects the occurrences of one beat after another."""
 
@@ -62,7 +69,10 @@ class Journal:
         self._occurrences: list[Occurrence] = []
         self._numbers = count(1)
         self._sent: dict[str, Transit] = {}
-        self._messages: dict[str, Message] = {}
+        self._positions: dict[str, Position] = {}
+        """By a message's ID."""
+        self._confirmed: set[tuple[object, ...]] = set()
+        """What each member has heard from each peer in replies to heartbeats."""
         self._waiting: set[str] = set()
         """The requests without a response."""
         self._latest_request = ""
@@ -100,7 +110,7 @@ class Journal:
         if drawn.kind in ("entry", "ack"):
             subject = body.entries[-1] if drawn.kind == "entry" else body
             causes.append(self._writes.get((message.sender, index_in(subject)), ""))
-        self._messages[drawn.id] = message
+        self._positions[drawn.id] = Position(message.term, index_in(body))
         label = arrow_label(kind, drawn.label)
         link = (drawn.sender, drawn.receiver)
         content = _content(kind, body)._replace(
@@ -196,8 +206,15 @@ class Journal:
         """A member begins to handle some messages or requests, or else a tick or a fault."""
         self._causes[name] = list(inputs)
         for id_ in inputs:
-            if self._sent[id_].kind in ("ballot", "ack", "heartbeat-reply"):
-                self._replies[name, self._messages[id_].term].append(id_)
+            sent = self._sent[id_]
+            if sent.kind == "heartbeat-reply":
+                # Only the first one can count toward a commit, and an idle run has thousands.
+                news = name, sent.sender, self._positions[id_]
+                if news in self._confirmed:
+                    continue
+                self._confirmed.add(news)
+            if sent.kind in ("ballot", "ack", "heartbeat-reply"):
+                self._replies[name, self._positions[id_].term].append(id_)
 
     def note(self, name: str, kind: ChangeKind, subject: object = "") -> None:
         """Add a change, on which whatever else the member does with this input depends."""
@@ -290,10 +307,10 @@ class Journal:
         causes = self._causes[name]
         if new.role == "leader":
             index = entries[-1].index
-            acknowledgments: dict[str, str] = {}
+            acknowledgments: dict[Party, str] = {}
             for id_ in self._replies[name, new.term]:
-                if index_in(self._messages[id_].body) >= index:
-                    acknowledgments.setdefault(self._messages[id_].sender, id_)
+                if self._positions[id_].acknowledged >= index:
+                    acknowledgments.setdefault(self._sent[id_].sender, id_)
             counted = [*causes, *acknowledgments.values(), self._writes.get((name, index), "")]
             change = self._note_entries(name, "committed", entries, counted)
             self._add_tally(acknowledgments.values())

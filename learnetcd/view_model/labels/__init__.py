@@ -9,7 +9,7 @@ strings, and rebuild a `Label` on request.
 Modules, in reading order: `label`, `fitting`, `wrapping`, `entries`.
 """
 
-from learnetcd.view_model.labels.fitting import fit_label, label_forms, width_in_cells
+from learnetcd.view_model.labels.fitting import fit_label, width_in_cells
 from learnetcd.view_model.labels.label import (
     Label,
     abbreviation,
@@ -28,7 +28,6 @@ __all__ = [
     "fit_label",
     "join_labels",
     "key_label",
-    "label_forms",
     "lease_label",
     "option",
     "pair_label",

@@ -13,7 +13,8 @@ plain text; to add words and keep the parts, write `Label("saves ", label)`.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Literal, NamedTuple, Self
+from functools import lru_cache
+from typing import Literal, NamedTuple, Self, TypeVar, cast
 
 from learnetcd.util.graphemes import head, tail
 from learnetcd.util.text import printable, text_to_bytes
@@ -41,6 +42,9 @@ PackedLabel = tuple[str, tuple[tuple[str, Role, str | None], ...]]
 NO_LABEL: PackedLabel = ("", ())
 
 
+LabelType = TypeVar("LabelType", bound="Label")
+
+
 class Label(str):
     """A printable string that keeps its parts."""
 
@@ -59,10 +63,13 @@ class Label(str):
                 parts.append(piece)
             elif piece:
                 parts.append(Part(printable(piece)))
-        self = super().__new__(cls, "".join(part.text for part in parts))
-        self.parts = tuple(parts)
-        self.verb = verb
-        return self
+        if cls is Label:
+            return cast(Self, _shared_label(tuple(parts), verb))
+        return _new_label(cls, tuple(parts), verb)  # a subclass has attributes of its own
+
+    def __reduce__(self) -> tuple[object, ...]:
+        # The default would assign these parts to another label with the same text.
+        return _new_label, (type(self), self.parts, self.verb), vars(self)
 
     @property
     def key(self) -> str:
@@ -85,6 +92,19 @@ class Label(str):
         """`+Pod web` for `create Pod default/web`."""
         parts = (part if part.short is None else part.short for part in self.parts)
         return Label(*parts, verb=self.verb)
+
+
+@lru_cache(maxsize=4096)
+def _shared_label(parts: tuple[Part, ...], verb: str) -> Label:
+    """Each frame of a run repeats most of the previous one's labels, so equal ones are shared."""
+    return _new_label(Label, parts, verb)
+
+
+def _new_label(kind: type[LabelType], parts: tuple[Part, ...], verb: str) -> LabelType:
+    label = str.__new__(kind, "".join(part.text for part in parts))
+    label.parts = parts
+    label.verb = verb
+    return label
 
 
 def key_label(key: str | bytes) -> Label:

@@ -15,7 +15,6 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal, NamedTuple
 
-from learnetcd.util.text import count
 from learnetcd.view_model.labels import Label, key_label, pair_label, width_in_cells
 
 MAX_KEYS = 4
@@ -74,7 +73,7 @@ class Stores:
     def headings(self) -> tuple[str, ...]:
         """The heading, by the number of keys that a view shows."""
         hidden = (self.key_count - shown for shown in range(len(self.keys) + 1))
-        return tuple(f"Stores (+{count(keys, 'key')})" if keys else "Stores" for keys in hidden)
+        return tuple(f"Stores ({keys} hidden)" if keys else "Stores" for keys in hidden)
 
     def cells_at(self, position: int) -> list[str]:
         """What the members have for one of the keys."""

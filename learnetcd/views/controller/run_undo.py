@@ -86,6 +86,10 @@ class UndoHistory:
         while not self._undone[-1].is_action:
             self.undo()
 
+    def forget_actions(self) -> None:
+        """Disable `undo_action`, because it would also take back someone else's moves."""
+        self._done = [move._replace(is_action=False) for move in self._done]
+
     def redo(self) -> None:
         """Redo the last undone move."""
         self._record()

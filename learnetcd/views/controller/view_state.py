@@ -22,7 +22,6 @@ from learnetcd.stepping.session.views import (
 )
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.view_model.code import CodeView
-from learnetcd.view_model.model.tasks import PredictionCard  # noqa: F401  # for its old name
 from learnetcd.view_model.target import Target
 
 

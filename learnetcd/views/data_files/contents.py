@@ -18,8 +18,6 @@ from learnetcd.etcd.wire import raftpb
 from learnetcd.util.text import text_to_bytes
 from learnetcd.views.data_files import entries
 from learnetcd.views.data_files.consistency import (
-    NO_DATABASE,
-    NOT_BOTH,
     check_data_directory,
     report_missing,
 )
@@ -42,7 +40,7 @@ from learnetcd.views.data_files.membership import (
 from learnetcd.views.data_files.paths import DataPaths, read_error
 from learnetcd.views.data_files.wal_index import WalIndex
 
-__all__ = ["NOT_BOTH", "NO_DATABASE", "DataFiles", "read_data_files"]
+__all__ = ["DataFiles", "read_data_files"]
 
 
 def read_data_files(paths: DataPaths, progress: ReadingProgress | None = None) -> DataFiles:

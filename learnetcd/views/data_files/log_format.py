@@ -17,11 +17,8 @@ from bisect import bisect_left, bisect_right
 
 from learnetcd.etcd.member.command import V2_PREFIX
 from learnetcd.etcd.member.version import Release
-from learnetcd.etcd.storage.versions import UNKNOWN, decode_release
+from learnetcd.etcd.storage.versions import TYPE_KEY, UNKNOWN, decode_release
 from learnetcd.etcd.wire import raftpb
-
-TYPE_KEY = b"\x08"
-"""The protobuf tag of `Entry.type`. Before 3.7, every encoded entry began with it."""
 
 # These patterns match encoded protobuf, in which a field is a tag, a length (`.`) and its contents.
 V2_CLUSTER_PATH = re.compile(

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
+import codecs
 import re
 from dataclasses import dataclass
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.util.text import count, is_binary, user_path
+from learnetcd.util.text import count, user_path
 
 EXPECTED = (
     "Expected a recording, or etcd's data: a data directory (it contains member/), a WAL folder or "
-    ".wal file, or a snapshot (.db or .snap)."
+    ".wal file, or a snapshot (.db or .snap). If it is in an archive, unpack it first."
 )
 
-ARCHIVE_SUFFIXES = (".zip", ".gz", ".tgz", ".xz", ".zst", ".tar")
-ARCHIVE_MAGICS = (b"\x1f\x8b", b"PK", b"\xfd7zXZ")  # gzip, zip and xz
-TAR_MAGIC = b"ustar"
-TAR_MAGIC_END = 262
 START_BYTES = 8192
 BOLT_MAGIC = bytes.fromhex("edda0ced")
 BOLT_MAGIC_OFFSETS = (16, 4096 + 16)
@@ -126,8 +123,6 @@ def _wrong_folder_error(folder: Path) -> UserError:
     hint = ""
     if nearby := sorted(folder.glob("*/member")):
         hint = f" Did you mean {nearby[0].parent}?"
-    elif any(path.suffix in ARCHIVE_SUFFIXES for path in folder.iterdir()):
-        hint = " If its archives are backups, unpack one first."
     return UserError(f"{folder} is a folder without etcd's files.{hint} {EXPECTED}")
 
 
@@ -168,9 +163,9 @@ def _identify_file(path: Path) -> DataPaths | None:
         return DataPaths(path, "snapshot file", snapshots=(path,))
     if suffix == ".wal" and b"\0" in start:  # a damaged WAL, since text has no zero bytes
         return DataPaths(path, "WAL file", wal=(path,))
-    # `start` may end inside a UTF-8 character, so also try it without its last 1 to 3 bytes.
-    if all(is_binary(start[: START_BYTES - cut]) for cut in range(4)):
-        is_archive = start.startswith(ARCHIVE_MAGICS) or TAR_MAGIC in start[:TAR_MAGIC_END]
-        advice = " It looks like an archive, so unpack it first." if is_archive else ""
-        raise UserError(f"{path} is a binary file, but not one of etcd's.{advice} {EXPECTED}")
+    try:
+        codecs.utf_8_decode(start)  # unlike `decode`, it lets `start` end inside a character
+    except UnicodeDecodeError:
+        problem = "is not one of etcd's files, and is not valid UTF-8"
+        raise UserError(f"{path} {problem}. {EXPECTED}") from None
     return None

@@ -22,7 +22,6 @@ Source: W3C, Scalable Vector Graphics 2, §5.8 (title and desc) and §13.2 (curr
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 from functools import cache, lru_cache
 from html import escape
@@ -98,10 +97,6 @@ def value_text(value: str | float) -> str:
         return escape_text(value)
     rounded = round(value, 1) + 0.0  # adding zero turns -0.0 into 0.0
     return f"{rounded:.1f}".removesuffix(".0")
-
-
-UNPRINTABLE = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
-"""Characters that XML cannot hold, even when escaped. `escape_text` never returns one."""
 
 
 @lru_cache(maxsize=10_000)

@@ -1,7 +1,7 @@
 """A transcript: commands that are ready at the prompt, for the reader to run one Enter at a time.
 
     transcript = Transcript("Revisions", earlier=("etcdctl put x 1",), commands=("etcdctl get x",))
-    bridge = BrowserBridge.for_transcript(transcript)
+    bridge = StageBridge.for_transcript(transcript)
 
 It consists of plain values, so a web page can hand it to Python as JSON.
 """
@@ -45,7 +45,7 @@ class Transcript:
             f"title: {self.title}",
             "claim: The commands of a chapter run on a simulated cluster.",
             f"setup: members {names}",
-            f"setup: profile {PROFILE}; api v3; corrections on",
+            f"setup: profile {PROFILE}; api v3",
             f"picture: {self.picture}",
             "start: elect S1; settle",
             *self.header,

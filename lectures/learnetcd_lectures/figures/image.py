@@ -2,8 +2,6 @@
 
 An SVG file may contain scripts. Pages and slides therefore never copy its markup. They show it
 as an image, in which a browser neither runs a script nor loads another file.
-
-Left out: decoding the pixels. The check finds a file of the wrong kind, or one that is truncated.
 """
 
 from __future__ import annotations
@@ -12,22 +10,19 @@ from base64 import b64encode
 from dataclasses import dataclass, field
 from functools import cached_property
 from hashlib import sha256
+from io import BytesIO
 from pathlib import Path
 from xml.etree import ElementTree
+
+import PIL.Image
 
 from learnetcd.errors import UserError
 from learnetcd.util.text import printable, read_bytes
 from learnetcd_lectures.figures.svg_embedding import for_embedding
 
 SVG = "image/svg+xml"
-JPEG = "image/jpeg"
 XLINK_HREF = "{http://www.w3.org/1999/xlink}href"
 SVG_NAMESPACE = "http://www.w3.org/2000/svg"
-MARKERS = {
-    "image/png": (b"\x89PNG\r\n\x1a\n", b"IDAT", b"IEND"),
-    JPEG: (b"\xff\xd8\xff", b"\xff\xda", b"\xff\xd9"),
-}
-"""The bytes that begin a file of each type, that begin its pixels, and that end them."""
 
 
 @dataclass(frozen=True)
@@ -59,28 +54,18 @@ def read_image(path: Path, description: str = "") -> Image:
     """Read a picture, whose content decides its type. An SVG file may describe itself."""
     data = read_bytes(path, "picture")
     label = printable(f"Picture: {description or path.name}")
-    incomplete = f"{path} is incomplete. Copy or export the picture again."
-    for media_type, (start, pixels, end) in MARKERS.items():
-        if data.startswith(start):
-            if not 0 < data.find(pixels) < data.rfind(end):
-                raise UserError(incomplete)
-            if media_type == JPEG and data.rfind(end) < _jpeg_header_length(data):
-                return Image(JPEG, data, label, incomplete)  # only its thumbnail has an end
-            return Image(media_type, data, label)
-    root = _parse_svg(data, path)
+    try:
+        with PIL.Image.open(BytesIO(data), formats=("PNG", "JPEG")) as picture:
+            picture.load()
+            return Image("image/png" if picture.format == "PNG" else "image/jpeg", data, label)
+    except PIL.UnidentifiedImageError:
+        root = _parse_svg(data, path)
+    except (OSError, SyntaxError, ValueError, PIL.Image.DecompressionBombError) as error:
+        raise UserError(f"{path} cannot be shown: {error}. Export the picture again.") from None
     own_description = svg_text(root, "desc") or svg_text(root, "title")
     if own_description and not description:
         label = own_description
     return Image(SVG, data, label, _describe_linked_file(root, path))
-
-
-def _jpeg_header_length(data: bytes) -> int:
-    """Skip the segments before the pixels. Each begins with a marker and its length."""
-    _, pixels, _ = MARKERS[JPEG]
-    offset = 2
-    while data.startswith(b"\xff", offset) and not data.startswith(pixels, offset):
-        offset += 2 + int.from_bytes(data[offset + 2 : offset + 4])
-    return offset
 
 
 def _describe_linked_file(root: ElementTree.Element, path: Path) -> str:

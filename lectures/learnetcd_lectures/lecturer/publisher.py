@@ -49,6 +49,7 @@ class Publisher:
             self.began = monotonic()
         self._was_on_title_card = record.place == 0
         record.seconds = monotonic() - self.began
+        record.line = presentation.part.number
         record.is_away = not presentation.is_on_script
         presentation.publish()
         self._write_record()

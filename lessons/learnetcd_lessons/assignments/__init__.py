@@ -5,6 +5,5 @@
 
 Modules, in reading order: `assignment`, `roster_table`, `roster`, `predictions`, `handout`,
 `student_check`, `services`, `unpacking`, `sender`, `submission`, `packages`, `sandbox`,
-`originality`, `submission_process`, `runner`, `changed_tests`, `retired_questions`, `scoring`,
-`results`.
+`originality`, `submission_process`, `runner`, `scoring`, `results`.
 """

@@ -147,7 +147,7 @@ def write_common_files(assignment: Assignment, common: Path) -> None:
             ids += [chapter.id_of(exercise) for chapter, exercise in exercises]
     chapters = [chapter_by_id(id_) for id_ in ids]
     folder.start(common, chapters)
-    for id_ in ids:  # a new folder has no file for a retired exercise
+    for id_ in ids:  # a new folder has no file for the student's own member
         path = folder.path_of(common, id_)
         if not path.exists():
             folder.write(path, folder.initial_text(id_))

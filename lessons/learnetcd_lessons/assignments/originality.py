@@ -45,7 +45,6 @@ OFFERED_MODULES = (
     "learnetcd_lessons.checks.etcd_client",
     "learnetcd_lessons.checks.clients",
     "learnetcd_lessons.checks.clients_v2",
-    "learnetcd_lessons.checks.clients_v3",
     "learnetcd_lessons.checks.connection",
     "learnetcd_lessons.checks.configurations",
     "learnetcd_lessons.checks.kubernetes",

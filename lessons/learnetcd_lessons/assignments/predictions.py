@@ -13,6 +13,7 @@ and `then` is the part whose outcome the student predicts.
 
 from __future__ import annotations
 
+import re
 import textwrap
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -28,6 +29,7 @@ from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import Option, Round
 from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error
 from learnetcd_lessons.grading import answer_sheet
+from learnetcd_lessons.grading.command_summary import summarize_commands
 
 Item = TypeVar("Item")
 
@@ -37,6 +39,8 @@ MEMBERS = ("S1", "S2", "S3", "S4", "S5")
 SETUP = f"members {' '.join(MEMBERS)}; api v3"
 CATCH_UP = "run 300 ms"
 """Long enough for heartbeats to reach everyone, and too short for an election timeout."""
+MEMBER = re.compile(r"S\d")
+PRINTED_QUESTION = re.compile(r"(?P<question>.*)\n(?s:.*?)Then:(?P<commands>(.+\n)+)")
 
 
 class Dice:
@@ -284,6 +288,29 @@ def format_sheet(id_: str, student: str, questions: Sequence[Question]) -> str:
     return "\n".join(
         textwrap.fill(line, answer_sheet.WIDTH, subsequent_indent=" " * 10) for line in lines
     )
+
+
+def has_other_questions(sheet: str, questions: Sequence[Question]) -> bool:
+    """Whether a sheet was drawn with another seed than these questions.
+
+    Only the members that each question and its commands name are compared, because versions word
+    them differently. A student may have added notes, or garbled one question.
+    """
+    printed = answer_sheet.printed_questions(sheet)
+    mismatches = 0
+    for number, question in enumerate(questions, 1):
+        if found := PRINTED_QUESTION.match(printed.get(number, "")):
+            commands = summarize_commands(answer_sheet.question_to_scene(question.round))
+            asks_the_same = _names_members(found["question"], question.round.question)
+            if not (asks_the_same and _names_members(found["commands"], commands)):
+                mismatches += 1
+    return mismatches > 1
+
+
+def _names_members(text: str, original: str) -> bool:
+    """Whether a text names the members that its original does, in the same order."""
+    names = iter(MEMBER.findall(text))
+    return all(member in names for member in MEMBER.findall(original))  # `in` advances `names`
 
 
 def grade_sheet(path: Path, questions: Sequence[Question]) -> ExerciseResult:

@@ -28,12 +28,6 @@ from learnetcd_lessons.assignments.roster_table import (
 
 KEYS = ("email", "user", "id", "name")
 SCIENTIFIC_NOTATION = re.compile(r"[\d.,]+E\+\d+", re.IGNORECASE)
-CERTAIN_LETTERS = re.compile(
-    r"(?!.*[^ -~]{3})"  # three non-ASCII characters in a row suggest another script
-    r"(?:[ -~\u2019áâäçéëíîóôöúüß]"
-    r"|\b[ÁÂÄÇÉËÍÎÓÔÖÚÜ])*"  # accented capitals only at the start of a word
-)
-"""Text that is the same in the Windows code pages for Latin scripts, and unlikely in others."""
 
 
 @dataclass(slots=True)
@@ -76,7 +70,7 @@ def add_student(roster: Roster, table: Table, row: Row, key: str, where: str) ->
     if not name and "identifier" in table.header:  # no GitHub account is linked yet
         name = former_name
     if not is_valid_name(name) or (key == "email" and not EMAIL.fullmatch(name)):
-        reject_row(roster, row, f"{where}: {describe_invalid_name(table, row, key, name)}")
+        reject_row(roster, row, f"{where}: {describe_invalid_name(row, key, name)}")
         return
     if key == "id" and SCIENTIFIC_NOTATION.fullmatch(name):
         raise UserError(f"{where}: {name} is rounded. Format the column as text.")
@@ -89,29 +83,18 @@ def add_student(roster: Roster, table: Table, row: Row, key: str, where: str) ->
     if roster.students.setdefault(name, aliases) != aliases:
         raise UserError(f"{where}: {name} is listed twice.")
 
-    if not table.has_known_encoding:
-        note_uncertain_spellings(roster, row, [name, names["name"]])
     if doubt:
         roster.doubts.append((name, f"{where}: {doubt}"))
     if is_valid_name(former_name) and former_name != name:
         roster.former_names[name] = former_name
 
 
-def note_uncertain_spellings(roster: Roster, row: Row, names: list[str]) -> None:
-    """Add a note for each name whose spelling depends on our guess at the file's encoding."""
-    advice = "If that is misspelled, save the roster as CSV UTF-8."
-    for name in dict.fromkeys(names):
-        if not CERTAIN_LETTERS.fullmatch(name):
-            roster.notes.append(f"Read line {row.line} as {name}. {advice}")
-
-
-def describe_invalid_name(table: Table, row: Row, key: str, name: str) -> str:
+def describe_invalid_name(row: Row, key: str, name: str) -> str:
     """Say why a row names no student."""
     if row.doubt == OPEN_QUOTE:
         return OPEN_QUOTE
     found = repr(name) if name else "an empty cell"
-    advice = "" if table.has_known_encoding or name.isascii() else " Save it as CSV UTF-8."
-    return f"expected a student's {key}, found {found}.{advice}"
+    return f"expected a student's {key}, found {found}."
 
 
 def reject_row(roster: Roster, row: Row, problem: str) -> None:

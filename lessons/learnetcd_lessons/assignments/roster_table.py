@@ -1,4 +1,4 @@
-"""Find the table in a roster's file: its encoding, its delimiter, its headings and its rows.
+"""Find the table in a roster's file: its delimiter, its headings and its rows.
 
 The text is split once with each common delimiter. The split whose header names the most kinds of
 columns wins, where a *kind* is a key of `HEADINGS`, such as "email". If no heading is known, the
@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.util.text import is_utf_16, normalize_newlines, read_bytes
+from learnetcd.util.text import read_text
 
 HEADINGS = {
     "email": r"(student|school|campus|university|primary)?e?mail(ad+res+e?)?",
@@ -35,8 +35,6 @@ FOREIGN_HEADINGS = {
     "last": r"nom(defamille)?|apellidos?|cognome|sobrenome|achternaam|фамилия",
 }
 """Used only if no heading is in `HEADINGS`, so that they never change a student's name."""
-LEGACY_ENCODINGS = ("gb18030", "cp950", "cp932", "cp949", "cp1251")
-"""How Excel saves CSV in China, Taiwan, Japan, Korea and Russia."""
 DELIMITERS = ",;\t|\N{FULLWIDTH COMMA}"
 LABEL = r"(grand |sub)?(totals?|notes?|source|generated|exported|printed|[合总總][计計]|합계|итого)"
 """The words with which a footer begins."""
@@ -51,7 +49,6 @@ REMARK = re.compile(
 EMAIL = re.compile(r"[^\s@]+@[^\s@]+")
 DECORATED_NUMBER = re.compile(r"""^(?:="|'|#)?(\d+)(?:"|[.,]0+)?$""")
 """A number as a spreadsheet may write it: `="42"`, `'42`, `#42` or `42.0`."""
-WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # .xlsx and .xls
 HEADER_SEARCH_ROWS = 20
 OPEN_QUOTE = "a quote is left open, and hides the next lines. Close it."
 
@@ -79,7 +76,6 @@ class Table:
     kinds: list[str]
     """For each column, a key of `HEADINGS`, "former" for a student's former name, or ""."""
     rows: list[Row]
-    has_known_encoding: bool
     skipped: list[Row] = field(default_factory=list)
 
     def cells(self, row: Row) -> list[tuple[str, str]]:
@@ -102,16 +98,17 @@ class Layout(NamedTuple):
 
 def read_table(path: Path) -> Table:
     """Read a file with or without headings."""
-    text, has_known_encoding = decode(path)
+    try:
+        text = read_text(path, "roster", save_as="CSV UTF-8")
+    except OSError as error:
+        raise UserError(f"Cannot read the roster {path}: {error.strerror}.") from None
     if addresses := list_of_addresses(text):
-        return Table(
-            header=[], kinds=["email"], rows=addresses, has_known_encoding=has_known_encoding
-        )
+        return Table(header=[], kinds=["email"], rows=addresses)
     splits = [split_rows(path, text, delimiter) for delimiter in DELIMITERS]
     all_rows, header, kinds = find_header(path, splits)
     if "github_username" in header.cells:
         kinds = [classroom_column_kind(heading) for heading in header.cells]
-    table = Table(header.cells, kinds, rows=[], has_known_encoding=has_known_encoding)
+    table = Table(header.cells, kinds, rows=[])
     for row in all_rows:
         if row.doubt == OPEN_QUOTE and (row.line <= header.line or is_remark(row)):
             raise UserError(f"{path}, line {row.line}: {OPEN_QUOTE}")
@@ -233,35 +230,6 @@ def is_total(table: Table, row: Row) -> bool:
     if others and all(map(str.isdigit, others)) and TOTAL.match(label):
         return True
     return bool(re.fullmatch(LABEL, label, re.IGNORECASE))
-
-
-def decode(path: Path) -> tuple[str, bool]:
-    """Return the text, and whether its encoding is certain."""
-    try:
-        data = read_bytes(path, "roster")
-    except OSError as error:
-        raise UserError(f"Cannot read the roster {path}: {error.strerror}.") from None
-    if data.startswith(WORKBOOK_SIGNATURES):
-        raise UserError(f"{path} is a workbook. Save it as CSV.")
-    encoding = "utf-16" if is_utf_16(data) else "utf-8"
-    try:
-        return normalize_newlines(data.decode(encoding)), True
-    except UnicodeDecodeError:
-        encoding = guess_encoding(data)
-    return normalize_newlines(data.decode(encoding, errors="replace")), encoding in LEGACY_ENCODINGS
-
-
-def guess_encoding(data: bytes) -> str:
-    """Return the encoding in which a file has a known heading, or else that of Western Europe."""
-    start = b"\n".join(data.splitlines()[:HEADER_SEARCH_ROWS])
-    for encoding in LEGACY_ENCODINGS:
-        cells = re.split(f"[\n{DELIMITERS}]", start.decode(encoding, errors="replace"))
-        if any(column_kind(cell) for cell in cells):
-            break
-        non_latin = [cell for cell in cells if not re.search("[a-zA-Z]", cell)]
-        if any(column_kind(cell, FOREIGN_HEADINGS) for cell in non_latin):
-            return encoding
-    return "cp1252"
 
 
 def split_rows(path: Path, text: str, delimiter: str) -> list[Row]:

@@ -26,6 +26,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from learnetcd.errors import UserError
 from learnetcd.student_code.subprocess_run import ProcessResult, run_isolated
 from learnetcd_lessons.assignments.packages import package_folders
 from learnetcd_lessons.grading.grader_process import MEMORY_LIMIT_BYTES
@@ -102,6 +103,26 @@ def released(lock: threading.Lock | None) -> Iterator[None]:
     finally:
         if lock:
             lock.acquire()
+
+
+def require_sandbox(*, allow_none: bool = False, fallback_user: str = "") -> Sandbox:
+    """Return a working sandbox. Without one, raise `UserError`, unless the user has allowed it."""
+    sandbox = find_sandbox(fallback_user)
+    if not sandbox.problem:
+        return sandbox
+    if not (allow_none or fallback_user):
+        raise UserError(
+            f"Nothing was graded, because there is no sandbox: {sandbox.problem}. To run the "
+            "submissions with your own privileges, as in a disposable virtual machine, add "
+            "--allow-no-sandbox."
+        )
+    if fallback_user and not can_run_checks(fallback_user):
+        raise UserError(
+            f"Nothing was graded, because {fallback_user} cannot read Python or learnetcd in "
+            f"{sys.prefix}. Install them in a folder that everyone can read, such as /opt."
+        )
+    print(f"Warning: {sandbox.warning()}", file=sys.stderr, flush=True)
+    return sandbox
 
 
 def find_sandbox(fallback_user: str = "") -> Sandbox:

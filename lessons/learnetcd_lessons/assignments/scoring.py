@@ -23,9 +23,7 @@ from learnetcd.util.text import read_text
 from learnetcd.util.versions import release_numbers
 from learnetcd_lessons.assignments import handout, originality, predictions, submission
 from learnetcd_lessons.assignments.assignment import Assignment, exercise_label
-from learnetcd_lessons.assignments.changed_tests import handout_note
 from learnetcd_lessons.assignments.predictions import TOPICS
-from learnetcd_lessons.assignments.retired_questions import missing_questions
 from learnetcd_lessons.assignments.runner import CheckedExercise, check_exercises
 from learnetcd_lessons.assignments.sandbox import Sandbox
 from learnetcd_lessons.assignments.sender import Sender, identify_sender
@@ -35,13 +33,16 @@ from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (
     LAB_FILE,
     QUIZ,
+    all_ids,
     chapter_by_id,
-    chapters,
     exercise_by_id,
 )
 from learnetcd_lessons.grading import grader
+from learnetcd_lessons.grading.answer_sheet import printed_questions
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, path_of, validate, write
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
+from learnetcd_lessons.old_files.changed_tests import handout_note
+from learnetcd_lessons.old_files.retired_questions import RETIRED_IN
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +132,7 @@ def grade_lessons_folder(
         if data is not None:
             write(copy / path, data)
     progress = saved_progress(copy)
-    ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
+    ids = all_ids()
     checked = check_exercises(sandbox, copy, ids)
     unread = [str(path) for path, data in files.items() if data is None]
     grades = []
@@ -169,9 +170,7 @@ def grade_assignment(
         if id_ in problems:
             checked[id_] = CheckedExercise.not_graded(problems[id_])
         elif id_ in TOPICS:
-            questions = handout.personal_questions(assignment, sender.handout, id_)
-            result = predictions.grade_sheet(predictions.sheet_path(copy, id_), questions)
-            checked[id_] = CheckedExercise.from_result(result)
+            checked[id_] = _check_personal_sheet(copy, id_, assignment, sender.handout)
         elif id_.endswith(QUIZ):
             checked[id_] = _check_quiz(copy, id_, submission.handout_version(files) or "")
         grade = award(id_, checked[id_], weight, progress)
@@ -181,12 +180,28 @@ def grade_assignment(
     return Report(name, sender.name, tuple(grades), sender.flags, lab=lab)
 
 
+def _check_personal_sheet(
+    copy: Path, id_: str, assignment: Assignment, student: str
+) -> CheckedExercise:
+    """Grade a sheet, unless it is from another assignment, and would score by chance."""
+    path = predictions.sheet_path(copy, id_)
+    sheet = read_text(path, "answer sheet")
+    questions = handout.personal_questions(assignment, student, id_)
+    # A copy of a classmate's sheet is no mix-up, and counts as answers to the student's questions.
+    heading = submission.SHEET_OWNER.match(sheet)
+    is_copy = heading is not None and heading[1] != student and heading[1] in assignment.students
+    if not is_copy and predictions.has_other_questions(sheet, questions):
+        reason = "the sheet has the questions of another assignment"
+        return CheckedExercise.not_graded(reason)
+    return CheckedExercise.from_result(predictions.grade_sheet(path, questions))
+
+
 def _check_quiz(copy: Path, id_: str, version: str) -> CheckedExercise:
     """Grade the questions that `version` handed out. If it is unknown, flag those in doubt."""
     result = grader.grade(copy, id_, is_assigned=True)
     if not result.score:
         return CheckedExercise.from_result(result)
-    missing = missing_questions(id_, read_text(path_of(copy, id_), "answer"), version)
+    missing = _missing_questions(id_, read_text(path_of(copy, id_), "answer"), version)
     if not missing:
         return CheckedExercise.from_result(result)
     flag = f"the sheet lacks question {' and '.join(map(str, missing))}"
@@ -198,6 +213,16 @@ def _check_quiz(copy: Path, id_: str, version: str) -> CheckedExercise:
     else:
         flag += ", which older versions hand out"
     return replace(CheckedExercise.from_result(result), flags=(flag,))
+
+
+def _missing_questions(id_: str, sheet: str, version: str) -> list[int]:
+    """The retired questions that a sheet lacks, although `version` may have handed them out."""
+    return [
+        number
+        for number, retired_in in RETIRED_IN.get(id_, {}).items()
+        if release_numbers(version) < release_numbers(retired_in)
+        and number not in printed_questions(sheet)
+    ]
 
 
 def _version_flags(grade: ExerciseGrade, files: Files) -> list[str]:

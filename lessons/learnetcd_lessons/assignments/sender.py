@@ -50,7 +50,7 @@ def split_platform_name(name: str) -> tuple[str, str]:
     for pattern in PLATFORM_NAMES:
         if match := re.match(pattern, name):
             return match["sender"], name[match.end() :]
-    return re.sub(r"(?i)\.(zip|tgz|tar(\.\w+)?)$", "", name), ""
+    return re.sub(r"(?i)(\.(zip|rar|7z|tgz|tar(\.\w+)?))+$", "", name), ""
 
 
 def identify_sender(assignment: Assignment, label: str, handouts: Collection[str]) -> Sender:
@@ -153,8 +153,10 @@ def has_address(aliases: tuple[str, ...], address: str) -> bool:
     emails = [alias for alias in aliases if "@" in alias]
     text = address if emails else address.partition("@")[0]
     without_prefix = re.sub(rf"^({FILLER.pattern}[-_])+", "", text)  # `hw1-ann` becomes `ann`
+    # A suffix can only follow the domain. Before the `@`, `ann_2` is another user than `ann`.
+    bare = re.sub(rf"([-_]{FILLER.pattern}|\(\d+\))+$", "", without_prefix) if emails else text
     candidates = emails or aliases
-    return any(fold(alias) in (text, without_prefix) for alias in candidates)
+    return any(fold(alias) in (text, without_prefix, bare) for alias in candidates)
 
 
 def fold(name: str) -> str:

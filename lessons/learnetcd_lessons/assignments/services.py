@@ -14,6 +14,7 @@ from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 from learnetcd.util.edits import is_replaced, read_original
+from learnetcd.util.private_files import make_private
 from learnetcd.util.text import read_text
 from learnetcd_lessons.assignments.assignment import Assignment
 from learnetcd_lessons.assignments.packages import package_folders
@@ -97,6 +98,7 @@ def write_autograder(assignment: Assignment, assignment_file: Path, out: Path) -
     """Write the archive that a teacher uploads to Gradescope. It omits a roster's details."""
     settings = _settings_without_roster(assignment, assignment_file)
     requirements = _requirements_text()
+    make_private(out)  # it contains the assignment's seed
     with ZipFile(out, "w", ZIP_DEFLATED, strict_timestamps=False) as archive:
         _add_text(archive, "setup.sh", SETUP, mode=0o755)
         _add_text(archive, "run_autograder", RUN_AUTOGRADER, mode=0o755)

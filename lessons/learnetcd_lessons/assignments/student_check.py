@@ -14,7 +14,6 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.util.text import read_text
 from learnetcd_lessons.assignments.assignment import exercise_heading
-from learnetcd_lessons.assignments.changed_tests import handout_note
 from learnetcd_lessons.assignments.handout import file_of, is_sheet, read_handout
 from learnetcd_lessons.assignments.originality import review_program
 from learnetcd_lessons.checks import fault_seeds
@@ -24,6 +23,7 @@ from learnetcd_lessons.content.chapter import exercise_by_id, find_id
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.old_files.changed_tests import handout_note
 from learnetcd_lessons.terminal import file_watch
 from learnetcd_lessons.terminal.messages import format_result
 
@@ -85,10 +85,13 @@ def watch_assignment(lessons_dir: Path, progress: Progress, ids: Sequence[str]) 
     """Check one exercise after another, each whenever its file is saved."""
     for id_ in ids:
         path = file_of(lessons_dir, id_)
-        while check_assignment(lessons_dir, progress, [id_]) != 0:
+        while True:
+            before = file_watch.file_signature(path)
+            if check_assignment(lessons_dir, progress, [id_]) == 0:
+                break
             keys = "[Enter] check again   [n] next   [q] quit"
             print(f"\nWatching {path.relative_to(lessons_dir)}.   {keys}", flush=True)
-            key = file_watch.wait(path)
+            key = file_watch.wait(path, before)
             if key == "q":
                 return 0
             if key == "n":

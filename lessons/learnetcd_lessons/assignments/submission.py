@@ -22,7 +22,7 @@ from functools import cache
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from learnetcd.util.text import is_utf_16, normalize_newlines
+from learnetcd.util.text import normalize_newlines
 from learnetcd_lessons.assignments import handout
 from learnetcd_lessons.assignments.predictions import TOPICS, sheet_path
 from learnetcd_lessons.assignments.sender import split_platform_name
@@ -55,7 +55,7 @@ NOT_WORK = re.compile(
 )
 """The other files of a handout, and those that its checks write."""
 NOT_PLAIN_TEXT = re.compile(r"\0|\A(\{\\rtf|%PDF)")
-"""Matches a binary file, such as a word processor's or a picture, and RTF and PDF."""
+"""Matches a binary file, such as a word processor's or a picture, and UTF-16, RTF and PDF."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,7 +163,7 @@ def stage_exercise(
     nearby = [path for path in strays if not is_in_other_chapter(path, id_)]
     work = choose_version(id_, versions, nearby)
     if work.path and NOT_PLAIN_TEXT.search(versions[work.path]):
-        work = Work(None, f"{work.path.name} is not a plain text file")
+        work = Work(None, f"{work.path.name} is not a plain text file in UTF-8")
 
     target = handout.file_of(copy, id_)
     if work.path:
@@ -364,9 +364,8 @@ def is_run(id_: str) -> bool:
 
 
 def decode(data: bytes) -> str:
-    """Read a file as any editor may have saved it."""
-    encoding = "utf-16" if is_utf_16(data) else "utf-8"
-    return normalize_newlines(data.decode(encoding, "replace"))
+    """Read a file as UTF-8. A comment in another encoding does not change what it means."""
+    return normalize_newlines(data.decode("utf-8", "replace"))
 
 
 def list_paths(paths: Sequence[PurePosixPath]) -> str:

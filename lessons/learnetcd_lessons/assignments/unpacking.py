@@ -9,8 +9,6 @@ limit but that on the size of an archive.
 
 from __future__ import annotations
 
-import bz2
-import gzip
 import lzma
 import os
 import re
@@ -23,7 +21,7 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from io import SEEK_SET, BytesIO, RawIOBase
 from pathlib import Path, PurePosixPath
-from typing import IO, cast
+from typing import IO, Literal, cast
 
 from learnetcd.errors import UserError
 from learnetcd.util import input_limits
@@ -137,20 +135,14 @@ class Reader:
         self.files[name.parent / f"{name.name} ({reason})"] = None
 
     def _add_archive(self, name: PurePosixPath, file: IO[bytes], depth: int) -> None:
-        """Add an archive's files. Its first bytes tell its format, whatever its name says."""
-        magic = file.read(6)
-        file.seek(0)
-        for prefix, module in ((b"\x1f\x8b", gzip), (b"BZh", bz2), (b"\xfd7zXZ", lzma)):
-            if magic.startswith(prefix):
-                file = module.open(file)
+        """Add an archive's files. Its contents tell its format, whatever its name says."""
         limit = MAX_ARCHIVE_BYTES if depth == 1 else MAX_TOTAL_BYTES
-        limited = cast(IO[bytes], LimitedFile(file, limit))
-        if magic.startswith(b"PK"):
-            self._add_zip(name, limited, depth)
+        try:
+            archive = LimitedTar.open(fileobj=file, max_position=limit)  # type: ignore[call-overload]
+        except tarfile.ReadError:
+            self._add_zip(name, cast(IO[bytes], LimitedFile(file, limit)), depth)
         else:
-            self._add_tar(name, limited, depth)
-        if depth > 1:  # or many small archives could each take long to unpack
-            self._charge(name, file.tell())
+            self._add_tar(name, archive, depth)
 
     def _add_zip(self, name: PurePosixPath, file: IO[bytes], depth: int) -> None:
         with zipfile.ZipFile(file) as archive:
@@ -163,8 +155,8 @@ class Reader:
                 if path and not stat.S_ISLNK(unix_mode):
                     self._add_file(path, entry.file_size, partial(archive.open, entry), depth)
 
-    def _add_tar(self, name: PurePosixPath, file: IO[bytes], depth: int) -> None:
-        with tarfile.open(fileobj=file, mode="r:") as archive:
+    def _add_tar(self, name: PurePosixPath, archive: tarfile.TarFile, depth: int) -> None:
+        with archive:
             entries = list[tarfile.TarInfo]()
             try:
                 entries.extend(archive)
@@ -175,6 +167,8 @@ class Reader:
                         continue
                     if path := self._admit_entry(name, entry.name, environments):
                         self._add_file(path, entry.size, partial(archive.extractfile, entry), depth)
+        if depth > 1:  # or many small archives could each take long to unpack
+            self._charge(name, archive.offset)
 
     def _admit_entry(
         self, archive: PurePosixPath, entry: str, environments: set[tuple[str, ...]]
@@ -199,6 +193,15 @@ class Reader:
             raise UserError(f"It is too large: the limit is {limit}.")
         if len(name.parts) > MAX_FOLDER_DEPTH:
             raise UserError(f"{name} is too deep: the limit is {MAX_FOLDER_DEPTH} folders.")
+
+
+class LimitedTar(tarfile.TarFile):
+    """A tar archive whose limits apply after decompression."""
+
+    def __init__(
+        self, name: str, mode: Literal["r"], file: IO[bytes], *, max_position: int
+    ) -> None:
+        super().__init__(name, mode, cast(IO[bytes], LimitedFile(file, max_position)))
 
 
 class LimitedFile(RawIOBase):

@@ -22,6 +22,7 @@ from learnetcd_lessons.checks.exercise import BreakIt, Code, MakeIt, Predict, Ri
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.chapter.chapter import wrong_options
 from learnetcd_lessons.content.lesson import TerminalPart
+from learnetcd_lessons.old_files.retired_exercises import find_retired
 
 CLOSING_SECTIONS = ["Key terms", "Further reading"]
 ARTICLE = re.compile(r"\b(?:the|an|this) article\b", re.I)
@@ -93,7 +94,7 @@ def _check_numbering(chapter: Chapter) -> Iterator[str]:
     first_edition = chapter.released
     quizzes = [quiz.name for quiz in chapter.quizzes]
     for released, current in (
-        (first_edition.exercises, chapter.names()),
+        ([name for name in first_edition.exercises if not find_retired(name)], chapter.names()),
         (first_edition.quizzes, quizzes),
     ):
         if list(current[: len(released)]) != list(released):

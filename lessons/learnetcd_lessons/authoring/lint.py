@@ -53,10 +53,10 @@ from learnetcd_lessons.content.chapter import (
 )
 from learnetcd_lessons.content.chapter.chapter import wrong_options
 from learnetcd_lessons.content.claims import CLAIMS
-from learnetcd_lessons.content.first_edition import is_builtin_chapter
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.grading import answer_sheet, folder, grader_process
 from learnetcd_lessons.grading.grader import grade_exercise
+from learnetcd_lessons.old_files.first_edition import is_builtin_chapter
 
 MIN_LEAK_CHARS = 24
 """A solution line with fewer characters than this is too short to count as a leak."""
@@ -117,8 +117,8 @@ def _check_text(chapter: Chapter) -> Iterator[str]:
     exercises = {part.exercise for part in parts if isinstance(part, lesson.ExercisePart)}
     exercises = {name for name in exercises if chapter.owner_of(name) is chapter}
     own = [exercise for exercise in chapter.exercises if not exercise.shown_in]
-    for included, items in ((quizzes, chapter.quizzes), (exercises, own)):
-        names = {item.name for item in items if not chapter.is_retired(item)}
+    for included, items in ((quizzes, chapter.current_quizzes()), (exercises, own)):
+        names = {item.name for item in items}
         yield from (f"lesson.md: there is no {name}" for name in sorted(included - names))
         yield from (f"lesson.md does not show {name}" for name in sorted(names - included))
     for claim in lesson.find_markup_roles(chapter.full_text(), "claim"):
@@ -172,7 +172,7 @@ def _check_quiz(quiz: Quiz) -> Iterator[str]:
 def _check_exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     """Check an exercise's stub, solutions and hints, and that nothing leaks the answer."""
     yield from (f"{exercise.name}: {problem}" for problem in _check_hints(exercise))
-    position = chapter.exercises.index(exercise) + 1
+    position = chapter.number_of(exercise)
     if exercise.number not in (0, position):  # 0 means that it states no number
         yield f"{exercise.name}: its number must be {position}, to avoid a gap or a duplicate"
     if isinstance(exercise, OwnMember) and exercise.run_servers:
@@ -275,7 +275,7 @@ def _grade_attempt(chapter: Chapter, exercise: Exercise, text: str) -> ExerciseR
 
 def _find_solution_leaks(chapter: Chapter, exercise: Exercise, solution: str) -> Iterator[str]:
     """Report the parts of a solution that appear in text the learner reads beforehand."""
-    if chapter.is_retired(exercise) or exercise.shown_in:
+    if exercise.shown_in:
         return
     stub = folder.stub(chapter, exercise)
     texts = {

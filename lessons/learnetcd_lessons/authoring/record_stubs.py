@@ -1,12 +1,12 @@
-"""Before a release, add the initial exercises and quizzes to `content/released_stubs.txt`."""
+"""Before a release, add the initial exercises and quizzes to `old_files/released_stubs.txt`."""
 
 from learnetcd_lessons.content.chapter import chapters, ids_of
-from learnetcd_lessons.content.released_stubs import (
+from learnetcd_lessons.grading.folder import initial_text
+from learnetcd_lessons.old_files.released_stubs import (
     FINGERPRINTS_FILE,
     fingerprint,
     known_fingerprints,
 )
-from learnetcd_lessons.grading.folder import initial_text
 
 
 def main() -> None:

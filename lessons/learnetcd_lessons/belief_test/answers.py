@@ -17,8 +17,8 @@ from learnetcd.util.input_limits import parse_nested
 from learnetcd.util.text import read_text
 from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, BeliefTestForm
 from learnetcd_lessons.belief_test.question import BeliefOption
-from learnetcd_lessons.content.first_edition import option_texts
 from learnetcd_lessons.grading.folder import write
+from learnetcd_lessons.old_files.first_edition import option_texts
 
 FILE = "test.json"
 DONT_KNOW = BeliefOption(text="", holds="")

@@ -220,7 +220,7 @@ QUESTIONS = (
             "S3 was down while x was changed. According to its disk, two entries are "
             "committed. Just as it restarts, a client sends it a serializable read of x. "
             "What is the response?",
-            setup="profile etcd-3.3",
+            setup="knob remember_commit_index on",
             start="elect S1; put S1 x=3; settle; put S1 y=1; settle; run 300 ms; crash S3; put "
             "S1 x=4; settle",
             then="restart S3; get S3 x; run 6 s",

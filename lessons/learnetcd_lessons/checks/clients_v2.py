@@ -1,4 +1,4 @@
-"""The client of the v2 exercises, and of v3 programs whose first parameter is not named `etcd`.
+"""The client of the v2 exercises, and of their external storage.
 
     def claim(client, me):
         try:
@@ -6,7 +6,6 @@
         except NoAnswer:
             ...
 
-`Client` offers the v2 API and external storage, and inherits the v3 methods from `clients_v3`.
 `connection` injects the faults.
 """
 
@@ -14,17 +13,23 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
-from learnetcd.errors import RequestRejectedError
+from learnetcd.errors import RequestRejectedError, UserError
 from learnetcd.etcd.member.request import MemberResponse, Outcome
 from learnetcd.etcd.store_v2.errors import KEY_NOT_FOUND
 from learnetcd.etcd.store_v2.event import Event
 from learnetcd.etcd.store_v2.node import Node
+from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
+from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Submit
+from learnetcd.stepping.simulator.formatting import request_text
 from learnetcd.stepping.simulator.language import scene_commands
 from learnetcd.stepping.simulator.step_sizes import StepSize
-from learnetcd_lessons.checks.clients_v3 import V3Client, successful_response
-from learnetcd_lessons.checks.connection import Refused
+from learnetcd_lessons.checks.connection import Connection, NoAnswer, Refused
+
+WATCH_LIMIT_S = 120
+"""A watch without a timeout that stays silent for this long is assumed to wait forever."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,8 +43,8 @@ class Found:
     """The index of the whole store at the time of the response."""
 
 
-class Client(V3Client):
-    """A client of both APIs."""
+class Client(Connection):
+    """A blocking client of the v2 API. Every request can raise `NoAnswer` or `Refused`."""
 
     # -- writing ------------------------------------------------------------------------------
 
@@ -75,11 +80,11 @@ class Client(V3Client):
         If `timeout_s` is given, raise `NoAnswer` after that many seconds.
         """
         since_option = f" since:{since}" if since else ""
-        response = self._send("v2 watch", f"{key}{since_option}")
+        record = self._call("v2 watch", f"{key}{since_option}")
+        response = successful_response(record)
         if response.outcome is not Outcome.WAITING:
             return key_from_response(response)
-        request_id = self._last_record.request_id
-        event = self._wait_for_notification(request_id, key, timeout_s).notices[0]
+        event = self._wait_for_notification(record.request_id, key, timeout_s).notices[0]
         assert isinstance(event, Event), "it watched a key of the v2 store"
         return key_from_node(event.node, response)
 
@@ -96,11 +101,14 @@ class Client(V3Client):
             raise Refused(0, str(error)) from None
 
     def _send(self, verb: str, arguments: str) -> MemberResponse:
-        """Send the request of a scene command, and return its response."""
+        return successful_response(self._call(verb, arguments))
+
+    def _call(self, verb: str, arguments: str) -> ClientRecord:
+        """Send the request of a scene command, and wait for its outcome."""
         command = scene_commands.parse(f"{verb} {self.member} {arguments}")
         submit, *_ = command.plan(self.runner.world, StepSize.MESSAGE)
         assert isinstance(submit, Submit), f"{verb} sends a request"
-        return successful_response(self.call(submit.request))
+        return self.call(submit.request)
 
     def _read(self, key: str, quorum: bool) -> MemberResponse | None:
         try:
@@ -110,6 +118,35 @@ class Client(V3Client):
             if error.code == KEY_NOT_FOUND:
                 return None
             raise
+
+    def _wait_for_notification(self, request_id: int, key: str, timeout_s: int) -> ClientRecord:
+        """Wait for a watch's first notification; raise `NoAnswer` if it ends or times out."""
+        limit_ms = round((timeout_s or WATCH_LIMIT_S) * 1000)
+        self.wait_until(lambda: self.runner.world.clients[request_id].has_news(0), limit_ms)
+        watch = self.runner.world.clients[request_id]
+        if not (watch.has_news(0) or timeout_s):
+            raise UserError(f"your program waits for a change of {key} that never comes.")
+        self.cancel(request_id)
+        if watch.notices:
+            return watch
+        self.switch_member()
+        raise NoAnswer(f"watch {key}: no response")
+
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            raise no_attribute_error(self, name)
+
+
+def successful_response(record: ClientRecord) -> MemberResponse:
+    """Return a request's response, or raise `NoAnswer` or `Refused`."""
+    response = record.answer
+    assert response is not None, "the client has waited for it"
+    if response.outcome is Outcome.UNKNOWN or record.is_connection_refused:
+        raise NoAnswer(f"{request_text(record.request)}: no response")
+    if response.error is not None:
+        raise Refused(response.error.code, str(response.error))
+    return response
 
 
 def key_from_response(response: MemberResponse) -> Found:

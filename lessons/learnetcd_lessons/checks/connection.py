@@ -52,8 +52,7 @@ class NoAnswer(Exception):
 class Refused(Exception):
     """What `Client` raises for a request that was rejected and had no effect.
 
-    In v2, `code` is etcd's `errorCode`, such as 105 (key exists). In v3, it is the gRPC status
-    code, such as 11 (out of range) for a compacted revision. The external storage uses 0.
+    `code` is etcd's `errorCode`, such as 105 (key exists). The external storage uses 0.
     """
 
     def __init__(self, code: int, message: str) -> None:
@@ -238,5 +237,4 @@ class Connection(DirectConnection):
 
 def setup_line(scenario: ClientScenario) -> str:
     """Return the cluster's setup as a scene header line."""
-    settings = filter(None, (scenario.setup, "corrections on"))
-    return f"setup: {'; '.join(settings)}\n"
+    return f"setup: {scenario.setup}\n" if scenario.setup else ""

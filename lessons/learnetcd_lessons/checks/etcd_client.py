@@ -25,9 +25,6 @@ from learnetcd.stepping.cluster.request import Request
 from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
 
-EARLIER_CLIENT = "belongs to the earlier client."
-"""After an error with these words, the check runs the program again with that client."""
-
 
 class Etcd(ClientMethods):
     """A blocking client. Time passes only during its calls."""
@@ -75,8 +72,6 @@ class Etcd(ClientMethods):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            if name.startswith("v3_"):
-                raise AttributeError(f"{name} {EARLIER_CLIENT}")
             raise no_attribute_error(self, name)
 
 

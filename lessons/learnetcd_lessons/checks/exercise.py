@@ -79,7 +79,7 @@ class Exercise:
     letter: str = field(default="", kw_only=True)
     """In a lettered chapter: its letter, if that must not follow from its place in the text."""
     optional: bool = field(default=False, kw_only=True)
-    """Whether the chapter is complete without it. To retire it, also remove it from the text."""
+    """Whether the chapter is complete without it."""
     required_on: str = field(default="", kw_only=True)
     """For an optional exercise: a path that requires it anyway, such as `operator`."""
     optional_on: str = field(default="", kw_only=True)
@@ -181,8 +181,8 @@ class ClientProgram(Code):
     program in one scenario, and returns the mistake and its run, or ("", None).
     """
     random_faults: RandomFaults | None = field(default=None, kw_only=True)
-    """The faults that the task allows, for the seeded runs. In an exercise that has them, a program
-    whose first parameter is named `etcd` gets an `Etcd` (`etcd_client`).
+    """The faults that the task allows, for the seeded runs. With them, the program gets an `Etcd`
+    (`etcd_client`), and without them the v2 `Client`.
     """
     explain: Callable[[Run], str] | None = field(default=None, kw_only=True)
     """Takes a failed run, even one in which the program was stopped; names the cause, or ""."""
@@ -278,10 +278,8 @@ class Round:
 
 
 def with_course_defaults(setup: str) -> str:
-    """Add the corrections to the setup of a round, and `api v3` unless it names an API."""
-    if "api v" not in setup:
-        setup = f"{setup}; api v3".removeprefix("; ")
-    return f"{setup}; corrections on"
+    """Add `api v3` to the setup of a round, unless it names an API."""
+    return setup if "api v" in setup else f"{setup}; api v3".removeprefix("; ")
 
 
 @dataclass(frozen=True, slots=True)

@@ -44,7 +44,7 @@ from learnetcd_lessons.checks.run import Run
 
 __all__ = ["ApiObject", "ApiServer", "Conflict", "Gone", "NotFound", "Timeout", "start_apiserver"]
 
-SETUP = Setup(profile="etcd-3.5").with_corrections()
+SETUP = Setup(profile="etcd-3.5")
 MAX_REQUESTS = 80
 """A program that sends more requests than this is assumed to be looping."""
 

@@ -82,7 +82,7 @@ def start_cluster(path: Path, program: tuple[str, ...]) -> Iterator[MixedCluster
     with TemporaryDirectory(prefix="learnetcd-own-") as name:
         folder = Path(name)
         addresses = free_addresses(3)
-        own, *_ = local_members(folder, addresses, options=[f"--own={path.resolve()}"])
+        own, *_ = local_members(folder, addresses, options=[f"--impl={path.resolve()}"])
         _, *others = local_members(folder, addresses, program)
         members = [own, *others]
         cluster = MixedCluster(folder, members)

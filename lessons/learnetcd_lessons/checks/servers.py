@@ -484,13 +484,29 @@ def request_json(url: str, value: str | None) -> dict[str, object]:
         return parsed
 
 
+FOREIGN_SETTINGS = (
+    "ETCD",
+    "BASH",  # a startup file, options, and functions that could take the place of `etcdctl`
+    "CDPATH",
+    "HIST",
+    "POSIXLY_CORRECT",
+    "PROMPT_COMMAND",
+    "PS0",
+    "PS1",
+    "SHELLOPTS",
+    "TMOUT",
+)
+"""The beginnings of the variables with which a user's own setup would change what commands do."""
+
+
 def environment(api: int = 2) -> dict[str, str]:
-    """Our environment, without settings of etcd and of proxies, except for the client's API."""
+    """Our environment, without settings of etcd, proxies and bash, except for the client's API."""
     variables = {
         name: value
         for name, value in os.environ.items()
-        if not name.startswith("ETCD") and not name.lower().endswith("_proxy")
+        if not name.startswith(FOREIGN_SETTINGS) and not name.lower().endswith("_proxy")
     }
+    variables["HISTFILE"] = ""  # an interactive bash truncates that file as soon as it starts
     if api == 3:
         variables["ETCDCTL_API"] = "3"
     return variables

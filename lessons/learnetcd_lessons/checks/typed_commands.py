@@ -25,16 +25,11 @@ from learnetcd_lessons.checks.run import CommandFailedError, Run
 
 TERMINAL = re.compile(r"[A-Z][\w -]*\$ |\^[CDZ]$")
 """A line for a named terminal, or a control key."""
-MEMBERS = r"(?: +(?:etcd[@-])?[sSm]\d(?:\.service)?)+"
-START = re.compile(rf"\bstart{MEMBERS}(?=\s*(?:[;&#>|]|$))")
-"""A `start` without flags. Up to 0.4.0, it erased a crashed member's disk at the prompt, too."""
 
 
-def read_run(path: Path, hidden_rule: str = "", start_erases: bool = False) -> Run:
+def read_run(path: Path, hidden_rule: str = "") -> Run:
     """Run a learner's file or recording; raise `UserError` if that is impossible."""
     lines = normalize_newlines(read_text(path, "run")).split("\n")
-    if start_erases:
-        lines = _with_erasing_starts(lines)
     if path.suffix == ".recording" or not any(map(is_shell_line, lines)):
         return Run.read(path, hidden_rule)
     return run_lines(path.stem, lines, hidden_rule)
@@ -49,37 +44,6 @@ def run_lines(name: str, lines: list[str], hidden_rule: str = "") -> Run:
     if hidden_rule:
         scene = with_broken_rule(scene, hidden_rule)
     return _type_lines(scene, lines, scene_length=first)
-
-
-def may_erase_disks(path: Path) -> bool:
-    """Whether a file is from 0.4.0 or earlier, and has a `start` that meant something else then."""
-    try:
-        text = read_text(path, "run")
-    except UserError:
-        return False
-    if path.suffix == ".recording" or "corrections on" in text:  # as in every later stub
-        return False
-    lines = text.split("\n")
-    return _with_erasing_starts(lines) != lines
-
-
-def _with_erasing_starts(lines: list[str]) -> list[str]:
-    """Add `empty` to each `start` at the prompt, unless its member was shut down with `stop`."""
-    stopped = set[str]()
-
-    def add_empty(start: re.Match[str]) -> str:
-        was_stopped = stopped.intersection(re.findall(r"\d", start[0]))
-        return start[0] if was_stopped else f"{start[0]} empty"
-
-    rewritten = []
-    for line in lines:
-        if is_shell_line(line):
-            for members in re.findall(rf"\bstop{MEMBERS}", line):
-                stopped.update(re.findall(r"\d", members))
-            rewritten.append(START.sub(add_empty, line))
-        else:
-            rewritten.append(line)
-    return rewritten
 
 
 def _type_lines(scene: Scene, lines: list[str], scene_length: int) -> Run:

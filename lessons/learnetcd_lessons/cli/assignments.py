@@ -15,6 +15,7 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.util.platforms import shell_command
+from learnetcd.util.private_files import make_private
 from learnetcd.util.progress import draw, with_progress
 from learnetcd.util.text import count, printable
 from learnetcd_lessons.assignments import handout, results, scoring, services
@@ -25,7 +26,7 @@ from learnetcd_lessons.assignments.assignment import (
     template,
 )
 from learnetcd_lessons.assignments.predictions import TOPICS
-from learnetcd_lessons.assignments.sandbox import Sandbox, can_run_checks, find_sandbox
+from learnetcd_lessons.assignments.sandbox import Sandbox, require_sandbox
 from learnetcd_lessons.assignments.sender import named_students
 from learnetcd_lessons.assignments.submission import group_submissions
 from learnetcd_lessons.grading import folder
@@ -72,8 +73,9 @@ def write_template(path: Path) -> None:
     """Write a new assignment's file. It contains the seed, so only its owner may read it."""
     if path.exists():
         raise UserError(f"{path} already exists. Choose another name.")
-    folder.write(path, template())
-    path.chmod(0o600)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    make_private(path)
+    path.write_text(template(), encoding="utf-8")
     print(f"Wrote {path}. Fill in your students and exercises, then run:\n")
     print(f"  learnetcd lesson assign {shell_command(path)}")
 
@@ -169,22 +171,7 @@ def select_sandbox(args: argparse.Namespace) -> Sandbox:
             pwd.getpwnam(user)
         except KeyError:
             raise UserError(f"There is no user {user!r}. Try --fallback-user nobody.") from None
-    sandbox = find_sandbox(user)
-    if not sandbox.problem:
-        return sandbox
-    if args.assignment and not (args.allow_no_sandbox or user):
-        raise UserError(
-            f"Nothing was graded, because there is no sandbox: {sandbox.problem}. To run the "
-            "submissions with your own privileges, as in a disposable virtual machine, add "
-            "--allow-no-sandbox."
-        )
-    if user and not can_run_checks(user):
-        raise UserError(
-            f"Nothing was graded, because {user} cannot read Python or learnetcd in {sys.prefix}. "
-            "Install them in a folder that everyone can read, such as /opt."
-        )
-    print(f"Warning: {sandbox.warning()}", file=sys.stderr, flush=True)
-    return sandbox
+    return require_sandbox(allow_none=args.allow_no_sandbox, fallback_user=user)
 
 
 def grade_class(

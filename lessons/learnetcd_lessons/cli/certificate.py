@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import sys
 from pathlib import Path
 
 from learnetcd.util.platforms import shell_command
@@ -25,9 +24,9 @@ def run_certificate(args: argparse.Namespace) -> int:
 
 def run_verify(args: argparse.Namespace) -> int:
     """Verify a certificate. The exit code is 0 only if all of it was verified."""
-    sandbox = certificate.load_sandbox() if args.run_programs else None
-    if sandbox and sandbox.problem:
-        print(f"Warning: {sandbox.warning()}", file=sys.stderr, flush=True)
+    sandbox = (
+        certificate.load_sandbox(allow_none=args.allow_no_sandbox) if args.run_programs else None
+    )
     report = certificate.verify(args.file, args.run_programs, sandbox)
     if report.error:
         print(f"Invalid: {printable_lines(report.error)}")
@@ -47,8 +46,7 @@ def run_verify(args: argparse.Namespace) -> int:
         return 0
     print(
         f"Valid so far: {count(report.checked, 'solution')} checked.\nNot checked: "
-        f"{count(report.not_run, 'program')}. Without bubblewrap, programs run with your "
-        "privileges.\nTo run them: "
+        f"{count(report.not_run, 'program')}.\nTo run them: "
         f"learnetcd lesson verify --run-programs {shell_command(args.file)}"
     )
     return 1

@@ -21,6 +21,7 @@ from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import (
     MEMBER_FILE,
     QUIZ,
+    all_ids,
     chapter_by_id,
     chapter_by_number,
     chapters,
@@ -28,6 +29,7 @@ from learnetcd_lessons.content.chapter import (
     exercise_or_none,
     find_id,
     heading_of,
+    ids_of,
     name_of,
     parse_id,
 )
@@ -71,9 +73,9 @@ def run_check(args: argparse.Namespace) -> int:
     if args.watch:
         return watch(lessons_dir, progress, args.id)
     if args.all:
-        ids = [id_ for chapter in progress.chapters() for id_ in progress.gradable_ids(chapter)]
+        ids = [id_ for chapter in progress.chapters() for id_ in ids_of(chapter)]
     elif args.id is not None and args.id.isdigit():
-        ids = progress.gradable_ids(chapter_by_number(int(args.id)))
+        ids = ids_of(chapter_by_number(int(args.id)))
     else:
         ids = [resolve_id(args.id, progress)]
     for id_ in ids:
@@ -130,11 +132,12 @@ def watch(lessons_dir: Path, progress: Progress, requested_id: str | None) -> in
     """Check whenever a file is saved, moving to the next exercise after a success."""
     id_: str | None = resolve_id(requested_id, progress)
     while id_ is not None:
-        done = check(lessons_dir, progress, id_)
         path = folder.path_of(lessons_dir, id_)
+        before = file_watch.file_signature(path)
+        done = check(lessons_dir, progress, id_)
         keys = "[Enter] next" if done else "[Enter] check again   [h] hint   [n] next"
         print(f"\nWatching {path.relative_to(lessons_dir)}.   {keys}   [q] quit", flush=True)
-        match file_watch.wait(path):
+        match file_watch.wait(path, before):
             case "q":
                 return 0
             case "h":
@@ -231,10 +234,7 @@ def run_reset(args: argparse.Namespace) -> int:
             "Specify either an exercise, as in `learnetcd lesson reset vote`, or --all."
         )
     progress = Progress.read(lessons_dir)
-    if args.all:
-        ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
-    else:
-        ids = [resolve_id(args.id, progress)]
+    ids = all_ids() if args.all else [resolve_id(args.id, progress)]
     for id_ in ids:
         print(reset_files(lessons_dir, id_))
         with progress.updating():

@@ -180,6 +180,7 @@ def _add_assessment_commands(command: _AddCommand) -> None:
     add = command("verify", "recheck the solutions in a certificate", certificate.run_verify)
     add("file", metavar="FILE", type=Path)
     add("--run-programs", action="store_true", help="also check solutions that are programs")
+    add("--allow-no-sandbox", action="store_true", help="run them even without bubblewrap")
 
 
 def _add_teacher_commands(command: _AddCommand) -> None:
@@ -203,7 +204,7 @@ def _add_teacher_commands(command: _AddCommand) -> None:
     add(
         "--allow-no-sandbox",
         action="store_true",
-        help="grade an assignment even without bubblewrap",
+        help="grade even without bubblewrap",
     )
     add(
         "--fallback-user",

@@ -1,4 +1,4 @@
-"""The text of a module, edited by whole lines, so that all other lines keep their exact bytes."""
+"""The text of a module, edited by whole lines, so that all other lines stay as they are."""
 
 from __future__ import annotations
 
@@ -52,7 +52,6 @@ class SourceFile:
         self.class_name = class_name
         self.lines = [Line(line) for line in split_lines(text)]
         self.tree = ast.parse(text)
-        self._newline = max("\r\n", "\n", "\r", key=text.count)
 
     @property
     def text(self) -> str:
@@ -112,7 +111,7 @@ class SourceFile:
         """Return those lines above a statement, and those below it, without their line endings."""
         inner = span_of(statement)
         outer = self.span_with_comments(statement)
-        texts = tuple(line.text.rstrip("\r\n") for line in self.lines)
+        texts = tuple(line.text.rstrip("\n") for line in self.lines)
         return texts[outer.start : inner.start], texts[inner.stop : outer.stop]
 
     def insert(self, position: int, lines: Sequence[Line]) -> None:
@@ -120,9 +119,9 @@ class SourceFile:
         self.replace(slice(position, position), lines)
 
     def replace(self, span: slice, lines: Sequence[Line]) -> None:
-        """Replace lines with new ones, which get the file's line ending."""
-        ended = [Line(line.text + self._newline, line.origin) for line in lines]
-        if span.start == len(self.lines) and not self.text.endswith(("\n", "\r")):
-            self.lines[-1] = Line(self.lines[-1].text + self._newline)
+        """Replace lines with new ones, which have no line endings yet."""
+        ended = [Line(line.text + "\n", line.origin) for line in lines]
+        if span.start == len(self.lines) and not self.text.endswith("\n"):
+            self.lines[-1] = Line(self.lines[-1].text + "\n")
         self.lines[span] = ended
         self.tree = ast.parse(self.text)

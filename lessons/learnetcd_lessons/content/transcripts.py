@@ -18,7 +18,7 @@ from learnetcd.util.transcript_format import COMMAND, ID, Step, parse_steps
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_lessons.checks.exercise import OwnMember
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.content.lesson import Part, Prose, TerminalPart, strip_markup_roles
+from learnetcd_lessons.content.lesson import Prose, TerminalPart, strip_markup_roles
 
 MEMBERS = {"alone": 1, "three": 3}
 """The size of each kind of cluster that can be simulated."""
@@ -43,7 +43,7 @@ def transcripts(chapter: Chapter) -> dict[TerminalPart, Transcript]:
     runnable: dict[TerminalPart, Transcript] = {}
     earlier = {server: list[Step]() for server in MEMBERS}
     title = chapter.title
-    for part in _numbered_parts(chapter):
+    for part in chapter.body():
         if isinstance(part, Prose):
             title = _title_after(part, title)
         if not isinstance(part, TerminalPart) or part.apis == ("v2",) or part.server not in earlier:
@@ -65,11 +65,6 @@ def transcripts(chapter: Chapter) -> dict[TerminalPart, Transcript]:
     return runnable
 
 
-def _numbered_parts(chapter: Chapter) -> tuple[Part, ...]:
-    """Retired blocks come first, so that they keep their numbers if the text gets new ones."""
-    return (*chapter.retired_parts(), *chapter.body())
-
-
 def _title_after(prose: Prose, previous_title: str) -> str:
     """The title for the blocks that follow some prose: its last heading, if it has one."""
     headings = HEADING.findall(strip_markup_roles(prose.text))
@@ -88,7 +83,7 @@ def terminal_blocks(chapter: Chapter) -> list[TerminalPart]:
     """The blocks that a notebook can run on real members, in reading order."""
     if any(isinstance(exercise, OwnMember) for exercise in chapter.exercises):
         return []  # their members run the reader's code, and the reader starts them
-    blocks = (part for part in _numbered_parts(chapter) if isinstance(part, TerminalPart))
+    blocks = (part for part in chapter.body() if isinstance(part, TerminalPart))
     return [block for block in blocks if block.server in MEMBERS and block.apis != ("v2",)]
 
 

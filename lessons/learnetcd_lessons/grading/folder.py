@@ -50,9 +50,9 @@ from learnetcd_lessons.content.chapter import (
     ids_of,
     tiny_edition_files,
 )
-from learnetcd_lessons.content.released_stubs import was_released
-from learnetcd_lessons.content.shipped_scenes import was_shipped
 from learnetcd_lessons.grading import answer_sheet
+from learnetcd_lessons.old_files.released_stubs import was_released
+from learnetcd_lessons.old_files.shipped_scenes import was_shipped
 
 PROGRESS_FILE = "learnetcd-lessons.json"
 EDITION = "edition"
@@ -190,14 +190,13 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
     written = []
     selected = chapters() if only is None else only
     for chapter in selected:
-        retired = {chapter.file_of(each) for each in chapter.exercises if chapter.is_retired(each)}
         names = {
             chapter.file_of(exercise): file_name(folder, chapter, exercise)
             for exercise in chapter.exercises
         }
         for path, generate in _file_generators(chapter).items():
             target = chapter_dir(folder, chapter) / names.get(path, path)
-            if target.exists() or path in retired:
+            if target.exists():
                 continue
             text = generate()
             if not target.exists():  # a notebook may have saved an answer in the meantime
@@ -286,7 +285,7 @@ def is_untouched(folder: Path, id_: str) -> bool:
 
 def stub_versions(text: str) -> tuple[str, str]:
     """Return a stub as it is now, and as it is in the folders of earlier versions."""
-    return text, text.replace("; corrections on", "")
+    return text, text.replace("; engine 2", "")
 
 
 def back_up(path: Path, extension: str = "") -> Path:

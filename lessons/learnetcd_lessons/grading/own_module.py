@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import io
 import os
 import sys
 import tokenize
@@ -12,7 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.util.text import read_bytes
+from learnetcd.util.input_limits import TEXT_FILE
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.content.answer import Answer, read_answer
 from learnetcd_lessons.content.chapter import tiny_edition_files
@@ -27,9 +26,10 @@ MARK = "# Yours, from exercise {label}."
 
 def read(path: Path) -> str:
     """Read a module as Python does. Raise `UserError` if it is not valid Python."""
-    data = read_bytes(path, "Python file")
+    TEXT_FILE.check(path.stat().st_size, path)
     try:
-        text = data.decode(_encoding_of(data))
+        with tokenize.open(path) as file:
+            text = file.read()
     except (SyntaxError, UnicodeError):
         raise UserError("The file is not valid UTF-8. Save it as UTF-8.") from None
     try:
@@ -44,19 +44,16 @@ def read(path: Path) -> str:
 
 
 def write(path: Path, text: str) -> None:
-    """Save a module in the encoding that it has."""
+    """Save a module with the encoding and the line endings that it has."""
     if not os.access(path, os.W_OK):
         raise UserError("The file is read-only. Make it writable.")
-    encoding = _encoding_of(path.read_bytes())
+    with tokenize.open(path) as file:
+        file.read()  # this sets `newlines`, to a tuple if they are mixed
+        newline = file.newlines if isinstance(file.newlines, str) else "\n"
     try:
-        folder.write(path, text.encode(encoding))
+        folder.write(path, text.replace("\n", newline).encode(file.encoding))
     except UnicodeError:
-        raise UserError(f"{encoding} cannot encode your answer. Save the file as UTF-8.") from None
-
-
-def _encoding_of(data: bytes) -> str:
-    encoding, _ = tokenize.detect_encoding(io.BytesIO(data).readline)
-    return encoding
+        raise UserError(f"{file.encoding} cannot encode your answer. Save it as UTF-8.") from None
 
 
 def answer_to(exercise: Method, text: str) -> Answer:

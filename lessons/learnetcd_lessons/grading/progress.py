@@ -36,7 +36,8 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.content.chapter.ids import predecessor_of
 from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, PATHS
 from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
-from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, path_of, require_unmoved, write
+from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, require_unmoved, write
+from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES
 
 
 @dataclass(slots=True)
@@ -232,18 +233,9 @@ class Progress:
         states = [self.by_id.get(each, ExerciseProgress()) for each in ids_of(chapter)]
         return page if all(state == ExerciseProgress() for state in states) else None
 
-    def visible_ids(self, chapter: Chapter) -> list[str]:
-        """Return the IDs to show, which include a retired exercise only if it was begun."""
-        retired = {chapter.id_of(each) for each in chapter.exercises if chapter.is_retired(each)}
-        started = {id_ for id_, state in self.by_id.items() if state != ExerciseProgress()}
-        return [id_ for id_ in ids_of(chapter) if id_ not in retired - started]
-
-    def gradable_ids(self, chapter: Chapter) -> list[str]:
-        """Return the IDs to grade, which include a retired exercise only if it has a file."""
-        visible = self.visible_ids(chapter)
-        return [
-            id_ for id_ in ids_of(chapter) if id_ in visible or path_of(self.folder, id_).is_file()
-        ]
+    def solved_retired_ids(self) -> list[str]:
+        """Return the solved exercises that the course no longer has."""
+        return [id_ for id_ in RETIRED_EXERCISES if id_ in self.by_id and self.by_id[id_].done]
 
     def is_done_or_skipped(self, id_: str) -> bool:
         """Whether it is done or skipped."""

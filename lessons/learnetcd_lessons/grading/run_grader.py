@@ -24,10 +24,11 @@ from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.fairness import find_violation_with_all_rules
 from learnetcd_lessons.checks.goals import DeadEnd
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, CommandFailedError, Run
-from learnetcd_lessons.checks.typed_commands import may_erase_disks, read_run
+from learnetcd_lessons.checks.typed_commands import read_run, run_lines
 from learnetcd_lessons.checks.verdict import ExerciseResult, describe_error, result_from_error
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX, open_in_tui_command
+from learnetcd_lessons.old_files.earlier_runs import earlier_readings
 
 
 def grade_best_run(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
@@ -48,20 +49,20 @@ def grade_best_run(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> 
 
 
 def grade_run_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
-    """Grade one run. A file from 0.4.0 or earlier may also pass with the meaning it had then."""
-    if may_erase_disks(path):
-        earlier = _grade_reading(chapter, exercise, path, partial(read_run, start_erases=True))
+    """Grade one run. A file from an earlier release may also pass with the meaning it had then."""
+    for lines in earlier_readings(path):
+        earlier = _grade_reading(chapter, exercise, path, partial(run_lines, path.stem, lines))
         if earlier.passed:
             return earlier
-    return _grade_reading(chapter, exercise, path, read_run)
+    return _grade_reading(chapter, exercise, path, partial(read_run, path))
 
 
 def _grade_reading(
-    chapter: Chapter, exercise: MakeIt | BreakIt, path: Path, read: Callable[[Path, str], Run]
+    chapter: Chapter, exercise: MakeIt | BreakIt, path: Path, read: Callable[[str], Run]
 ) -> ExerciseResult:
     """Grade the run that `read` finds in a file. A failure names the rules that blocked it."""
     try:
-        run = read(path, exercise.hidden_rule)
+        run = read(exercise.hidden_rule)
     except CommandFailedError as error:
         verdict = grade_run(chapter, exercise, error.run)
         return verdict if verdict.passed else ExerciseResult(False, describe_error(path, error))
@@ -172,11 +173,11 @@ def initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, setup: Setup | Non
 def matching_initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Run:
     """Return the exercise's start as the learner's run has it, or else as the stub has it.
 
-    The learner may change the seed. A file from an earlier version may lack corrections, and may
+    The learner may change the seed. A file from an earlier version has an earlier engine, and may
     start with v2 requests.
     """
     original = initial_run(chapter, exercise)
-    setup = replace(original.setup, seed=run.setup.seed)
+    setup = replace(original.setup, seed=run.setup.seed, engine=run.setup.engine)
     if _settings_of(run.setup) == _settings_of(setup):
         setup = replace(setup, knobs=run.setup.knobs)
     for api in (setup.api, run.setup.api):
@@ -188,8 +189,12 @@ def matching_initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run)
 
 
 def _settings_of(setup: Setup) -> dict[str, SettingValue]:
-    """The settings by which setups are compared. Leaving out a correction is no change."""
-    return dict(setup.with_corrections().knobs)
+    """The settings by which setups are compared. In engine 1, its corrections were optional."""
+    if setup.engine == 1:
+        from learnetcd.old_files import engine_1
+
+        setup = engine_1.with_corrections(setup)
+    return dict(setup.knobs)
 
 
 def describe_setup_change(actual: Run, expected: Run) -> str:

@@ -21,6 +21,7 @@ from learnetcd_lessons.grading.folder import (
     open_in_tui_command,
     open_scene_command,
 )
+from learnetcd_lessons.old_files.sheets import SECOND_EDITION, is_first_edition
 
 
 def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> ExerciseResult:
@@ -78,7 +79,7 @@ def grade_quizzes(chapter: Chapter, path: Path, *, is_assigned: bool = False) ->
     quizzes = chapter.quizzes
     released = len(chapter.released.quizzes)
     new, omitted = new_questions(f"{chapter.number}.{QUIZ}", text, released, len(quizzes))
-    if not answer_sheet.is_first_edition(text):  # the first edition had no optional quizzes
+    if not is_first_edition(text):  # the first edition had no optional quizzes
         omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
     option_counts = [len(quiz.options) for quiz in quizzes]
     answers = answer_sheet.parse_answers(text, option_counts, {*omitted, *new})
@@ -129,10 +130,10 @@ def new_questions(id_: str, text: str, first_count: int, count: int) -> tuple[li
 
     `first_count` is the number of questions in the first edition, or 0 if it had no such sheet.
     """
-    if answer_sheet.is_first_edition(text):
+    if is_first_edition(text):
         last_required = first_count or count
         return [], set(range(last_required + 1, count + 1))
-    released = answer_sheet.SECOND_EDITION.get(id_, 0)
+    released = SECOND_EDITION.get(id_, 0)
     new = [number for number in answer_sheet.missing_questions(text, count) if number > released]
     omitted = set(new) if released else set()
     return new, omitted

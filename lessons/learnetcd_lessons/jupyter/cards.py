@@ -19,8 +19,9 @@ import traitlets
 
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd.views.widgets.base import Widget
-from learnetcd.views.widgets.cluster import Cluster
+from learnetcd.views.widgets.player_widget import Player
 from learnetcd.views.widgets.scripts import module
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.still import HasStill, sentence
 from learnetcd.views.widgets.styles import stage_style_sheet
 from learnetcd_lessons.jupyter.cell_output import FailureOutput
@@ -66,7 +67,8 @@ class QuestionCard(HasStill, widgets.VBox):  # type: ignore[misc]  # ipywidgets 
         reply = self._on_answer(letter)
         old_clusters = self.children[1:]
         self.buttons.reply = {"letter": letter, "text": repr(reply), "tone": self._tone(letter)}
-        clusters = [Cluster(session=reply.run)] if isinstance(reply, FailureOutput) else []
+        run = reply.run if isinstance(reply, FailureOutput) else None
+        clusters = [] if run is None else [Player.of(StageBridge.for_session(run))]
         self.children = (self.buttons, *clusters)
         for cluster in old_clusters:
             cluster.close()

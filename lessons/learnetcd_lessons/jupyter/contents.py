@@ -12,6 +12,7 @@ from learnetcd_lessons.content.chapter import (
     chapter_by_id,
     chapter_by_number,
     exercise_or_none,
+    ids_of,
     title_of,
 )
 from learnetcd_lessons.grading.progress import Progress
@@ -139,13 +140,13 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
         headline = f"Chapter {chapter.number} is complete."
     headings = prose.headings(chapter)
     rows = []
-    for id_ in progress.visible_ids(chapter):
+    for id_ in ids_of(chapter):
         exercise = exercise_or_none(id_)
         name = _name_of(id_)
         if exercise and exercise.shown_in in unnumbered.PAGES:
             name += ", in the next notebook"
         elif exercise and lesson.ExercisePart(exercise.name) not in headings:
-            continue  # it is retired, in the appendix, or in another chapter
+            continue  # it is in the appendix, or in another chapter
         elif exercise:
             name = prose.section_link(name, prose.exercise_heading(exercise))
         if progress.for_exercise(id_).done:

@@ -21,7 +21,9 @@ class ControlPlane:
 
     def run(self, commands: str) -> None:
         """Run each line, and print it with its output."""
-        for command in commands.strip().splitlines():
+        for command in map(str.strip, commands.splitlines()):
+            if not command or command.startswith("#"):
+                continue
             print("$", command)
             try:
                 output = self.cluster.act(command)

@@ -7,7 +7,7 @@ A notebook's metadata records its *edition*: learnetcd's version, and a checksum
 which it was made. A new edition makes it outdated, and so does a link that misses one of the
 course's notebooks. The learner's other edits do not. Two more checksums describe the file as it was
 written. That of its whole contents shows whether an update must keep a copy. That of its cells'
-text shows whether the copy has more than output; `unedited_notebooks.txt` lists earlier versions'.
+text shows whether the copy has more than output.
 
 Left out: merging. Notes, and code that was never checked, remain in the earlier notebook.
 """
@@ -44,6 +44,7 @@ from learnetcd_lessons.content.unnumbered import (
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter.contents import checklist
 from learnetcd_lessons.jupyter.layout import (
     CONTENTS_FILE,
     LINK_TARGET,
@@ -54,7 +55,6 @@ from learnetcd_lessons.jupyter.layout import (
 EDITION_KEY = "learnetcd_edition"
 CELLS_KEY = "learnetcd_cells"
 CONTENTS_KEY = "learnetcd_contents"
-EARLIER_CHECKSUMS = Path(__file__).with_name("unedited_notebooks.txt")
 FOLDER_GUIDE = """\
 **Finding your way.** The folder icon above the file list leads to all chapters, in reading order.
 In each folder, open the notebook, which has an orange icon. The other files store answers to
@@ -145,9 +145,20 @@ class NotebookFile:
         if self.chapter is FAULT_TEST:  # our runs would pass for the learner's, and spoil them
             for cell in contents["cells"]:
                 cell.get("outputs", []).clear()
+        if isinstance(self.chapter, Chapter):
+            self._show_progress(contents["cells"], self.chapter)
         contents["metadata"][CELLS_KEY] = _cells_checksum(json.dumps(contents))
         contents["metadata"][CONTENTS_KEY] = _contents_checksum(contents)
         return contents
+
+    def _show_progress(self, cells: list[dict[str, Any]], chapter: Chapter) -> None:
+        """Modify `cells`: the checklist shows what the learner has solved so far."""
+        with suppress(UserError):  # running its cell reports a corrupt progress file
+            progress = Progress.read(self.lessons_dir)
+            for cell in cells:
+                if progress.by_id and cell["source"][-1:] == [notebook.SHOW_PROGRESS]:
+                    shown = {"text/markdown": checklist(chapter, progress)}
+                    cell["outputs"] = notebook.code_cell(notebook.SHOW_PROGRESS, shown)["outputs"]
 
     def _render(self) -> str:
         if isinstance(self.chapter, UnnumberedPage):
@@ -203,14 +214,13 @@ def _is_edited(path: Path) -> bool:
     text = path.read_bytes()
     try:
         contents = json.loads(text)
-        recorded = contents["metadata"].get(CELLS_KEY)
+        recorded: object = contents["metadata"].get(CELLS_KEY)
         for cell in contents["cells"]:
             if cell.get("attachments") or cell["metadata"].get("tags"):  # ours have neither
                 return True
     except (ValueError, LookupError, TypeError, AttributeError):  # it is corrupt
         return True
-    unedited = [recorded] if recorded else EARLIER_CHECKSUMS.read_text("utf-8").split()
-    return _cells_checksum(text) not in unedited
+    return _cells_checksum(text) != recorded
 
 
 def _cells_checksum(text: str | bytes) -> str:

@@ -86,7 +86,7 @@ def no_folder_warning(chapter: int) -> str:
         return "Not saved in your progress: for that, solve it on the chapter's web page."
     return (
         "Not saved: this notebook does not know your lessons folder. Name it in the first cell, as "
-        f'in `lesson = Lesson({chapter}, folder="raft", hooks=True)`. '
+        f'in `lesson = Lesson({chapter}, folder="raft")`. '
         "To create one, run `learnetcd lab raft`."
     )
 

@@ -18,6 +18,7 @@ import sys
 from pathlib import Path
 
 from learnetcd.util.platforms import wait_for_input
+from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 
 POLL_INTERVAL_S = 0.2
 
@@ -26,19 +27,23 @@ def file_signature(path: Path) -> tuple[int, int]:
     """A value that changes whenever the file, or its recording, is saved."""
     newest = 0
     size = 0
-    for file in sorted(path.parent.glob(f"{path.stem}.*")):
+    # A program's recording is no solution: its check writes it, which must not cause another.
+    files = [path] if path.suffix == ".py" else [path, path.with_suffix(RECORDING_SUFFIX)]
+    for file in files:
         try:
             stat = file.stat()
-        except OSError:  # an editor is replacing the file
+        except OSError:  # there is none, or an editor is replacing it
             continue
         newest = max(newest, stat.st_mtime_ns)
         size += stat.st_size
     return newest, size
 
 
-def wait(path: Path) -> str:
-    """Wait, and return "saved", or the line that was typed ("q" at the end of the input)."""
-    before = file_signature(path)
+def wait(path: Path, before: tuple[int, int]) -> str:
+    """Wait, and return "saved", or the line that was typed ("q" at the end of the input).
+
+    `before` is the file's signature from before its last check, during which it may be saved.
+    """
     while True:
         if wait_for_input(POLL_INTERVAL_S):
             line = os.read(sys.stdin.fileno(), 1024).decode(errors="replace")

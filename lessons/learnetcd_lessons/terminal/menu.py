@@ -1,4 +1,4 @@
-"""The lesson menu in `learnetcd tui`, where each chapter opens next to the cluster.
+"""The lesson menu in `learnetcd tui --full`, where each chapter opens next to the cluster.
 
 The TUI cannot import the lessons, because they are built on top of it. Instead, the command line
 passes it the import paths of `lessons` and `search`.

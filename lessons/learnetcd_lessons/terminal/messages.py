@@ -34,6 +34,7 @@ from learnetcd_lessons.content.chapter import (
     exercise_by_id,
     exercise_or_none,
     heading_of,
+    ids_of,
     is_scene_exercise,
     label_of,
     name_of,
@@ -103,12 +104,15 @@ def format_exercises(chapter: Chapter, progress: Progress | None) -> list[str]:
     lessons_dir = progress.folder if progress else None
     progress = progress or Progress(Path())  # without a folder, nothing is done yet
     lines = []
-    for id_ in progress.visible_ids(chapter):
+    for id_ in ids_of(chapter):
         state = progress.for_exercise(id_)
         notes = optional_note(id_, lessons_dir) + progress_note(state)
         name, label = name_of(id_), label_of(id_)
         names = label if name == label else f"{name:<21} {label}"
         lines += format_row(progress_symbol(state), title_of(id_), notes, names)
+    for id_ in progress.solved_retired_ids():
+        if chapter_by_id(id_) is chapter:
+            lines += format_row("x", title_of(id_), " (no longer in the course)", label_of(id_))
     for incident in chapter.incidents():
         symbol = "x" if incident.name in progress.incidents else "."
         name = incident.name.removeprefix("on-call-")

@@ -40,7 +40,7 @@ def run_chapter(chapter: Chapter) -> dict[Cell, Output]:
         return run_cells(cells)
     from learnetcd_lessons.jupyter.cells import Lesson  # it imports this module
 
-    return run_cells(cells, lesson=Lesson(chapter.number, hooks=True))
+    return run_cells(cells, lesson=Lesson(chapter.number))
 
 
 def code_cells(chapter: Chapter) -> list[Cell]:

@@ -16,7 +16,7 @@ from learnetcd_lessons.content.transcripts import terminal_blocks, typed_lines
 
 FILE = "outputs/terminals.json"
 WILDCARD = "…"
-NOTES = ("(Starting ", "(Repeating ")
+NOTES = ("(Starting ", "(Repeating ", "(The earlier members ")
 """How the lines begin in which a session reports its own preparations."""
 
 

@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from learnetcd.checks.raft_lab.guard import Program
-from learnetcd.checks.raft_lab.report import run_lab_test
 from learnetcd.checks.raft_lab.servers import check_servers
 from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.cli import main
@@ -35,7 +34,8 @@ def mine(tmp_path, monkeypatch) -> Path:
 
 
 def test_the_copy_is_complete_and_its_stub_has_the_real_records_and_messages(mine):
-    assert {path.name for path in mine.parent.iterdir()} == {p.name for p in FOLDER.glob("*.py")}
+    copied = {path.relative_to(mine.parent) for path in mine.parent.rglob("*") if path.is_file()}
+    assert copied == {path.relative_to(FOLDER) for path in FOLDER.rglob("*.py")}
     stub = Program.load(mine).source
     for kind in (
         raft.HardState,
@@ -104,16 +104,6 @@ def test_the_film_steps_and_rewinds_in_the_terminal(mine):
         assert "RequestVoteReply(granted=True)) sent" in user.screen
 
     use(RunApplication(run.Film(film.title, film.beats), animates=False), scenario, (80, 24))
-
-
-def test_a_released_notebook_can_still_test_a_subclass():
-    class VoteForAnyone(raft.Raft):
-        def handle_vote_request(self, candidate, request):
-            self.send(candidate, raft.RequestVoteReply(True))
-
-    name = "two candidates ask for the same vote"
-    assert "Election Safety" in run_lab_test(VoteForAnyone, name)
-    assert run_lab_test(raft.Raft, name) == "The test passes."
 
 
 def test_a_design_with_its_own_messages_serves_clients_and_survives_kill():

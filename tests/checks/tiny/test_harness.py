@@ -50,6 +50,7 @@ def test_a_planted_bug_is_found(bug, check, capsys):
 )
 def test_a_mistake_in_a_copy_is_reported(tmp_path, capsys, monkeypatch, file, old, new, expected):
     monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # they would find it before the search does
+    monkeypatch.setattr(check_tiny, "check_lab", lambda *_: 0)
     copy = shutil.copytree(editions.FOLDER, tmp_path / "mine")
     (copy / file).write_text((copy / file).read_text("utf-8").replace(old, new), "utf-8")
     assert main(["check", "tiny", str(copy)]) == 1
@@ -71,25 +72,27 @@ def test_a_folder_that_is_not_a_copy_is_rejected(tmp_path, capsys):
 def test_a_raft_that_depends_on_its_member_does_not_fail_the_labs_tests(tmp_path, line):
     tick = '"""Advance the clock by one heartbeat interval."""'
     raft = editions.load(copy_with(tmp_path, "raft.py", {tick: line})).raft
-    assert check_tiny_lab.check(raft) == 0
+    assert check_tiny_lab.check(raft)[0] == "unfinished"
 
 
-def test_a_raft_that_installs_any_snapshot_fails_the_labs_tests(tmp_path, capsys):
+def test_a_raft_that_installs_any_snapshot_fails_the_labs_tests(tmp_path):
     edits = {
         "if snapshot.index > self.commit_index:": "if True:",
         "if self.log.term_at(snapshot.index) != snapshot.term:": "if True:",
     }
     raft = editions.load(copy_with(tmp_path, "raft.py", edits)).raft
-    assert check_tiny_lab.check(raft) == 1
-    assert "Durability is violated" in capsys.readouterr().out
+    outcome, report = check_tiny_lab.check(raft)
+    assert outcome == "failed"
+    assert "Durability is violated" in report
 
 
-def test_a_record_that_the_member_may_be_saving_is_no_finding(tmp_path, capsys):
+def test_a_record_that_the_member_may_be_saving_is_no_finding(tmp_path):
     raft = editions.load(
         copy_with(tmp_path, "raft.py", {"self.unsaved.append(record)": "pass"})
     ).raft
-    assert check_tiny_lab.check(raft) == 0
-    assert "may still be correct" in capsys.readouterr().out
+    outcome, report = check_tiny_lab.check(raft)
+    assert outcome == "unfinished"
+    assert "may still be correct" in report
 
 
 def test_a_lost_write_is_explained_by_a_few_requests(tmp_path):

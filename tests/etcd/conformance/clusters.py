@@ -3,6 +3,7 @@
 import json
 import re
 import signal
+from base64 import b64encode
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -177,13 +178,18 @@ class Cluster:
 
         return wait_until(write, self.server_logs, ignoring=NO_RESPONSE)
 
-    def put_many(self, number: int, folder: str, count: int, concurrency: int = 32) -> None:
+    def put_many(
+        self, number: int, folder: str, count: int, concurrency: int = 32, user: str = ""
+    ) -> None:
         """Write so many keys of the same few names, by several clients at a time."""
+        headers = [FORM]
+        if user:
+            headers.append(("Authorization", f"Basic {b64encode(user.encode()).decode()}"))
 
         def write(client: int) -> None:
             with closing(Connection(self.specs[number - 1].ports[0])) as connection:
                 for turn in range(count // concurrency):
-                    request = ("PUT", f"/v2/keys{folder}/{client}", [FORM], b"value=%d" % turn)
+                    request = ("PUT", f"/v2/keys{folder}/{client}", headers, b"value=%d" % turn)
                     # An election can lose a write.
                     wait_until(
                         lambda request=request: (

@@ -6,19 +6,12 @@ from learnetcd.etcd.wire.rpcpb.kv import PutRequest, RequestOp, TxnRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
 from tests.etcd.member.conftest import Cluster
 
-SERVER_SETTINGS = {
-    "hold_proposals": True,
-    "confirm_renewals": True,
-    "keep_tombstones": True,
-    "count_nested_puts": True,
-}
-
 
 class V3Cluster(Cluster):
     """A cluster that member 1 leads."""
 
     def __init__(self, ids=(1, 2, 3), **settings):
-        super().__init__(ids, **SERVER_SETTINGS | settings)
+        super().__init__(ids, **settings)
         self.elect(1)
 
     def send(self, member, message, caller=ANONYMOUS):

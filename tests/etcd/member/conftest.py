@@ -75,9 +75,13 @@ class Cluster:
     """Members, their disks and a network, none of which does anything by itself."""
 
     def __init__(
-        self, ids: tuple[int, ...] = (1, 2, 3), tracer: Tracer = discard, **settings: object
+        self,
+        ids: tuple[int, ...] = (1, 2, 3),
+        tracer: Tracer = discard,
+        base: Config = PROFILES["etcd-3.3"],
+        **settings: object,
     ):
-        self.config: Config = replace(PROFILES["etcd-3.3"], **settings)
+        self.config: Config = replace(base, **settings)
         self.now = 0
         self.tracer = tracer
         self.initial_state = StoredState(Snapshot(0, 0, Configuration(ids)))

@@ -13,6 +13,7 @@ from learnetcd.etcd.wire.rpcpb.lease import (
     LeaseKeepAliveRequest,
     LeaseTimeToLiveRequest,
 )
+from learnetcd.old_files import engine_1
 from tests.etcd.history.clusters import V3Cluster
 
 LEASE, TTL = 7, 2
@@ -49,7 +50,7 @@ def test_a_late_renewal_fails_only_once_the_lease_is_revoked():
 
 
 def test_an_old_recording_still_fails_a_late_renewal_at_once():
-    cluster = cluster_with_lease(correction_level=0)
+    cluster = cluster_with_lease(base=engine_1.profile("etcd-3.3"))
     cluster.now += 1000 * TTL
     assert cluster.call(RENEWAL).TTL == 0
     assert LEASE in cluster.store(1).leases

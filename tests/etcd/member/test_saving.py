@@ -63,7 +63,7 @@ def test_vote_is_not_sent_before_it_is_durable(make_cluster):
 
 def test_one_sync_can_cover_several_batches(make_cluster):
     """Group commit: a slow disk must not make an ever longer queue."""
-    cluster = make_cluster((1,))
+    cluster = make_cluster((1,), hold_proposals=False)  # so that each write is a batch
     cluster.elect(1)
     requests = [cluster.put(1, f"/k{number}", "v") for number in range(5)]
     batches = [batch for batch, _ in cluster.syncs[1]]

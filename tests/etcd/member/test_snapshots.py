@@ -286,7 +286,8 @@ def test_member_added_during_a_snapshot_save_catches_up(make_cluster):
     cluster.submit(1, MembershipRequest(ConfigChange((Change(ChangeKind.ADD_LEARNER, 4),))))
     while cluster.syncs[1] or cluster.messages:
         cluster.settle()
-        cluster.sync(1)
+        if cluster.syncs[1]:
+            cluster.sync(1)
     cluster.settle()
     cluster.isolated, cluster.slow_disks = set(), set()
     cluster.settle()

@@ -13,6 +13,9 @@ from learnetcd.etcd.member.standalone import commit_sole_voter_entries, force_ne
 from learnetcd.etcd.raft import PROFILES
 from learnetcd.etcd.raft.entry import Entry, HardState, StoredState
 from learnetcd.etcd.raft.roles import Leader
+from learnetcd.old_files.engine_1.disks import commit_own_entries
+from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.world import World
 
 THREE_MEMBERS = tuple(ClusterMember(id, f"n{id}", (f"http://h{id}:1",)) for id in (1, 2, 3))
 NEW_URL = ("http://new:1",)
@@ -101,4 +104,5 @@ def test_a_rejected_addition_leaves_a_single_voter_alone():
     same_url = ClusterMember(2, "twin", THREE_MEMBERS[0].peer_urls)
     stored = stored_log(initial_stored_state([THREE_MEMBERS[0], same_url]).entries, commit_index=2)
     assert commit_sole_voter_entries(stored, 1).hard_state.commit_index == 4
-    assert commit_sole_voter_entries(stored, 1, validates=False).hard_state.commit_index == 2
+    in_engine_1 = commit_own_entries(World(Setup()).machine(1), stored)
+    assert in_engine_1.hard_state.commit_index == 2

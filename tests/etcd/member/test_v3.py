@@ -258,7 +258,7 @@ def test_a_lease_lives_as_long_as_a_client_keeps_it_alive(cluster):
 
 
 def test_a_deposed_leader_does_not_renew_a_lease(make_cluster):
-    cluster = make_cluster(confirm_renewals=True)
+    cluster = make_cluster()
     cluster.elect(1)
     lease = grant(cluster, 1, 30)
     assert call(cluster, 1, LeaseKeepAliveRequest(lease)).response.TTL == 30
@@ -270,7 +270,7 @@ def test_a_deposed_leader_does_not_renew_a_lease(make_cluster):
 
 
 def test_a_renewed_lease_outlives_an_entry_that_takes_longer_than_its_ttl_to_apply(make_cluster):
-    cluster = make_cluster(confirm_renewals=True, fast_renewals=True)
+    cluster = make_cluster()
     cluster.elect(1)
     lease = grant(cluster, 1, 2)
     cluster.slow_stores = {1}
@@ -285,7 +285,7 @@ def test_a_renewed_lease_outlives_an_entry_that_takes_longer_than_its_ttl_to_app
 
 
 def test_a_renewal_waits_for_a_committed_grant_or_revocation_of_its_own_lease(make_cluster):
-    cluster = make_cluster(confirm_renewals=True, fast_renewals=True)
+    cluster = make_cluster()
     cluster.elect(1)
     revoked = grant(cluster, 1, 30)
     cluster.slow_stores = {1}

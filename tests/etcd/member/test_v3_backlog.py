@@ -9,6 +9,7 @@ from learnetcd.etcd.member.api_v3.v3_execution import execute
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.command import decode_command
 from learnetcd.etcd.member.inputs import ApplyDue
+from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.etcd.store_v3 import Mvcc, buckets, work
 from learnetcd.etcd.store_v3.hash_kv import hash_kv
 from learnetcd.etcd.tracing import discard
@@ -24,6 +25,7 @@ from learnetcd.etcd.wire.rpcpb.kv import (
 )
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.old_files import engine_1
 
 STEP_WORK = 20
 KEYS = [b"k%03d" % number for number in range(100)]
@@ -39,7 +41,7 @@ def single_member_cluster(make_cluster, **settings):
 @pytest.fixture
 def filled_cluster(make_cluster):
     """One member whose revisions 2 to 101 each put a key."""
-    single = single_member_cluster(make_cluster, step_work=STEP_WORK, fair_catch_up=True)
+    single = single_member_cluster(make_cluster, step_work=STEP_WORK)
     for key in KEYS:
         submit(single, PutRequest(key, b"v"))
     return single
@@ -139,7 +141,7 @@ def test_compaction_takes_effect_immediately_and_removes_records_in_batches(fill
         assert remaining - len(keys) <= 2 * STEP_WORK
         remaining = len(keys)
         assert (keys.digest(), hash_kv(keys)) == (expected.digest(), hash_kv(expected))
-    assert remaining == 0
+    assert remaining == len(KEYS), "only the deletes at the compacted revision stay"
     assert [response.compact_revision for response in responses(filled_cluster, late)] == [102]
 
 
@@ -156,8 +158,7 @@ def test_a_restart_finishes_a_compaction_from_any_batch(filled_cluster):
             for name, bucket in file.items()
         }
         loaded = buckets.load(items).keys
-        loaded.drop_tombstones()  # as this member does
-        assert (len(loaded), loaded.key_count, loaded.digest()) == (10, 10, store.keys.digest())
+        assert (len(loaded), loaded.key_count, loaded.digest()) == (100, 10, store.keys.digest())
         is_finished = buckets.FINISHED_COMPACTION in file[buckets.META]
         assert is_finished == (not store.keys.is_compacting)
     assert saved is not None
@@ -178,13 +179,13 @@ def test_applying_a_precomputed_result_has_the_same_effects_as_executing(filled_
     assert member.v3.store.digest() == twin.v3.store.digest()
 
 
-@pytest.mark.parametrize("fair", [False, True])
+@pytest.mark.parametrize(
+    "base", [PROFILES["etcd-3.3"], engine_1.profile("etcd-3.3")], ids=["fair", "old"]
+)
 @pytest.mark.parametrize("seed", range(10))
-def test_watchers_get_the_same_events_with_any_limit(make_cluster, seed, fair):
+def test_watchers_get_the_same_events_with_any_limit(make_cluster, seed, base):
     rng = random.Random(seed)
-    limited = single_member_cluster(
-        make_cluster, step_work=rng.choice([1, 7, 30]), fair_catch_up=fair
-    )
+    limited = single_member_cluster(make_cluster, step_work=rng.choice([1, 7, 30]), base=base)
     unlimited = single_member_cluster(make_cluster)
     watchers = []
     for _ in range(150):

@@ -233,7 +233,7 @@ def test_a_learner_that_caught_up_is_made_a_voter():
 
 def test_a_leader_that_removes_itself_does_not_count_itself():
     """§6: it replicates log entries but does not count itself in majorities."""
-    network = Network()
+    network = Network(config=replace(ETCD, step_down_on_removal=False))
     leader = network.elect(1)
     leader.propose(b"x", remove(1))
     network.settle()
@@ -244,7 +244,7 @@ def test_a_leader_that_removes_itself_does_not_count_itself():
 
 def test_a_leader_manages_a_cluster_that_does_not_include_itself():
     """§6: there will be a period of time when the leader is managing such a cluster."""
-    network = Network()
+    network = Network(config=replace(ETCD, step_down_on_removal=False))
     leader = network.elect(1)
     leader.propose(remove(1), b"x")  # x is behind the removal, and S1 alone may commit nothing
     leader.receive(append_ack(2, 1, 1, 2))
@@ -255,18 +255,18 @@ def test_a_leader_manages_a_cluster_that_does_not_include_itself():
     assert leader.commit == 3
 
 
-def test_removed_leader_steps_down_if_step_down_on_removal_is_set():
+def test_removed_leader_steps_down():
     """§6: the leader steps down once it has committed the new configuration."""
-    network = Network(config=replace(ETCD, step_down_on_removal=True))
+    network = Network()
     leader = network.elect(1)
     leader.propose(remove(1))
     network.settle()
     assert leader.is_follower
 
 
-def test_differs_removed_leader_keeps_sending_heartbeats_by_default():
+def test_differs_a_removed_leader_that_does_not_step_down_keeps_sending_heartbeats():
     """etcd/raft without StepDownOnRemoval: it takes no proposals, but heartbeats go out."""
-    network = Network()
+    network = Network(config=replace(ETCD, step_down_on_removal=False))
     leader = network.elect(1)
     leader.propose(remove(1))
     network.settle()

@@ -71,7 +71,7 @@ if __name__ == "__main__":
     from learnetcd.cli import main
 
     _, edition, *flags = sys.argv
-    SERVER_SETTINGS["durable_campaigns"] &= edition == "fixed"
+    SERVER_SETTINGS["durable_campaigns"] = edition == "fixed"
     RealFile.sync = sync
     MemberDriver.run = run
     sys.exit(main(["serve", *flags]))

@@ -39,6 +39,7 @@ from learnetcd.etcd.store_v2.tree import find, node_of
 from learnetcd.etcd.wire.rpcpb import auth
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, PutRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
+from learnetcd.old_files.engine_1 import disks as old_disks
 from tests.etcd.server.recorded_cluster import recorded_cluster
 from tests.etcd.server.recorded_files import RecordingFiles, replay
 from tests.support.waiting import eventually
@@ -267,8 +268,7 @@ def test_the_images_reveal_an_omitted_fsync(name, pattern):
 
 def test_the_images_reveal_an_abandoned_snapshot_that_takes_effect(monkeypatch):
     positions = during_installation("auth, --wal-dir", "follower") * 2
-    planted = partial(storage.open_storage, segment_bytes=SEGMENT_BYTES, abandons=False)
-    monkeypatch.setattr(data_directory, "open_storage", planted)
+    monkeypatch.setattr(recovery, "read_markers", old_disks.read_markers)
     monkeypatch.setitem(globals(), "catch_up", lambda *_: None)  # its purge would fail first
     with pytest.raises(AssertionError) as failure:
         check("auth, --wal-dir", "follower", positions)

@@ -20,6 +20,7 @@ from learnetcd.stepping.session.real.member_status import status_of
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.recording import Recording
 from tests.etcd.server.test_server import with_server
+from tests.oracle.damage import post
 from tests.support.processes import OURS, Process
 from tests.support.waiting import TIMEOUT_S, eventually
 
@@ -186,29 +187,71 @@ def test_server_log_and_recording_contain_no_password(tmp_path: Path):
     assert world.member(member_id).statistics
 
 
-def test_a_server_warns_once_when_its_recording_gets_a_v3_password(tmp_path: Path):
+@pytest.mark.parametrize("logs_in", [False, True])
+def test_no_file_gets_a_v3_password_and_only_a_token_causes_a_warning(tmp_path: Path, logs_in):
     recording = tmp_path / "a.recording"
-    server = Process(OURS, tmp_path / "data", f"--record={recording}")
+    server = Process(OURS, tmp_path / "data", f"--record={recording}", "--snapshot-count=2")
     try:
         server.wait_until_ready()
-
-        async def add_users() -> None:
-            async with HttpClient(timeout_s=TIMEOUT_S) as client:
-                for name, password in USERS:
-                    body = json.dumps({"name": name, "password": password}).encode()
-                    response = await client.request(
-                        server.url, "POST", "/v3/auth/user/add", {}, body
-                    )
-                    assert response.status == 200
-
-        trio.run(add_users)
+        post(server, "auth/user/add", {"name": "root", "password": SECRETS[0]})
+        post(server, "auth/user/changepw", {"name": "root", "password": SECRETS[1]})
+        post(server, "auth/user/grant", {"user": "root", "role": "root"})
+        post(server, "auth/enable", {})
+        for _ in range(2 if logs_in else 0):
+            assert post(server, "auth/authenticate", {"name": "root", "password": SECRETS[1]})
     finally:
         server.stop()
-    assert server.server_log().count("passwords or tokens in plain text") == 1
+    assert server.server_log().count("passwords or tokens in plain text") == int(logs_in)
+    assert bool(Session.load(recording).sharing_warning()) == logs_in
     assert contains_no_secrets(server.server_log())
-    assert Session.load(recording).sharing_warning()
-    wal = b"".join(path.read_bytes() for path in (tmp_path / "data").rglob("*.wal"))
-    assert SECRETS[0].encode() in wal, "docs/security.md says that the WAL has it"
+    for path in [recording, *(tmp_path / "data").glob("member/*/*")]:
+        content = path.read_bytes()
+        assert path.stat().st_mode & 0o077 == 0
+        for secret in map(str.encode, SECRETS):
+            assert secret not in content
+            assert secret.hex().encode() not in content
+
+
+def test_a_password_that_bcrypt_would_truncate_is_rejected(tmp_path: Path):
+    async def test(auth: AuthClient) -> None:
+        for password, fits in (("é" * 36 + "x", False), ("é" * 36, True)):
+            user = {"name": "a", "user": "a", "password": password}
+            assert (await auth.request("POST", "/v3/auth/user/add", user) == 200) == fits
+            assert (await auth.request("PUT", "/v2/auth/users/a", user) == 201) == fits
+
+    with_auth_client(tmp_path, test)
+
+
+def test_v2_is_no_way_around_v3_authentication(tmp_path: Path):
+    changes = [
+        ("POST", "/v2/members", {"peerURLs": ["http://127.0.0.1:1"]}),
+        ("PUT", "/v2/members/1", {"peerURLs": ["http://127.0.0.1:1"]}),
+        ("DELETE", "/v2/members/1", None),
+        ("PUT", "/v2/keys/x", None),
+        ("POST", "/v2/keys/x", None),
+        ("DELETE", "/v2/keys/x", None),
+        ("PUT", "/v2/auth/users/root", {"user": "root", "password": "mine"}),
+        ("PUT", "/v2/auth/enable", None),
+        ("GET", "/debug/member", None),
+        ("GET", "/debug/trace", None),
+    ]
+
+    async def test(auth: AuthClient) -> None:
+        for name, password in USERS:
+            await auth.request("POST", "/v3/auth/user/add", {"name": name, "password": password})
+        await auth.request("POST", "/v3/auth/user/grant", {"user": "root", "role": "root"})
+        assert await auth.request("POST", "/v3/auth/enable", {}) == 200
+        for credentials in ("", "alice:open-sesame", "root:wrong", "root:"):
+            for change in changes:
+                assert await auth.request(*change, credentials) == 401, change
+        assert await auth.request("PUT", "/v2/keys/x", credentials=ROOT) == 201
+        assert await auth.request("GET", "/v2/keys/x") == 200
+        assert await auth.request("GET", "/v2/members") == 200
+        for path, payload in [changes[6][1:], ("/v2/auth/enable", None)]:
+            assert await auth.request("PUT", path, payload, ROOT) in {200, 201}
+        assert await auth.request("DELETE", "/v2/members/1", None, "root:mine") == 404
+
+    with_auth_client(tmp_path, test, trace_stream=True)
 
 
 @pytest.mark.parametrize(

@@ -15,10 +15,13 @@ from learnetcd.etcd.storage.recovery import recover
 from learnetcd.etcd.storage.storage import create, open_storage
 from learnetcd.etcd.store_v3 import Mvcc
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, PutRequest
+from learnetcd.old_files.engine_1.disks import OldPath
 from tests.etcd.storage import workload
 from tests.etcd.storage.workload import METADATA, ROOT, SEGMENT_BYTES
 
 DIRECTORY = Directory(ROOT)
+OLD_ROOT = OldPath(ROOT)
+"""At this path, the directory is read as etcd and learnetcd 0.15 read it."""
 
 
 def puts(first, last, term=2):
@@ -46,18 +49,18 @@ class Machine:
         write(self.storage, puts(1, 5), 5)
         self.storage.save_v3(snapshot_at(5))
 
-    def restart(self, **options):
+    def restart(self, root=ROOT):
         self.files = self.files.after_power_cut(lambda: False)
-        self.storage, stored = open_storage(self.files, ROOT, SEGMENT_BYTES, **options)
+        self.storage, stored = open_storage(self.files, root, SEGMENT_BYTES)
         return stored
 
     def database_index(self):
         return backend.consistent_index_of(self.files.read(DIRECTORY.db))
 
-    def crash_after_marker(self, index, **options):
+    def crash_after_marker(self, index, root=ROOT):
         self.storage.install_snapshot(snapshot_at(index))
         self.storage.sync()
-        return self.restart(**options)
+        return self.restart(root)
 
 
 @pytest.fixture
@@ -90,10 +93,10 @@ def test_an_abandoned_snapshot_is_deleted_so_that_etcd_cannot_use_it(machine):
     assert not machine.storage.repairs
 
 
-@pytest.mark.parametrize("abandons", [True, False], ids=["ours", "etcd's or an old release's"])
+@pytest.mark.parametrize("root", [ROOT, OLD_ROOT], ids=["ours", "etcd's or an old release's"])
 @pytest.mark.parametrize("term", [2, 3])
-def test_the_records_after_an_abandoned_marker_are_the_truth(machine, abandons, term):
-    machine.crash_after_marker(40, abandons=abandons)
+def test_the_records_after_an_abandoned_marker_are_the_truth(machine, root, term):
+    machine.crash_after_marker(40, root)
     write(machine.storage, puts(6, 45, term), 45, term)
     stored = machine.restart()
     assert (stored.snapshot.index, stored.entries) == (0, (*puts(1, 5), *puts(6, 45, term)))
@@ -117,16 +120,16 @@ def test_a_snapshot_is_installed_again_after_an_older_leader_has_extended_the_lo
 def test_a_directory_opens_after_an_old_release_has_adopted_an_abandoned_snapshot(machine, index):
     machine.storage.save_snapshot(snapshot_at(3))
     machine.storage.write_atomically([], HardState(2, 0, 5))  # starts the second segment
-    machine.crash_after_marker(index, abandons=False)
+    machine.crash_after_marker(index, OLD_ROOT)
     for entry in puts(6, 45):
         write(machine.storage, [entry], entry.index)
     machine.storage.save_v3(snapshot_at(45))
-    machine.restart(abandons=False)
+    machine.restart(OLD_ROOT)
     machine.storage.purge(max_wals=1, max_snapshots=1)
     assert (segments(machine.files, DIRECTORY)[0].sequence > 1) == (index == 40)
     stored = machine.restart()
     assert (stored.snapshot.index, stored.entries) == (index, tuple(puts(index + 1, 45)))
-    as_etcd_reads = recover(machine.files, DIRECTORY, SEGMENT_BYTES, abandons=False)
+    as_etcd_reads = recover(machine.files, Directory(OLD_ROOT), SEGMENT_BYTES)
     assert as_etcd_reads.stored.snapshot.index == index
     assert snapshots(machine.files, DIRECTORY) == [SnapshotName(2, index)]
 

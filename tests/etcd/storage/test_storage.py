@@ -152,15 +152,14 @@ def test_a_torn_record_on_a_real_disk_is_repaired_and_kept_aside(member_dir):
     opened.close()
 
 
-def test_permissions_are_those_of_etcd(member_dir):
+def test_only_the_owner_can_read_a_members_files(member_dir):
     runner = WorkloadRunner(RealFiles())
     full_workload(runner)
     runner.storage.close()
     assert mode(member_dir) == mode(member_dir / "wal") == mode(member_dir / "snap") == "drwx------"
     assert {mode(path) for path in (member_dir / "wal").iterdir()} == {"-rw-------"}
-    modes = {path.name: mode(path) for path in (member_dir / "snap").iterdir()}
-    assert modes.pop("db") == "-rw-------"
-    assert set(modes.values()) == {"-rw-r--r--"}
+    assert list(member_dir.glob("snap/*.snap"))
+    assert {mode(path) for path in (member_dir / "snap").iterdir()} == {"-rw-------"}
 
 
 def mode(path: Path):

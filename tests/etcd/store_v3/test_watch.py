@@ -51,7 +51,7 @@ def test_a_watcher_of_a_future_revision_is_not_left_behind_by_a_snapshot():
     put_many(store, 2)
     hub.notify(store.keys)
     assert hub.has_unsynced
-    assert hub.catch_up(store.keys, fair=True) == []
+    assert hub.catch_up(store.keys) == []
     assert not hub.has_unsynced
 
 

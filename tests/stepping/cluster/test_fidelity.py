@@ -1,13 +1,17 @@
 """What a new cluster with an etcd profile does not forgive. See also `tests/truth/`."""
 
 from contextlib import suppress
+from dataclasses import replace
 
 import pytest
 import trio
 
 from learnetcd import Cluster, OutcomeUnknownError, RequestError, UserError
 from learnetcd.client.v3 import Key
+from learnetcd.old_files import engine_1
 from learnetcd.stepping.prompt.prompt import Prompt
+from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.stepping.simulator.recording import make_recording
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
 
@@ -243,17 +247,24 @@ def test_a_change_does_not_wait_for_a_member_that_is_down():
     assert cluster.now_ms == before
 
 
-def test_without_fidelity_only_etcdctl_rejects_an_unsafe_change():
-    cluster = ready_cluster(fidelity=0)
+def test_in_an_old_run_without_fidelity_only_etcdctl_rejects_an_unsafe_change(tmp_path):
+    old = engine_1.with_corrections(replace(default_setup(profile="etcd-3.5"), engine=1))
+    make_recording(old, [], "").save(tmp_path / "old.recording")
+    cluster = Cluster.load(tmp_path / "old.recording")
+    cluster.put("x", "1")
+    cluster.run(ms=6000)
     cluster.followers[0].crash()
     assert "unhealthy cluster" in enter(cluster, "member add S4 --peer-urls=http://s4:1")
     assert cluster.add_member() in cluster.leader.voters
 
 
-@pytest.mark.parametrize(("fidelity", "is_accepted"), [("", True), ("; fidelity 1", False)])
-def test_a_scenes_change_is_checked_only_with_fidelity(fidelity, is_accepted, tmp_path):
+@pytest.mark.parametrize(
+    ("engine", "is_accepted"),
+    [("", False), ("; engine 1", True), ("; engine 1; fidelity 1", False)],
+)
+def test_a_scenes_change_is_checked_unless_it_is_old(engine, is_accepted, tmp_path):
     scene = tmp_path / "mine.txt"
-    setup = f"setup: knob reject_unsafe_changes on{fidelity}"
+    setup = f"setup: knob reject_unsafe_changes on{engine}"
     scene.write_text(f"claim: It grows.\n{setup}\nstart: elect S1; crash S3\n\nstep\n", "utf-8")
     cluster = Cluster.from_scene(scene)
     with suppress(UserError):

@@ -40,6 +40,8 @@ BOTH_EDITIONS = {
     "c.log('S2')": 'c["S2"].log',
     "c.logs": "[member.log for member in c]",
     "c['S2'].state": 'c["S2"].role',
+    "c.get('x', consistency='s', endpoints='S2')": 'c["S2"].get("x", serializable=True)',
+    "c.get('S2', 'x', linearizable=False)": 'c["S2"].get("x", serializable=True)',
 }
 FULL_EDITION = {
     "c.cut('1>3')": 'c.cut("S1", "S3", one_way=True)',
@@ -56,9 +58,7 @@ FULL_EDITION = {
     "c.start('S2', 'empty')": 'c.act("lose disk S2"); c.act("start S2 empty")',
     "c['S2'].restart(empty=True)": 'c.act("lose disk S2"); c.act("start S2 empty")',
     "c.run('crash S2')": 'c.act("crash S2")',
-    "c.get('x', consistency='s', endpoints='S2')": 'c["S2"].get("x", serializable=True)',
     "c.get('x', '--rev=1', '--prefix')": 'c.get("x", revision=1, prefix=True)',
-    "c.get('S2', 'x', linearizable=False)": 'c["S2"].get("x", serializable=True)',
     "c.put('x', 'a b', timeout=3)": """c.act("etcdctl put x 'a b' --command-timeout=3s")""",
     "c.compaction(rev=1)": "c.compact(revision=1)",
     "c.lease_grant(ttl=5)": "c.grant_lease(ttl_s=5)",

@@ -2,11 +2,13 @@
 
 import re
 from dataclasses import fields
+from functools import partial
 
 import pytest
 
-from learnetcd import Cluster, events
+from learnetcd import Cluster, TinyCluster, events
 from learnetcd.stepping.cluster.hooks import EVENT_TYPES
+from learnetcd.tiny import member
 from tests.support.paths import ROOT
 
 PAGE = (ROOT / "docs/python.md").read_text(encoding="utf-8")
@@ -22,6 +24,48 @@ def examples():
 @pytest.mark.parametrize("code", list(examples()))
 def test_an_example_runs_as_written(code):
     exec(code, {"Cluster": Cluster, "events": events})
+
+
+POWER_CUT = "Crash between a write and its fsync"
+TINY_EDITS = {
+    "A cluster in Python": ("import Cluster", "import TinyCluster as Cluster"),
+    POWER_CUT: ('get("x") == "2"', 'get("x") == "1"'),
+    "Measure many runs": ("range(100)", "range(2)"),
+}
+FULL_EDITION_ONLY = {
+    "Write only if a key has not changed",
+    "Watch a lease expire",
+    "Add a learner, and promote it",
+}
+UNRELATED = ("from_scene", "run_program", "LiveCluster", "profile=")
+RECIPES = {
+    example.id: code
+    for example in examples()
+    for code in example.values
+    if not any(word in code for word in UNRELATED)
+}
+
+
+@pytest.mark.parametrize("title", RECIPES)
+def test_an_example_runs_on_the_tiny_edition_or_says_what_to_use(title):
+    code = RECIPES[title].replace(*TINY_EDITS.get(title, ("", "")))
+    variables = {"Cluster": TinyCluster, "events": events}
+    if title in FULL_EDITION_ONLY:
+        with pytest.raises(AttributeError, match="Cluster"):
+            exec(code, variables)
+    else:
+        exec(code, variables)
+        assert variables["Cluster"] is TinyCluster
+
+
+def test_the_write_survives_if_a_tiny_leader_sends_before_it_saves():
+    class Hasty(member.Member):
+        async def save_records(self):
+            if self.raft.role == "leader":
+                self.send_messages()
+            await super().save_records()
+
+    exec(RECIPES[POWER_CUT], {"Cluster": partial(TinyCluster, member=Hasty), "events": events})
 
 
 @pytest.mark.parametrize("name", EVENT_TYPES)

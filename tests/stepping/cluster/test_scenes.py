@@ -10,7 +10,7 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.cells import Lesson
 
 SCENE = """claim: Writes survive a crash of a follower.
-setup: api v3; corrections on
+setup: api v3
 start: elect S1
 
 put S1 x=1
@@ -104,9 +104,9 @@ def test_a_wrong_scene_is_a_user_error(name):
 
 def test_an_exercise_is_solved_with_a_hook_and_saved(tmp_path):
     folder.start(tmp_path, only=[])
-    lesson = Lesson(3, tmp_path, hooks=True)
+    lesson = Lesson(3, tmp_path)
     cluster = lesson.open("split_vote")
-    assert cluster._display_().bridge.stage.prompt.is_open
+    assert cluster._display_().bridge.prompt.is_open
     assert lesson.check("split_vote", cluster).text.startswith("Not yet")
 
     @cluster.on(events.ElectionStarted, once=True)
@@ -122,14 +122,9 @@ def test_an_exercise_is_solved_with_a_hook_and_saved(tmp_path):
 
 
 def test_a_lessons_scene_shows_its_poster_until_it_moves():
-    cluster = Lesson(10, hooks=True).scene("lost-server")
+    cluster = Lesson(10).scene("lost-server")
     stage = cluster._display_()
     assert stage.shown["stage"]["poster"]
     cluster.play()
     stage.redraw()
     assert not stage.shown["stage"]["poster"]
-
-
-def test_the_widget_of_a_stored_notebook_says_how_to_get_hooks():
-    with pytest.raises(AttributeError, match="hooks=True"):
-        Lesson(3).open("split_vote").on(print)

@@ -12,7 +12,7 @@ from learnetcd.stepping.simulator.decisions import PassTime
 from learnetcd.stepping.stage import Stage
 from learnetcd.util import compiled
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 
 pytestmark = pytest.mark.plain(reason="compiled code cannot be traced")
 
@@ -128,7 +128,7 @@ def test_inspect_shows_the_code_of_the_latest_sentence():
 def test_a_browser_gets_code_only_while_a_pane_is_open():
     stage = Stage.open("first-leader", api="scene")
     stage.seek(2)
-    bridge = BrowserBridge(stage.session)
+    bridge = StageBridge.for_session(stage.session)
 
     def has_code(message):
         bridge.handle_message(message)

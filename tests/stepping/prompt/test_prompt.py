@@ -9,7 +9,6 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.widgets.cluster_methods import ClusterMethods
 
 
 @pytest.fixture
@@ -49,13 +48,6 @@ def test_the_transcript_has_commands_and_their_output(prompt):
         PromptLine("output", "1"),
     )
     assert prompt.history == ("etcdctl put x 1", "get x --print-value-only")
-
-
-def test_a_cluster_returns_the_output_of_etcdctl(session):
-    cluster = ClusterMethods(session)
-    assert cluster.etcdctl("put x 1") == "OK"
-    assert repr(cluster.etcdctl("get x")) == "x\n1"
-    assert cluster.etcdctl("get x --rev=9").startswith("Error: etcdserver: mvcc")
 
 
 def test_the_controller_shows_the_output_as_its_notice(session):

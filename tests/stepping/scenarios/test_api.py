@@ -85,7 +85,7 @@ def test_an_unknown_api_is_rejected():
 
 
 def test_recordings_and_share_codes_keep_the_api():
-    setup = Setup(api="v3").with_corrections()
+    setup = Setup(api="v3")
     assert Recording.parse(Recording.from_timeline(Timeline(setup)).text()).setup.api == "v3"
     assert read_code(make_share_code(setup, [])).setup == setup
     assert not any(line.startswith("api") for line in Setup().lines())

@@ -12,7 +12,7 @@ import learnetcd_lectures
 import learnetcd_lessons
 from learnetcd.cli import main
 from learnetcd.etcd.raft.rules import DEFAULT_RULES
-from learnetcd.etcd.tracing.old_clause_names import RENAMED
+from learnetcd.old_files.names import CLAUSES
 from learnetcd.stepping.simulator.decisions import LoseNext
 from learnetcd.stepping.simulator.formatting import KINDS, NAMES
 from learnetcd.stepping.simulator.invariants import catalogue, name_of, title_of
@@ -140,7 +140,7 @@ def test_expectation_worded_as_in_an_earlier_release_still_passes(commands, rele
 def test_a_clause_is_found_by_its_old_name():
     rules = [getattr(DEFAULT_RULES, field.name) for field in fields(DEFAULT_RULES)]
     clauses = {clause.name: rule for rule in rules for clause in rule.clauses}
-    for old, new in RENAMED.items():
+    for old, new in CLAUSES.items():
         assert clauses[new].clause(old).name == new
         assert clauses[new].without(old) == clauses[new].without(new)
 

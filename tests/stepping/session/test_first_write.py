@@ -5,7 +5,6 @@ import pytest
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.share import make_share_code
-from learnetcd.stepping.simulator.timeline import Timeline
 
 
 @pytest.mark.parametrize("command", ["put S1 x=1", "v3 put S1 x=1"])
@@ -25,7 +24,7 @@ def test_the_first_write_succeeds(options, leader_exists: bool, command: str):
 
 
 def test_an_old_share_code_without_the_setting_still_drops_the_write():
-    session = Session.load(make_share_code(Setup(), Timeline(Setup()).decisions()))
+    session = Session.load(make_share_code(Setup(engine=1), []))
     session.put(1, "x", "1")
     session.forward(StepSize.CHANGE)
     assert session.run_until("c1 unknown").came_true

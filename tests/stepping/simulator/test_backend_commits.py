@@ -18,7 +18,7 @@ SNAPSHOTS = "knob snapshot_entries 2"
 def scene_text(commands: str, setup: str = "seed 1") -> str:
     header = "claim: Any.\npicture: disk S2\nstep-size: effect\nstart: elect S1"
     body = commands.replace("; ", "\n")
-    return f"{header}\nsetup: api v3; corrections on; {setup}\n\n{body}\n"
+    return f"{header}\nsetup: api v3; {setup}\n\n{body}\n"
 
 
 def run(commands: str, setup: str = "seed 1") -> Run:

@@ -15,13 +15,12 @@ from learnetcd.etcd.raft import (
     Snapshot,
     StoredState,
 )
-from learnetcd.etcd.raft.config import CORRECTIONS
 from learnetcd.etcd.raft.messages import RequestVote, RequestVoteReply
 from learnetcd.etcd.tracing.elections import ElectionStarted
 from learnetcd.stepping.simulator import schedule, world_queries
 from learnetcd.stepping.simulator.decisions import Crash
 from learnetcd.stepping.simulator.defaults import default_setup, with_timeouts
-from learnetcd.stepping.simulator.setup import FIDELITY, Setup
+from learnetcd.stepping.simulator.setup import ENGINE, Setup
 from learnetcd.stepping.simulator.world import World
 from tests.support.paths import ROOT
 
@@ -136,31 +135,11 @@ def test_switching_the_profile_gives_the_new_cluster_of_that_profile(old, new):
     assert default_setup(profile=old).with_profile(new) == default_setup(profile=new)
 
 
-def test_switching_the_profile_of_a_stored_run_changes_only_its_timer():
-    setup = Setup.parse(["knob paper_timer on", "knob wait_for_disk off"]).with_profile("etcd-3.5")
-    assert dict(setup.knobs) == {"paper_timer": False, "wait_for_disk": False}
-
-
-def test_a_recording_lists_the_corrections_that_its_scene_did_not_turn_off():
-    setup = Setup.parse(["knob hold_proposals off", "corrections on"])
-    assert dict(setup.knobs) == {**CORRECTIONS, "hold_proposals": False}
-    assert "corrections on" not in setup.lines()
-    assert Setup.parse(setup.lines()) == setup
-
-
-def test_the_manual_lists_the_settings_of_corrections_on():
-    manual = (ROOT / "docs" / "scenes.md").read_text("utf-8")
-    listed = manual.partition("turns off again:\n\n")[2].partition("\n\n")[0]
-    assert re.findall(r"`(\w+)`", listed) == list(CORRECTIONS)
-
-
-def test_only_a_new_cluster_with_an_etcd_profile_has_a_fidelity():
-    etcd = default_setup(profile="etcd-3.5")
-    assert Setup.parse(etcd.lines()).fidelity == FIDELITY
-    assert default_setup().fidelity == 0
-    assert Setup.parse(["profile etcd-3.5", "corrections on"]).fidelity == 0
-    with pytest.raises(UserError, match="later version"):
-        Setup.parse([f"fidelity {FIDELITY + 1}"])
+def test_servers_follow_etcd_with_an_etcd_profile_or_on_request():
+    assert default_setup(profile="etcd-3.5").follows_etcd
+    assert Setup(profile="etcd-3.3").follows_etcd
+    assert Setup.parse(["fidelity 1"]).follows_etcd
+    assert not default_setup().follows_etcd
 
 
 def test_the_request_timeout_follows_the_election_timeout_unless_it_is_given():
@@ -171,7 +150,7 @@ def test_the_request_timeout_follows_the_election_timeout_unless_it_is_given():
     assert default_setup().config(1, "etcd-3.5").request_timeout_ms == 5000
 
 
-def test_every_bundled_scene_and_exercise_asks_for_the_corrections():
+def test_every_stub_names_the_current_engine_and_no_bundled_scene_an_old_one():
     headers = {}
     for folder in ("learnetcd", "lessons", "lectures", "book/learnetcd_book"):
         for path in (ROOT / folder).rglob("*.txt"):
@@ -179,4 +158,6 @@ def test_every_bundled_scene_and_exercise_asks_for_the_corrections():
             if re.search(r"^claim:", text, re.M):
                 headers[path] = text
     assert len(headers) > 200
-    assert [path for path, text in headers.items() if "corrections on" not in text] == []
+    for path, text in headers.items():
+        assert "engine 1" not in text, path
+        assert (f"engine {ENGINE}" in text) == (path.name == "stub.txt"), path

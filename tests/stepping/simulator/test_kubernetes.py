@@ -180,8 +180,8 @@ def sizes_after(runner: SceneRunner, commands: str) -> list[int]:
 
 def test_a_tracked_database_shrinks_only_by_compaction_and_then_defragmentation():
     runner = SceneRunner(Setup(profile="etcd-3.5"))
-    assert sizes_after(runner, "elect S1; v3 put S1 x=1; settle") == [0, 0, 0]
-    [small, *_] = sizes_after(runner, "track database size")
+    [small, *_] = sizes_after(runner, "elect S1; v3 put S1 x=1; settle")
+    assert sizes_after(runner, "track database size") == [small] * 3
     [large, *_] = sizes_after(runner, "v3 put S1 x=2; v3 put S1 x=3; settle")
     assert 0 < small < large
     assert sizes_after(runner, "defrag S1") == [large] * 3

@@ -367,7 +367,7 @@ def test_a_single_members_recording_replays_without_cluster_invariants(
 ):
     path = tmp_path / "part"
     path.write_text(record_member(2)[0])
-    assert main(["replay", str(path), "--narrate"]) == 0
+    assert main(["replay", str(path), "--narrate", "--show-secrets"]) == 0
     output = capsys.readouterr().out
     assert "S2 votes for S3 in term 2" in output
     assert (

@@ -24,7 +24,6 @@ from learnetcd.stepping.simulator.plaintext_secrets import (
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.views.controller.acts import file_export, session_setup
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.widgets import Cluster
 
 
 @pytest.mark.parametrize(
@@ -67,10 +66,3 @@ def test_the_tui_warns_when_it_writes_a_secret(password, tmp_path: Path, monkeyp
     assert (WARNING in controller.notice) == bool(password)
     file_export.export(controller, file_export.SHARE_CODE)
     assert (WARNING in controller.notice) == bool(password)
-
-
-def test_a_notebook_warns_when_it_saves_a_secret(tmp_path: Path):
-    cluster = Cluster(session=run_that_adds_a_user("wonderland"))
-    with pytest.warns(UserWarning, match="passwords or tokens in plain text"):
-        cluster.save(tmp_path / "run.recording")
-    cluster.close()

@@ -52,7 +52,7 @@ def test_a_recording_is_read_back_from_its_text(recorded, text):
 def test_a_recording_has_the_expected_lines(text):
     lines = lines_of(text)
     assert lines[0] == f"learnetcd recording 3 by {__version__}"
-    assert lines[1:4] == ["title Who leads?", "members S1 S2 S3", "seed 5"]
+    assert lines[1:5] == ["title Who leads?", "engine 2", "members S1 S2 S3", "seed 5"]
     assert lines[lines.index("run") + 1] == "campaign S2"
     assert sum(line.startswith("check ") for line in lines) == 2
     assert lines[-1].startswith(f"end {STEPS} at ")
@@ -66,8 +66,6 @@ def test_decisions_are_parsed_lazily(recorded, text, monkeypatch):
     assert (read, len(opened.decisions)) == ([], STEPS)
     assert opened.decisions[0] == Campaign(2)
     assert read == ["campaign S2"]
-    more = (Campaign(1), Crash(1, 0))
-    assert opened.decisions + more == (*recorded.decisions, *more)
 
 
 def test_a_recording_is_played_again_to_the_same_end(recorded):

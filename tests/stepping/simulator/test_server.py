@@ -7,6 +7,7 @@ import pytest
 from learnetcd import Cluster, OutcomeUnknownError, RequestRejectedError, events
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.server import routing
 
 
 def cluster_with_lease(ttl_s=60, **settings):
@@ -17,9 +18,10 @@ def cluster_with_lease(ttl_s=60, **settings):
     return cluster, lease
 
 
-@pytest.mark.parametrize("simulate_server", [True, False])
-def test_a_renewal_waits_for_the_next_leaders_first_commit(simulate_server):
-    cluster, lease = cluster_with_lease(simulate_server=simulate_server)
+@pytest.mark.parametrize("has_server", [True, False])
+def test_a_renewal_waits_for_the_next_leaders_first_commit(has_server, monkeypatch):
+    monkeypatch.setattr(routing, "has_server", lambda *_: has_server)  # a live run has none
+    cluster, lease = cluster_with_lease()
     cluster.leader.crash()
     assert cluster.keep_alive(lease) == 60
     assert cluster.followers[0].keep_alive(lease) == 60
@@ -151,3 +153,26 @@ def test_under_random_faults_every_request_ends_and_the_run_replays(seed, tmp_pa
     assert not cluster.violations
     cluster.save(tmp_path / "run")
     assert repr(Cluster.load(tmp_path / "run").requests) == repr(cluster.requests)
+
+
+ACCOUNTS = """v3 user S1 add root; v3 user S1 grant-role root root; v3 user S1 add ann
+v3 auth S1 enable; settle"""
+
+
+@pytest.mark.parametrize(
+    ("engine", "user", "status"), [(2, "root", "ok"), (2, "ann", "rejected"), (1, "ann", "ok")]
+)
+def test_only_root_may_compact_as_on_a_real_server(tmp_path, engine, user, status):
+    scene = tmp_path / "mine.txt"
+    scene.write_text(f"claim: x.\nsetup: engine {engine}\nstart: elect S1\n\nstep\n", "utf-8")
+    cluster = Cluster.from_scene(scene)
+    cluster.act(f"{ACCOUNTS}; v3 compact S2 1 as:{user}; settle".replace("; ", "\n"))
+    assert cluster.requests[-1].status == status
+
+
+def test_a_request_that_waited_through_a_pause_is_not_submitted_again_after_a_backend_commit():
+    cluster = Cluster(3, profile="etcd-3.5")
+    commands = """elect S1; settle; cut 2|13; put S2 x=1; pause S2; resume S2
+backend commit S2 slow 100; run 200 ms"""
+    cluster.act(commands.replace("; ", "\n"))
+    assert not cluster.violations

@@ -1,6 +1,7 @@
 """Share codes: they open in every later version, as far as it still does the same."""
 
 import runpy
+from dataclasses import replace
 
 import pytest
 
@@ -22,7 +23,7 @@ def test_an_old_share_code_is_unaffected_by_new_defaults(monkeypatch: pytest.Mon
     monkeypatch.setattr(Setup.__init__, "__defaults__", tuple(defaults))
     assert Setup().seed == 77
     found = runpy.run_path(str(share.__file__))["read_code"](CODE_FROM_0_1_0)
-    assert found.setup == before
+    assert found.setup == replace(before, engine=1)
     assert found.decisions == (Campaign(2), Sync(2))
 
 

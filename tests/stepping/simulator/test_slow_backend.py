@@ -21,7 +21,7 @@ def act(world, *commands):
 @pytest.fixture
 def world():
     header = (
-        "claim: Reads wait.\nsetup: api v3; profile etcd-3.5; corrections on\n"
+        "claim: Reads wait.\nsetup: api v3; profile etcd-3.5\n"
         "start: elect S1; put S1 x=1; v3 lease S1 grant 60 id:7; settle\n"
     )
     runner, error = start_scene(parse("slow", header))

@@ -62,7 +62,7 @@ def test_a_watch_dies_with_its_member():
 
 
 def test_a_cancelled_client_gets_no_more_events():
-    world = world_with_leader()
+    world = world_with_leader(knobs=(("hold_proposals", False),))  # a held write would be dropped
     watcher = submit(world, 2, WatchRequest("/x"))
     writer = submit(world, 1, KeyRequest(Method.PUT, "/x", "1"))
     world.decide(Cancel(2, watcher))

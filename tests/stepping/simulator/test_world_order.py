@@ -70,7 +70,7 @@ def test_every_choice_is_possible():
 
 
 def test_a_later_message_of_a_link_may_be_chosen_and_is_marked_as_overtaking():
-    world = led_by(2)
+    world = led_by(2, knobs=(("hold_proposals", False),))  # one message for each write
     put(world, 2)
     put(world, 2)
     on_link = [due for due in world.choices() if due.decision == Deliver(2, 1, 5)]

@@ -4,9 +4,24 @@ import re
 from itertools import pairwise
 
 from learnetcd.stepping.tiny_frames.drawing import command_text
+from learnetcd.view_model.focus.remarks import remark_after
 from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd.view_model.model.occurrences import Change, Transit
 from learnetcd.view_model.model.sentence import without_suggestion
+
+PREDICTION = re.compile(
+    r"\b(will|won't|can never|can now never|doomed|is going to|cannot commit(?!.* yet))\b"
+)
+
+
+def assert_predicts_nothing(run):
+    """Edited code may break any rule, so nothing is known about its next step."""
+    for moment in run.moments:
+        beat = moment.beat
+        meters = [meter.text for meter in beat.after.meters]
+        needs = [need.cause for need in beat.after.needs]
+        for text in (beat.caption, beat.why, remark_after(beat), *meters, *needs):
+            assert not PREDICTION.search(text), text
 
 
 def assert_truthful(run):

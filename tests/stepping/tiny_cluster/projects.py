@@ -22,7 +22,7 @@ def message(name, *fields):
 
 
 def attribute(module, statement):
-    anchors = {"raft": "self.random = random", "member": "self.store = Store()"}
+    anchors = {"raft": "self.random = random", "member": "self.store = store or Store()"}
     return module, anchors[module], f"...\n        {statement}"
 
 

@@ -6,7 +6,7 @@ from inspect import signature
 
 import pytest
 
-from learnetcd import Cluster, TimeLimitError, TinyCluster, UserError, events
+from learnetcd import Cluster, OutcomeUnknownError, TimeLimitError, TinyCluster, UserError, events
 from learnetcd.tiny.raft import Raft, RequestVoteReply
 
 
@@ -103,6 +103,93 @@ def test_a_hook_cannot_run_the_cluster_and_can_be_removed(cluster):
     assert cluster.wait_for_leader()
 
 
+def test_a_hook_that_tries_to_wait_or_to_rewind_changes_nothing(cluster):
+    @cluster.on(events.ElectionStarted, once=True)
+    def act(event):
+        for call in cluster.back, lambda: cluster.get("x"):
+            with pytest.raises(UserError, match="hook"):
+                call()
+        cluster.put("x", "1", wait=False)  # there is no leader yet
+
+    cluster.wait_for_leader()
+    assert [request.command for request in cluster.requests] == ["put x=1"]
+
+
+def test_a_member_has_the_same_attributes(cluster):
+    leader = cluster.wait_for_leader()
+    revision = leader.put("x", "1")
+    cluster.run(ms=300)
+    follower = cluster.followers[0]
+    assert (follower.leader, follower.voted_for) == (leader, leader)
+    assert follower.voters == sorted(cluster) == [cluster[name] for name in ("s1", "s2", "s3")]
+    assert (follower.commit_index, follower.applied_index, follower.revision) == (2, 2, revision)
+    assert (follower.entry(2).value, follower.entry(3), follower.match_index) == ("1", None, {})
+    assert leader.match_index == dict.fromkeys(cluster, 2)
+    assert leader.next_index[follower] == 3
+    assert (leader.is_leader, leader.running, leader.paused) == (True, True, False)
+
+    leader.put("x", "2", wait=False)
+    assert (leader.last_index, leader.durable_index) == (3, 2)
+    leader.crash()
+    assert (leader.crashed, leader.voted_for, leader.leader) == (True, leader, None)
+    assert (leader.last_index, leader.commit_index, leader.revision) == (2, 0, 0)
+    assert (leader.voters, leader.store) == ([], {})
+
+
+def test_a_request_has_the_same_attributes(cluster):
+    cluster.put("x", "1")
+    follower = cluster.followers[0]
+    sent_ms = cluster.now_ms
+    swap = follower.compare_and_swap("x", "0", "2", wait=False)
+    read = cluster.get("x", wait=False)
+    assert (swap.name, swap.member, swap.sent_ms) == ("c2", follower, sent_ms)
+    assert (swap.status, swap.latency_ms, swap.error) == ("pending", None, None)
+    assert cluster.run_until(read) == cluster.requests[-1] == read
+    assert str(read) == f"get x at {cluster.leader}: ok after {read.latency_ms} ms, returned '1'"
+    assert (swap.result(), swap.status) == (False, "ok")
+
+    lost = follower.delete("x", wait=False)
+    follower.crash()
+    assert (lost.done, lost.status, type(lost.error)) == (True, "unknown", OutcomeUnknownError)
+    with pytest.raises(AttributeError, match=r"Use \.result\(\)"):
+        _ = lost.value
+
+
+def test_a_fork_and_a_rewind_return_to_the_same_past(cluster):
+    elected = cluster.run_until(events.BecameLeader)
+    request = cluster.put("x", "1", wait=False)
+    fork = cluster.fork()
+    cluster.leader.crash()
+    assert (fork.run_until(request).status, request.status) == ("ok", "unknown")
+    assert fork.trace(events.BecameLeader, since=elected) == [elected]
+    crashed = cluster.trace(events.MemberCrashed)[0]
+    cluster.back(to=elected)
+    assert (cluster.leader, cluster.requests) == (elected.member, [])
+    assert repr(request).endswith("undone>")
+    with pytest.raises(UserError):
+        cluster.back(to=crashed)
+
+
+@pytest.mark.parametrize(
+    ("settings", "advice"),
+    [
+        ({"election_timeout_ms": (150, 300)}, "such as"),
+        ({"latency_ms": 26}, "at most 25"),
+        ({"heartbeat_ms": 50, "raft": Raft}, "cannot change a class"),
+    ],
+)
+def test_a_duration_that_the_tiny_edition_cannot_have_is_rejected(settings, advice):
+    with pytest.raises(UserError, match=advice):
+        TinyCluster(**settings)
+
+
+def test_the_durations_take_effect():
+    cluster = TinyCluster(election_timeout_ms=(100, 200), heartbeat_ms=50, latency_ms=5)
+    assert 100 <= cluster.run_until(events.ElectionStarted).time_ms <= 200
+    cluster.run(ms=100)
+    assert cluster.put("x", "1", wait=False).wait().latency_ms == 10
+
+
 def test_a_violation_is_listed_until_it_is_undone():
     class Generous(Raft):
         def handle_vote_request(self, candidate, request):
@@ -117,7 +204,7 @@ def test_a_violation_is_listed_until_it_is_undone():
     assert cluster.violations == []
 
 
-@pytest.mark.parametrize("name", ["__init__", "back", "get", "put", "trace"])
+@pytest.mark.parametrize("name", ["__init__", "delete", "get", "put", "watch"])
 def test_an_option_of_the_full_edition_says_what_to_use(name):
     method = getattr(TinyCluster(), name)
     own = {"self", *signature(method).parameters}
@@ -130,12 +217,11 @@ def test_an_option_of_the_full_edition_says_what_to_use(name):
 
 def test_everything_else_says_what_to_use():
     def objects(cluster):
-        return cluster, cluster["S1"], cluster.run_until(lambda: cluster.messages)[0]
+        message = cluster.run_until(lambda: cluster.messages)[0]
+        return cluster, cluster["S1"], message, cluster["S1"].put("x", "1", wait=False)
 
     for full, tiny in zip(objects(Cluster()), objects(TinyCluster()), strict=True):
         for name in set(dir(full)) - set(dir(tiny)):
             if not name.startswith("_"):
                 with pytest.raises(AttributeError, match=r"\. Use "):
                     getattr(tiny, name)
-    with pytest.raises(UserError, match="member, verb, subject"):
-        TinyCluster().on(events.MessageSent, print)

@@ -15,7 +15,7 @@ from tests.stepping.tiny_cluster.copies import act, copy_with
 from tests.support.waiting import TIMEOUT_S
 
 IMPORTS = "import logging, os, shutil, sys\nfrom pathlib import Path\n"
-START = "self.store = Store()"
+START = "self.store = store or Store()"
 BECOMES = 'self.trace(self, "becomes", self.raft.role)'
 LINES = ["S1 starts", "S2 starts", "S3 starts", "S1 candidate", "S2 candidate"]
 

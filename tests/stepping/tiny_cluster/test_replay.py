@@ -118,7 +118,7 @@ def test_an_edit_and_its_undo_differ_where_a_message_is_no_longer_sent(tmp_path)
 def test_the_fsync_before_a_rename_names_the_snapshot(tmp_path):
     watcher = Watcher(copy_with(tmp_path, "wal.py", {}), snapshot_count=1)
     play_until(watcher.run, "compact")
-    assert any("a snapshot file" in caption for caption in captions(watcher))
+    assert any("a new WAL with the snapshot" in caption for caption in captions(watcher))
 
 
 def test_a_replay_stops_looking_for_a_split_vote_once_the_cluster_is_at_rest(tmp_path):

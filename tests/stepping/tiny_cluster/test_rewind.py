@@ -33,6 +33,6 @@ def test_the_steps_after_a_rewind_have_the_same_beats_and_code():
 
 
 def test_the_benchmark_measures_puts_and_a_rewind():
-    puts, _, ratio = tiny.measure_rewind(puts=2)
-    assert puts.name == "2 puts in a TinyCluster"
-    assert float(ratio.value.removesuffix(" x")) > 0
+    put, rewind = tiny.measure_costs(puts=2, full_puts=10)
+    assert float(put.value.removesuffix(" x")) > 0
+    assert float(rewind.value.removesuffix(" x")) > 0

@@ -38,14 +38,13 @@ def test_both_editions_tell_an_election_and_a_commit_alike(monkeypatch):
 
 
 @pytest.mark.parametrize("size", [3, 5])
-def test_a_round_highlights_its_broadcast_in_one_row_and_folds_its_saves(size):
-    (_, timeout), (view, vote), (_, elected), (_, stored) = rounds(4, size=size)
-    assert len(timeout.pending) == 1
-    for diagram in vote, stored:  # the broadcast stays in one row once it is past
-        (row,) = (
-            row for row in diagram.rows if row.arrows and row.arrows[0].kind == "vote-request"
-        )
-        assert {f"message-{arrow.id}" for arrow in row.arrows} < set(view.beat.subjects)
+def test_a_round_highlights_each_copy_of_its_broadcast_and_folds_its_saves(size):
+    _, (view, vote), (_, elected), (_, stored) = rounds(4, size=size)
+    for diagram in vote, stored:
+        arrows = (arrow for row in diagram.rows for arrow in row.arrows)
+        requests = {f"message-{arrow.id}" for arrow in arrows if arrow.kind == "vote-request"}
+        assert len(requests) == size - 1
+        assert requests < set(view.beat.subjects)
     assert ("saved", "its vote") not in notes(stored)
     assert ("queued", "") not in notes(elected)
 

@@ -154,13 +154,14 @@ def test_a_race_names_only_the_members_that_get_no_heartbeats():
 @pytest.mark.parametrize("seconds", [0.7, 0.8, 0.9, 2])
 def test_a_race_goes_on_after_a_read(member, seconds):
     controller = after("cut", "2|13")
-    race = race_of(play(controller))
+    timeout = play(controller)
     controller.member = member
-    with acting_at(controller, race.time_after(seconds)):
+    with acting_at(controller, race_of(timeout).time_after(seconds)):
         controller.do("get", "x")
     beats = (play(controller) for _ in range(4))
-    rest = race_of(next(beat for beat in beats if beat.kind == "timeout"))
-    assert rest.end_ms == pytest.approx(race.end_ms, abs=30)
+    rest = next(beat for beat in beats if beat.kind == "timeout")
+    assert race_of(rest).racers == race_of(timeout).racers
+    assert rest.after.now_ms == pytest.approx(timeout.after.now_ms, abs=30)
 
 
 def test_a_long_wait_is_captioned_with_its_whole_length():

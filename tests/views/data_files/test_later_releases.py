@@ -12,9 +12,8 @@ forced      `voter`, after --force-new-cluster
 """
 
 import json
-import shutil
 import tarfile
-from contextlib import closing
+from contextlib import closing, suppress
 
 import pytest
 
@@ -22,13 +21,12 @@ from learnetcd.cli import main
 from learnetcd.etcd.storage.bolt.bolt_file import BoltFile
 from learnetcd.etcd.storage.real_files import RealFiles
 from learnetcd.etcd.storage.record import RecordType, make_record, pack_record, unpack_record
-from learnetcd.etcd.wire import crc32c, raftpb, snappb
+from learnetcd.etcd.wire import etcdserverpb, raftpb
 from learnetcd.views.data_files.contents import read_data_files
 from learnetcd.views.data_files.paths import locate
 from tests.oracle.damage import overwrite, post
 from tests.support.paths import VECTORS
 from tests.support.processes import OURS, Process
-from tests.support.waiting import TIMEOUT_S
 
 STARTS = "No damage found. etcd can start"
 EVERY_KEY = {"key": "AA==", "range_end": "AA=="}
@@ -107,98 +105,63 @@ def test_sound_files_are_called_sound(data, replay, name, verdict, revision, mem
     assert sorted(files.name_of(member.id) for member in files.members) == members.split()
 
 
-@pytest.mark.parametrize(("release", "verdict"), [("3.6.14", STARTS), ("3.7.1", "will not start")])
-def test_only_3_6_replays_the_whole_wal_onto_an_old_database(data, replay, release, verdict):
-    snap = data / release / "killed/member/snap"
-    shutil.rmtree(snap)
-    shutil.copytree(data / release / "plain/member/snap", snap)
-    assert verdict in replay(snap.parent)[1]
-
-
-@pytest.mark.parametrize("is_deleted", [True, False])
-def test_3_7_needs_no_snapshot_file(data, replay, is_deleted):
-    for path in data.glob("3.7.1/learner/member/snap/*.snap"):
-        overwrite(path, 100, b"noise")
-        if is_deleted:
-            path.unlink()
-    code, report = replay(data / "3.7.1/learner")
-    assert code == 0
-    assert ("unused file" in report) != is_deleted
-
-
-@pytest.mark.parametrize("name", ["3.5.30/v2-key-in-wal", "3.6.14/plain", "3.7.1/plain"])
-def test_the_wal_gives_the_release_if_the_database_is_destroyed(data, replay, name):
-    overwrite(data / name / "member/snap/db", 0, bytes(8192))
-    code, report = replay(data / name)
-    assert code == 1
-    assert f'etcd {name[:3]} typically fails with "failed to open database"' in report
-
-
-def test_v2_data_gets_the_warning_that_fits_its_place(data, replay):
-    in_wal = replay(data / "3.5.30/v2-key-in-wal")[1]
-    in_snapshot = replay(data / "3.5.30/v2-key-in-snapshot")[1]
-    assert "1 v2 request after the last snapshot, on which etcd 3.6 and 3.7 panic" in in_wal
-    assert "3.6 refuses" in in_snapshot
-    assert "3.7 panic" not in in_snapshot
-
-
-@pytest.mark.parametrize("looks_damaged", [False, True])
-def test_a_newer_release_gets_no_verdict(data, replay, looks_damaged):
-    directory = data / "3.7.1/removed"
-    set_meta(directory, b"storageVersion", b"3.10.0")
-    if looks_damaged:
-        set_meta(directory, b"newSetting", b"1")
-        shutil.rmtree(directory / "member/wal")
-    assert_no_verdict(*replay(directory))
-
-
-@pytest.mark.parametrize(
-    ("kind", "content"),
-    [
-        (6, b"a new type of record"),
-        (RecordType.STATE, raftpb.HardState(2, 1, 5).encode() + b"\x20\x01"),
-        (RecordType.ENTRY, b"\x08\x03\x10\x02\x18\x06"),
-        (RecordType.ENTRY, raftpb.Entry(0, 2, 6, b"\xa2\x06\x02\x08\x01\xe2\x5d\x00").encode()),
-        (RecordType.ENTRY, raftpb.Entry(1, 2, 6, b"\x10\x09\x18\x01").encode()),
-    ],
-    ids=["record type", "field", "entry type", "request", "membership change"],
-)
-def test_an_unknown_record_with_a_valid_checksum_gets_no_verdict(data, replay, kind, content):
-    append_record(data / "3.7.1/plain", kind, content)
-    assert_no_verdict(*replay(data / "3.7.1/plain", "--narrate"))
-
-
-def test_an_unknown_snapshot_with_a_valid_checksum_gets_no_verdict(data, replay):
-    path = max(data.glob("3.6.14/killed/member/snap/*.snap"))
-    content = snappb.Snapshot.decode(path.read_bytes()).data + b"\x18\x01"
-    path.write_bytes(snappb.Snapshot(crc32c.extend(0, content), content).encode())
-    assert_no_verdict(*replay(data / "3.6.14/killed"))
-
-
-@pytest.mark.parametrize(("release", "verdict"), [("3.6.14", STARTS), ("3.7.1", "will not start")])
-def test_serve_has_every_key_and_warns_of_the_way_back(data, replay, release, verdict):
-    server = Process(OURS, data / release / "killed", name="S1")
+def keys_served_from(directory):
+    server = Process(OURS, directory, name="S1")
     try:
-        response = post(server.wait_until_ready(), "kv/range", EVERY_KEY)
+        response = post(server.wait_until_ready().wait_until_serving(), "kv/range", EVERY_KEY)
+        with suppress(ValueError):  # without the v2 API, the response is not JSON
+            server.put("/v2-key", "1")
         server.stop()
     finally:
         server.kill()
-    assert (response["header"]["revision"], response["count"]) == ("74", "21")
-    assert "may not start" in server.server_log()
-    assert verdict in replay(server.data)[1]
+    return response["header"]["revision"], response["count"]
 
 
-def test_serve_leaves_the_files_of_a_newer_release_alone(data):
-    directory = data / "3.7.1/plain"
-    set_meta(directory, b"storageVersion", b"3.8.0")
+def refusal_to_serve(directory):
     before = {path: path.read_bytes() for path in directory.glob("member/*/*")}
     server = Process(OURS, directory, name="S1")
     try:
-        assert server.process.wait(TIMEOUT_S) != 0
+        assert server.exit_code() == 1
     finally:
         server.kill()
-    assert "is from etcd 3.8" in server.server_log()
     assert before == {path: path.read_bytes() for path in directory.glob("member/*/*")}
+    return server.server_log()
+
+
+def test_3_6_can_start_after_health_checks_and_v2_clients_of_serve(data, replay):
+    for _ in range(2):
+        assert keys_served_from(data / "3.6.14/killed") == ("74", "21")
+        assert STARTS in replay(data / "3.6.14/killed")[1]
+
+
+@pytest.mark.parametrize("name", ["killed", "restored", "upgraded", "voter"])
+def test_serve_leaves_the_files_of_3_7_alone(data, name):
+    assert "snapshot restore" in refusal_to_serve(data / "3.7.1" / name)
+
+
+def test_a_restored_copy_of_3_7_can_be_served_again_and_again(data):
+    database = str(data / "3.7.1/killed/member/snap/db")
+    restore = ["etcdutl", "snapshot", "restore", database, "--skip-hash-check"]
+    assert main([*restore, f"--data-dir={data / 'new'}"]) == 0
+    assert keys_served_from(data / "new") == keys_served_from(data / "new")
+
+
+@pytest.mark.parametrize("release", ["3.6.14", "3.7.1"])
+def test_a_directory_that_has_been_served_keeps_all_its_keys(data, release):
+    directory = data / release / "killed"
+    request = etcdserverpb.Request(id=1, method="PUT", path="/1/old", val="1").encode()
+    append_record(directory, RecordType.ENTRY, raftpb.Entry(0, 4, 86, request).encode())
+    server = Process(OURS, directory, name="S1")
+    try:
+        assert post(server.wait_until_ready(), "kv/range", EVERY_KEY)["count"] == "21"
+        assert server.value("/old") == "1"
+    finally:
+        server.kill()
+
+
+def test_serve_leaves_the_files_of_a_newer_release_alone(data):
+    set_meta(data / "3.7.1/plain", b"storageVersion", b"3.8.0")
+    assert "is from etcd 3.8" in refusal_to_serve(data / "3.7.1/plain")
 
 
 def change_stored_member(directory, member_id, **fields):

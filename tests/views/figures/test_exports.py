@@ -82,7 +82,6 @@ def test_current_state_picture_shows_the_last_step(
     ("of", "step"),
     [
         ("becomes the leader of term 1", 5),
-        ("leads term 1", 5),
         ("BECOMES THE LEADER", 19),
         ("3", 3),
         ("", 22),

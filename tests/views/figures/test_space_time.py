@@ -6,7 +6,6 @@ from itertools import product
 
 import pytest
 
-from learnetcd.cli import streams
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.figures.exported.space_time import AXES, space_time
@@ -101,12 +100,3 @@ def test_a_diagram_with_too_many_rows_is_rejected():
     session.advance(20_000)
     with pytest.raises(UserError, match=r"rows are too many for one diagram"):
         space_time(session.span(1, session.view().length))
-
-
-def test_the_ascii_fallback_keeps_the_lanes():
-    streams.prepare_streams()
-    text = (
-        space_time(play_scene("first-leader").span(1, 25)).text.encode("ascii", "in-ascii").decode()
-    )
-    assert "     3    1110    F<---:    |    S2->S1 RequestVote" in text
-    assert "?" not in text

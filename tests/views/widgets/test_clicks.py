@@ -6,15 +6,15 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd.views.widgets.run_bridge import RunBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 
 NEXT = {"do": "next"}
 UNDO = {"do": "undo"}
 
 
 def full_bridge():
-    return BrowserBridge(Session(new_cluster(default_setup()))).stage
+    return StageBridge.for_session(Session(new_cluster(default_setup())))
 
 
 @pytest.fixture(params=["full", "tiny"])
@@ -41,6 +41,18 @@ def test_isolating_a_member_adds_to_a_partition(bridge):
     assert sorted(frame_after(bridge, {"do": "cut", "words": "1 3|2"})["groups"]) == [[1, 3], [2]]
     assert sorted(frame_after(bridge, on(1, "isolate"))["groups"]) == [[1], [2], [3]]
     assert frame_after(bridge, {"do": "heal"})["groups"] == []
+
+
+def test_a_link_is_cut_and_healed_alone(bridge):
+    toggle = {"do": "toggle", "target": "link 1 3"}
+    links = frame_after(bridge, toggle)["links"]
+    assert [(link["a"], link["b"]) for link in links if not link["a_to_b"]] == [(1, 3)]
+    assert all(link["a_to_b"] for link in frame_after(bridge, toggle)["links"])
+
+
+def test_an_empty_write_asks_for_a_key_and_a_value(bridge):
+    assert frame_after(bridge, on(1, "put", ""))["clients"] == []
+    assert "x=1" in bridge.script()["notice"]
 
 
 def test_members_that_time_out_together_vote_for_themselves(bridge):
@@ -99,7 +111,7 @@ def test_a_new_cluster_has_the_chosen_size_and_timeouts():
 
 
 def test_a_scene_without_the_no_op_says_what_would_commit_its_entry():
-    bridge = BrowserBridge(Session.open("first-leader", api="scene")).stage
+    bridge = StageBridge.for_session(Session.open("first-leader", api="scene"))
     beat_after(bridge, *[NEXT] * 6, on(2, "put", "x=1"), NEXT, on(2, "crash"))
     beat = beat_after(bridge, *[NEXT] * 12)
     assert "A no-op or a new write would commit it" in beat["caption"]

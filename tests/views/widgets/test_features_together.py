@@ -25,7 +25,7 @@ from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.stepping.simulator.share import read_code
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.pictures.keys.versions import key_text, value_text
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played
 from tests.samples.shipped import drawn_names, drawn_scenes
@@ -64,7 +64,7 @@ class User:
         self.scene, self.random = scene, random.Random(f"{scene.name} {seed}")
         self.session = played(scene)
         self.opening = self.session.view().step
-        self.bridge = BrowserBridge(self.session, self.opening)
+        self.bridge = StageBridge.for_session(self.session, self.opening)
         self.prompt, self.stage = self.bridge.controller.prompt, self.bridge.controller.stage
         own = scene.picture.partition(" ")[0]
         has_board = own not in ("", "raft", "logs")

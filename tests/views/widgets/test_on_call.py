@@ -7,8 +7,8 @@ import pytest
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.widgets import Cluster
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.player_widget import Player
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_book import scene_pages
 
 NAME = "on-call-slow-writes"
@@ -22,11 +22,11 @@ def press(bridge, action, words=""):
 
 @pytest.fixture
 def bridge():
-    return BrowserBridge(Session.open(NAME))
+    return StageBridge.for_session(Session.open(NAME))
 
 
 def test_nothing_names_the_cause_until_the_reader_asks():
-    cluster = Cluster(scene=NAME)
+    cluster = Player.of(StageBridge.for_session(Session.open(NAME)))
     sent = json.dumps([cluster.shown, cluster._repr_mimebundle_()[0], cluster.still()])
     assert SCENE.incident.alert_title in repr(cluster)
     assert "fsync" not in sent
@@ -59,7 +59,7 @@ def test_hints_come_one_at_a_time_and_end_with_a_repair(bridge):
 
 
 def test_the_film_labels_a_command_with_its_verb_and_its_member():
-    bridge = BrowserBridge(Session.open("on-call-rolling-restart"))
+    bridge = StageBridge.for_session(Session.open("on-call-rolling-restart"))
     press(bridge, "run", "ETCDCTL_API=3 etcdctl --endpoints localhost:2379 snapshot save a.db")
     press(bridge, "run", "sudo systemctl restart etcd@S2.service")
     press(bridge, "run", "stop S3")
@@ -78,7 +78,7 @@ def test_a_repair_ends_with_its_film_and_can_be_shared_and_undone(bridge):
     assert labels == ["alert", "✗ stop S3", "✓ start S3", "✓ move-leader", "to do", "resolved"]
     assert incident["notes"][-1][2] == SCENE.incident.prevention
 
-    shared = BrowserBridge(Session.load(bridge.controller.session.share_code()))
+    shared = StageBridge.for_session(Session.load(bridge.controller.session.share_code()))
     undone = press(shared, "undo")
     assert (undone["is_solved"], undone["can_undo"], undone["film"]) == (False, True, None)
     assert not press(shared, "start_over")["can_undo"]

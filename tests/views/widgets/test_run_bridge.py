@@ -5,7 +5,6 @@ import json
 import pytest
 
 from learnetcd import TinyCluster
-from learnetcd.errors import UserError
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.widgets.run_bridge import RunBridge
 
@@ -37,6 +36,8 @@ def test_each_tab_shows_the_write_or_the_tasks(cluster):
 def test_the_player_gets_no_message_before_its_call_and_goes_back_by_call(cluster):
     cluster.run(ms=500)
     cluster.put("x", "2", wait=False)
+    assert RunBridge(cluster._run).pane.name == "code"
+    cluster.back()  # to the request's arrival
     bridge = RunBridge(cluster._run)
     assert not bridge.script()["goes_back_by_call"]
     counts = []
@@ -59,8 +60,7 @@ def test_a_key_acts_on_the_leader_unless_a_member_is_selected(cluster):
     members = command(bridge, "key", words="K")["beats"][-1]["after"]["members"]
     assert [member["name"] for member in members if not member["up"]] == [leader]
     command(bridge, "key", words=leader[-1])
-    with pytest.raises(UserError, match="not possible"):
-        command(bridge, "key", words="K")
+    assert "not possible" in command(bridge, "key", words="K")["notice"]
 
 
 def test_the_list_of_actions_asks_what_to_write(cluster):
@@ -100,8 +100,8 @@ def test_redo_restores_what_a_cell_has_done(cluster):
 
 @pytest.mark.parametrize("groups", ["1>3", "1|24", "x"])
 def test_a_partition_needs_groups_of_members(cluster, groups):
-    with pytest.raises(UserError, match="such as 1"):
-        command(RunBridge(cluster._run), "choose", target="C", words=groups, index=0)
+    script = command(RunBridge(cluster._run), "choose", target="C", words=groups, index=0)
+    assert "such as 1" in script["notice"]
 
 
 def test_two_members_can_lose_only_their_link(cluster):

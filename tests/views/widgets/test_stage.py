@@ -15,12 +15,12 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.figures.previews import MAX_BEATS, animation, film_strip, select_key_beats
 from learnetcd.views.widgets import scripts
-from learnetcd.views.widgets.browser_bridge import BrowserBridge
-from learnetcd.views.widgets.stage_bridge import PRELOADED_BEATS
+from learnetcd.views.widgets.bridge import PRELOADED_BEATS
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.stage_script import build_recorded_script, build_script_since
 
 
-def command(bridge: BrowserBridge, **fields: object) -> dict[str, Any]:
+def command(bridge: StageBridge, **fields: object) -> dict[str, Any]:
     bridge.handle_message({"stage": fields, "id": "a1"})
     state = json.loads(json.dumps(bridge.display_state()))
     assert state["responds_to"] == "a1"
@@ -32,7 +32,7 @@ def current(script: dict[str, Any]) -> dict[str, Any]:
 
 
 def test_the_stage_shows_a_step_within_a_beat():
-    bridge = BrowserBridge(Session.open(members=3, profile="paper", seed=7))
+    bridge = StageBridge.for_session(Session.open(members=3, profile="paper", seed=7))
     assert current(command(bridge, do="next"))["last"] == bridge.display_state()["step"] > 0
     command(bridge, do="key", words="e")  # stops within a beat
     assert current(command(bridge, do="show"))["last"] == bridge.display_state()["step"]
@@ -41,7 +41,7 @@ def test_the_stage_shows_a_step_within_a_beat():
 def test_the_browser_gets_the_beats_around_the_current_one():
     stage = Stage.open("one-write", api="scene")
     step = stage.view().stops[12].step
-    script = command(BrowserBridge(stage.session.full()), do="seek", step=step)
+    script = command(StageBridge.for_session(stage.session.full()), do="seek", step=step)
     assert (script["number"], script["first"]) == (12, 12 - PRELOADED_BEATS)
     assert len(script["beats"]) == 2 * PRELOADED_BEATS + 1
     assert current(script)["last"] == step
@@ -61,7 +61,7 @@ def test_the_browser_gets_the_beats_around_the_current_one():
     ],
 )
 def test_an_impossible_command_leaves_a_notice_and_changes_nothing(fields: dict[str, object]):
-    bridge = BrowserBridge(Session.open(members=3))
+    bridge = StageBridge.for_session(Session.open(members=3))
     script = command(bridge, **fields)
     assert script["notice"]
     assert script["pane"] is None

@@ -28,7 +28,7 @@ class Question(ShellInput):
     CANCEL = Target("press", name="cancel")
 
     def __init__(
-        self, prompt: str, on_answer: Callable[[str], None], text: str, *, note: str, verb: str
+        self, prompt: str, on_answer: Callable[[str], object], text: str, *, note: str, verb: str
     ) -> None:
         """`prompt` is a question, then a colon and advice. `verb` says what Enter does."""
         super().__init__()

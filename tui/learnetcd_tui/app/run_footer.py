@@ -35,7 +35,7 @@ def _run_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
         following = state.pictures.neighbor(state.view.picture, +1)
         moves.append(KeyHint("tab", "tab", TITLES[following]))
     cluster = keys.cluster_keys(state, controller.target_of, has_prompt=False)
-    if app.tab:
+    if app.tab or state.shows_map:
         return *moves, *pane, *cluster, *keys.KEPT_KEYS
     if state.selected_member:
         cluster.insert(3, keys.DESELECT)

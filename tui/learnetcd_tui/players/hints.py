@@ -28,7 +28,6 @@ STAGES_WITH_RERUN = "Press → for the next box, or Enter to step into a running
 TAKE_SNAPSHOT = "To save the store in a snapshot, type /take snapshot. Or ← goes back a box."
 STAGES_IN_WHY = "Press ↓ to select a part, and Enter to see its code."
 NEEDS_REQUEST = "That picture needs a request. Press Shift-P to write a key."
-WATCH_RECOVERY = "Press Tab to watch it recover, one part at a time."
 ETCD_RULES = "For a new run with etcd's rules, press Shift-F and choose etcd-3.5."
 MORE_TIME = "To make etcdctl wait longer, add --command-timeout=1h."
 PLAY_FIRST = "Press space and retry, or give etcdctl --command-timeout=1h."
@@ -87,7 +86,7 @@ class Hints:
         if board and board.request and not (state.selected or session.view().scene):
             return "" if state.is_playing else _request_hint(view, board)
         if _offers_recovery(state):
-            return WATCH_RECOVERY
+            return tour.WATCH_RECOVERY
         if STRANDED_LEADER.rule in view.beat.why:
             return ETCD_RULES
         if state.selected or state.is_racing:

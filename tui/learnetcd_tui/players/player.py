@@ -24,13 +24,16 @@ from learnetcd_tui.painters.state import StageState
 from learnetcd_tui.painters.timing import duration_s, landing_s
 from learnetcd_tui.players.play_state import Play, PlayState
 from learnetcd_tui.players.race import ShownRace
-from learnetcd_tui.players.tour import Tour
+from learnetcd_tui.players.tour import Tour, awaits_no_op
 
 READING_S = 1.6
 """During play, a finished beat stays this long."""
 
 NOTICE_S = 4.0
 """During play, a notice stays at least this long, at every speed."""
+
+NO_OP_BEATS = 3
+"""The followers save it, the leader commits it, and the followers learn that."""
 
 SPEEDS = (0.25, 0.5, 1.0, 2.0, 4.0, 8.0)
 
@@ -297,8 +300,19 @@ class Player:
         """Finish the race, or else go to the next beat."""
         if self._race:
             self.move(self._finish_race)
-        else:
-            self._next_beat()
+            return
+        skips_no_op = self._awaits_no_op
+        self._next_beat()
+        for _ in range(NO_OP_BEATS - 1):
+            if skips_no_op and self._awaits_no_op:
+                self._next_beat()
+
+    @property
+    def _awaits_no_op(self) -> bool:
+        if not self.tour.is_on or self.selected:
+            return False
+        beat = self._view().beat
+        return beat.board is None and awaits_no_op(beat.after)
 
     def _next_beat(self) -> None:
         self.move(self.run.next)

@@ -33,9 +33,6 @@ from learnetcd.etcd.wire.protobuf import MalformedMessageError
 BLOCK_BYTES = 512
 """A database's size is a multiple of this, so the file size reveals whether a checksum follows."""
 CHUNK_BYTES = 1 << 20
-ARCHIVES = (b"\x1f\x8b", b"PK", b"\xfd7zXZ", b"BZh", b"\x28\xb5\x2f\xfd", b"\x04\x22\x4d\x18")
-"""How files of gzip, zip, xz, bzip2, zstd and lz4 begin."""
-TAR_MAGIC_OFFSET = 257
 MAGIC_OFFSETS = (16, PAGE_BYTES + 16)
 """bbolt's magic number follows the header of each of the two meta pages."""
 
@@ -78,14 +75,11 @@ def report_corrupt_records(path: str) -> Iterator[None]:
 
 def _check_format(file: Readable) -> Readable:
     """Return the file if it has bbolt's magic number; otherwise raise `UserError`."""
-    start = file.read(0, BLOCK_BYTES)
-    if not start:
+    if not file.size():
         raise UserError(f"{file.path} is empty. If it is a copy or a backup, make it again.")
     magic = MAGIC.to_bytes(4, "little")
     if all(file.read(offset, len(magic)) != magic for offset in MAGIC_OFFSETS):
-        is_archive = start.startswith(ARCHIVES) or start.startswith(b"ustar", TAR_MAGIC_OFFSET)
-        advice = " It looks like an archive, so unpack it first." if is_archive else ""
-        raise UserError(f"{file.path} is not an etcd database.{advice}")
+        raise UserError(f"{file.path} is not an etcd database. If it is an archive, unpack it.")
     return file
 
 

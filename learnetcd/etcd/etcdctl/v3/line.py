@@ -130,9 +130,10 @@ def authenticate(call: Call) -> None:
     )
     from learnetcd.etcd.wire.rpcpb.auth import AuthenticateRequest, AuthenticateResponse
 
-    name, colon, password = call.settings.username.partition(":")
-    if not colon:
-        password = call.text("password")
+    name = call.settings.username
+    password = call.text("password")
+    if not password:  # otherwise a colon is part of the name
+        name, _, password = name.partition(":")
     request = AuthenticateRequest(name, password)
     response = send_request(call.client, "auth/authenticate", request, AuthenticateResponse)
     call.client.headers["Authorization"] = response.token

@@ -41,7 +41,7 @@ GLOBAL_FLAGS = (
         "insecure-skip-tls-verify", "skip server certificate verification (CAUTION: for tests only)"
     ),
     text("user", "username[:password] (prompt if no password is given)"),
-    text("password", "the password, if --user does not include one"),
+    text("password", "the password; with it, --user is only a name"),
     duration("command-timeout", "timeout for a command (except watch)", "5s"),
     duration("dial-timeout", "timeout for connecting", "2s"),
     duration("keepalive-time", "has no effect", "2s"),

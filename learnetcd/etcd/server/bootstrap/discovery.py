@@ -88,6 +88,8 @@ class Registry:
     async def members(self) -> tuple[list[Node], int]:
         """The registered members in the order of their arrival, and the etcd index of that list."""
         response, index = await self._send_request("GET", "")
+        if "node" not in response:
+            raise UserError(f"--discovery: {self.url} has been deleted. Use a new discovery URL.")
         nodes = [node for node in response["node"].get("nodes", []) if not node.get("dir")]
         return sorted(nodes, key=lambda node: int(node["createdIndex"])), index
 

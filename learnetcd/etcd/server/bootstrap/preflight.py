@@ -72,15 +72,19 @@ class Cluster:
 async def find_cluster(settings: Settings) -> Cluster:
     """Find the cluster of a member that starts for the first time."""
     await check_own_urls(settings)
+    if settings.discovery_srv:
+        settings = replace(settings, initial_cluster=await members_from_srv(settings))
     if settings.initial_cluster_state == "existing":
+        if settings.discovery:
+            raise UserError(
+                "--discovery is for new clusters: to join an existing one, use --initial-cluster."
+            )
         return await fetch_existing_cluster(settings)
     if settings.discovery:
         members = await register_and_wait(settings)
         return new_cluster(
             replace(settings, initial_cluster=members, initial_cluster_token=settings.discovery)
         )
-    if settings.discovery_srv:
-        settings = replace(settings, initial_cluster=await members_from_srv(settings))
     cluster = new_cluster(settings)
     await check_id_unused(cluster, settings)
     return cluster

@@ -12,10 +12,15 @@ cluster. An SRV record has a host and a port, but no member name. Each member th
 own name to the record with its address, and numbers the others. This is harmless, because IDs do
 not depend on names and every member publishes its real name when it starts.
 
+`_etcd-server-ssl` is the equivalent for https, and records from both are used. As in etcd, a record
+whose host does not resolve is skipped, and a short domain is completed from the search list.
+
 Source: RFC 2782; etcd 3.4 pkg/srv/srv.go, GetCluster. dnspython queries this machine's name
 servers.
 
-`_etcd-server-ssl` is the equivalent for https. Records from both are used.
+Differs: if SRV records list one address under both schemes, a member uses only its own scheme. It
+checks a peer's certificate against that peer's host name; without `--peer-trusted-ca-file`, etcd
+checks it against the domain of `--discovery-srv`.
 """
 
 from __future__ import annotations
@@ -27,10 +32,11 @@ import trio
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.net.http_client import PORTS
+from learnetcd.etcd.server import server_log
 from learnetcd.etcd.server.options.settings import InitialMember, Settings
 
-Addresses = frozenset[tuple[str, int]]
-"""The IP addresses that a URL resolves to, each with its port."""
+Addresses = frozenset[tuple[str, str, int]]
+"""What a URL resolves to: its scheme, an IP address and its port."""
 
 
 class Record(NamedTuple):
@@ -38,7 +44,7 @@ class Record(NamedTuple):
 
     host: str
     port: int
-    scheme: str = "http"
+    scheme: str
 
     @property
     def url(self) -> str:
@@ -48,30 +54,46 @@ class Record(NamedTuple):
 
 async def members_from_srv(settings: Settings) -> tuple[InitialMember, ...]:
     """Look up the members in DNS, and check that this member is one of them."""
-    suffix = f"-{settings.discovery_srv_name}" if settings.discovery_srv_name else ""
-    http_name = f"_etcd-server{suffix}._tcp.{settings.discovery_srv}"
-    https_name = f"_etcd-server-ssl{suffix}._tcp.{settings.discovery_srv}"
-    records = await _fetch_records(https_name, http_name)
+    own_urls = settings.initial_advertise_peer_urls
     own_addresses: Addresses = frozenset()
-    for url in settings.initial_advertise_peer_urls:
+    for url in own_urls:
         own_addresses |= await resolve_addresses(url)
-    resolved = [(record, await resolve_addresses(record.url)) for record in records]
-    members = assign_names(settings.name, own_addresses, resolved)
-    if all(member.name != settings.name for member in members):
+    own_schemes = {urlsplit(url).scheme for url in own_urls}
+    records = await fetch_records(settings)
+    ports = {(record.host, record.port) for record in records if record.scheme in own_schemes}
+    resolved = []
+    for record in records:
+        # A port serves only one scheme, so it cannot be two members.
+        is_duplicate = record.scheme not in own_schemes and (record.host, record.port) in ports
+        if not is_duplicate and (addresses := await resolve_addresses(record.url)):
+            resolved.append((record, addresses))
+    if not any(own_addresses & addresses for _, addresses in resolved):
         raise UserError(
-            f"--discovery-srv: none of the {len(records)} records for {http_name} matches this "
-            f"member's address, {', '.join(settings.initial_advertise_peer_urls)}."
+            f"--discovery-srv: none of the {len(records)} records of {settings.discovery_srv} "
+            f"matches this member's URL, {', '.join(own_urls)}. They list "
+            f"{', '.join(record.url for record in records)}."
         )
-    return members
+    return assign_names(settings.name, own_addresses, resolved)
 
 
-async def _fetch_records(https_name: str, http_name: str) -> list[Record]:
+async def fetch_records(settings: Settings) -> list[Record]:
     """Fetch the records of both services, at least one of which must exist."""
-    https_records = await optional_srv_records(https_name)
-    if not https_records:
-        return await srv_records(http_name)
-    records = [record._replace(scheme="https") for record in https_records]
-    return records + await optional_srv_records(http_name)
+    from dns.asyncresolver import resolve  # slow to load, and rarely needed
+    from dns.exception import DNSException
+
+    suffix = f"-{settings.discovery_srv_name}" if settings.discovery_srv_name else ""
+    records: set[Record] = set()
+    problems = []
+    for scheme, service in (("http", "_etcd-server"), ("https", "_etcd-server-ssl")):
+        name = f"{service}{suffix}._tcp.{settings.discovery_srv}"
+        try:
+            for found in await resolve(name, "SRV", search=True):
+                records.add(Record(str(found.target).rstrip("."), found.port, scheme))
+        except DNSException as error:
+            problems.append(f"{name} has no records: {error}")
+    if not records:
+        raise UserError(f"--discovery-srv: {' '.join(problems)}")
+    return sorted(records)
 
 
 def assign_names(
@@ -81,39 +103,17 @@ def assign_names(
     own_urls = sorted(record.url for record, resolved in records if own & resolved)
     others = [record.url for record, resolved in records if not own & resolved]
     members = [InitialMember(str(number), (url,)) for number, url in enumerate(others)]
-    if own_urls:
-        members.insert(0, InitialMember(own_name, tuple(own_urls)))
-    return tuple(members)
+    return (InitialMember(own_name, tuple(own_urls)), *members)
 
 
 async def resolve_addresses(url: str) -> Addresses:
-    """The addresses, with port, of a URL's host."""
+    """Resolve a URL's host. If that fails, log a warning and return no addresses."""
     parts = urlsplit(url)
     host = parts.hostname or ""
     port = parts.port or PORTS.get(parts.scheme, 0)
     try:
         results = await trio.socket.getaddrinfo(host, port, type=trio.socket.SOCK_STREAM)
     except OSError as error:
-        raise UserError(f"--discovery-srv: cannot resolve {host}: {error.strerror}.") from error
-    socket_addresses = [address for *_, address in results]
-    return frozenset((str(ip), int(port)) for ip, port, *_ in socket_addresses)
-
-
-async def optional_srv_records(request: str) -> list[Record]:
-    """Fetch SRV records that may be missing."""
-    try:
-        return await srv_records(request)
-    except UserError:
-        return []
-
-
-async def srv_records(request: str) -> list[Record]:
-    """Fetch the SRV records of the DNS name `request`, raising `UserError` if it has none."""
-    from dns.asyncresolver import resolve  # slow to load, and rarely needed
-    from dns.exception import DNSException
-
-    try:
-        response = await resolve(request, "SRV")
-    except DNSException as error:
-        raise UserError(f"--discovery-srv: {request} has no records: {error}") from error
-    return sorted(Record(str(record.target).rstrip("."), record.port) for record in response)
+        server_log.warn(f"--discovery-srv: cannot resolve {host}", reason=error.strerror)
+        return frozenset()
+    return frozenset((parts.scheme, str(address[0]), port) for *_, address in results)

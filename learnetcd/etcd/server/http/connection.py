@@ -166,9 +166,12 @@ class Connection(Responder):
     def _resume_or_close(self) -> None:
         """Resume reading once all responses are sent, or close if the client has closed its side.
 
-        The response to a watch is never complete, so its connection is closed at once.
+        A watch is never complete, so it ends at once. As in etcd, a client that has closed only its
+        side gets the end of the body, which proves that it has missed no event.
         """
-        if self._is_open_ended or (self._is_idle and self.transport.at_eof):
+        if self._has_begun and self._stream is None and self.transport.at_eof:
+            self.stop()
+        elif self._is_open_ended or (self._is_idle and self.transport.at_eof):
             self.close()
         elif self._is_idle:
             self.transport.resume_reading()

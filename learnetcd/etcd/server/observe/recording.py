@@ -25,8 +25,8 @@ from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.raft.entry import StoredState
 from learnetcd.etcd.server import server_log
-from learnetcd.etcd.storage.real_files import open_privately
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.private_files import open_privately
 
 MAX_BYTES = 1 << 30
 
@@ -74,8 +74,7 @@ class Recorder:
     def __init__(self, path: str, make_writer: Callable[[MemberStart, Write], InputWriter]) -> None:
         """Create the file; an existing one is not overwritten.
 
-        Only its owner can read it, because it contains clients' values, password hashes, and any
-        v3 passwords and tokens in plain text.
+        Only its owner can read it, because it contains clients' values, password hashes and tokens.
         """
         self.path = path
         self._make_writer = make_writer

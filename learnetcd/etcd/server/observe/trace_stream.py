@@ -32,7 +32,7 @@ from typing import Any, cast
 
 from learnetcd.etcd.api_v2 import responses
 from learnetcd.etcd.api_v2.cors import request_host
-from learnetcd.etcd.api_v2.credentials import NOT_ALLOWED, require_root
+from learnetcd.etcd.api_v2.credentials import require_root
 from learnetcd.etcd.api_v2.form import parse_form
 from learnetcd.etcd.api_v2.http import HttpRequest, HttpResponse, Result
 from learnetcd.etcd.api_v2.server_info import ServerInfo
@@ -134,7 +134,7 @@ class TraceStream:
             return rejection
         # The result may be a stream, a type that `require_root` does not know about.
         then = cast("Callable[[], Result]", respond)
-        return require_root(self._driver.member, self._facts, request, then, NOT_ALLOWED)
+        return require_root(self._driver.member, self._facts, request, then)
 
     # -- watching -----------------------------------------------------------------------------
 

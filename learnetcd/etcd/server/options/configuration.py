@@ -313,7 +313,7 @@ def check_proxy(settings: Settings) -> None:
 
 
 def check_discovery(settings: Settings) -> None:
-    """Reject invalid discovery settings, and discovery for a cluster that already exists."""
+    """Reject invalid discovery settings."""
     url = settings.discovery
     if url:
         reject_unix_sockets("--discovery", url)
@@ -322,11 +322,6 @@ def check_discovery(settings: Settings) -> None:
                 f"--discovery: expected a URL such as http://HOST:PORT/v2/keys/NAME, not {url!r}."
             )
     parse_proxy_flag("--discovery-proxy", settings.discovery_proxy)  # raises if it is invalid
-    if (url or settings.discovery_srv) and settings.initial_cluster_state == "existing":
-        flag = "--discovery" if url else "--discovery-srv"
-        raise UserError(
-            f"{flag} is for new clusters: to join an existing one, use --initial-cluster."
-        )
 
 
 def is_valid_discovery_url(url: str) -> bool:

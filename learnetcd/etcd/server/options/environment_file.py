@@ -14,8 +14,8 @@ without systemd.
     NAME="a\"b"    the same, but a backslash before one of " \ ` $ is dropped, and joins lines
 
 Differs: the file of `--environment-file` may have comments after a value, and `export` before a
-name, because a shell may read the same file. systemd ignores lines that are not assignments; here
-they are an error.
+name, because a shell may read the same file. systemd ignores lines that are not assignments, and
+appends text after a closing quote; here both are errors.
 
 Source: systemd.exec(5), EnvironmentFile=.
 """
@@ -28,7 +28,7 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.server.options.flags import FLAG_OF_NAME
 
 ASSIGNMENT = re.compile(
-    r"""[ \t]* (?:export[ \t]+)? (?P<name>\w+) [ \t]*=[ \t]*
+    r"""[ \t]* (?:export[ \t]+)? (?P<name>\w+) [ \t]*= (?:(?=[ \t]+\#) | [ \t]*)
     (?: "(?P<double_quoted>(?:[^"\\]|\\.)*)"
       | '(?P<single_quoted>[^']*)'
       | (?P<unquoted>(?!["'])(?:[^\n\\]|\\.|\\\Z)*?)

@@ -17,7 +17,7 @@ INTRODUCTION = """\
 usage: learnetcd serve [--FLAG=VALUE ...]
 
 Runs one etcd member. It serves the v2 and v3 APIs of etcd 3.4 to curl, etcdctl and other
-clients, and stores its data in etcd's own file formats. `learnetcd tui` runs the same code.
+clients, and stores its data in etcd's own file formats. `learnetcd tui --full` runs the same code.
 
 examples:
   learnetcd serve                                  at http://localhost:2379, data in default.etcd

@@ -8,8 +8,8 @@ Setting both a flag and its variable is an error, because one of them would be i
 produces one `GivenSetting` per flag, holding the value and its origin so that errors can say where
 it came from. A bad flag is a usage error (exit code 2), while a bad variable or file exits with 1.
 
-`--environment-file` names a file of variables (`environment_file`). The process's own environment
-takes precedence over it.
+`--environment-file` names a file of variables (`environment_file`). Flags and the process's own
+environment take precedence over it.
 
 Differs: unknown lines in the configuration file cause a warning; etcd ignores them silently. An
 empty variable counts as unset, without a warning.
@@ -22,7 +22,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping, Sequence
 
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, closest_match
 from learnetcd.etcd.server.options.environment_file import from_environment_file
 from learnetcd.etcd.server.options.flag_values import DURATION, InvalidValueError, ValueKind
 from learnetcd.etcd.server.options.flags import FLAG_OF_NAME, FLAGS, Flag, FlagSupport
@@ -57,8 +57,11 @@ def gather_settings(
     environment_file = _flag_or_variable("environment-file", command_line, environ)
     if environment_file:
         text = read_text_file(environment_file, read_file)
-        # The environment itself wins: the user may have set it for this one start.
-        environ = {**from_environment_file(environment_file, text), **environ}
+        # Flags and the environment itself win: the user may have set them for this one start.
+        variables = from_environment_file(environment_file, text)
+        for setting in command_line.values():
+            variables.pop(setting.flag.env_variable, None)
+        environ = variables | {name: value for name, value in environ.items() if value}
     config_file = _flag_or_variable("config-file", command_line, environ)
     if config_file:
         given, warnings = from_config_file(config_file, read_text_file(config_file, read_file))
@@ -232,8 +235,7 @@ def from_config_file(path: str, text: str) -> tuple[list[GivenSetting], list[str
         if value is None or value == "":
             continue  # as in etcd's sample file, this means the default
         if flag is None:
-            _section, _, name_in_section = name.rpartition(": ")
-            hint = no_break_space_hint(name) or unknown_flag_hint(name_in_section, format_name=str)
+            hint = no_break_space_hint(name) or unknown_line_hint(name)
             warnings.append(f"{path}: {name!r} is not a setting, and is ignored.{hint}")
         else:
             parsed = read_yaml_value(path, name, flag, value)
@@ -241,17 +243,34 @@ def from_config_file(path: str, text: str) -> tuple[list[GivenSetting], list[str
     return given, warnings
 
 
+def unknown_line_hint(name: str) -> str:
+    """A hint for an unknown line. Within a section, it names only that section's lines."""
+    section, _, inner = name.rpartition(": ")
+    if section not in SECTIONS:
+        return unknown_flag_hint(inner, format_name=str)
+    inner = inner.removeprefix("peer-")
+    if inner == "ca-file":
+        return " Use trusted-ca-file with client-cert-auth instead."
+    closest = closest_match(inner, list(SECTIONS[section]))
+    return f" Did you mean {closest!r}?" if closest else ""
+
+
 def config_file_entries(path: str, text: str) -> list[tuple[str, str, object]]:
     """For each line: its name in the file, the name of the flag, and the value."""
     lines: list[tuple[str, str, object]] = []
     for key, value in load_yaml(path, text).items():
         name = key.lower()  # Go matches the fields of JSON in any case
-        if name in SECTIONS and isinstance(value, dict):
+        if name not in SECTIONS:
+            lines.append((key, name, value))
+        elif isinstance(value, dict) and not any(":" in inner for inner in value):
             for inner, inner_value in value.items():
                 flag_name = SECTIONS[name].get(inner.lower(), "")
                 lines.append((f"{name}: {inner}", flag_name, inner_value))
-        elif name not in SECTIONS:
-            lines.append((key, name, value))
+        elif value is not None:
+            raise UserError(
+                f"{name} in {path}: expected indented 'NAME: VALUE' lines, with a space after the "
+                f"colon and no dash, not {value!r}.{no_break_space_hint(value)}"
+            )
     return lines
 
 

@@ -39,11 +39,10 @@ from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.net.tls import TlsFiles
-from learnetcd.util.extras import install_command
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.platforms import shell_command
 
-# Each function imports `cryptography` itself, so that `require_cryptography` can report it missing.
+# Each function imports `cryptography` itself, because it is slow to load, and a browser lacks it.
 if TYPE_CHECKING:
     from cryptography import x509
     from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
@@ -108,7 +107,6 @@ def make_certificates(
     folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()
 ) -> list[Path]:
     """Create a CA and a certificate for each purpose, or add users to an existing CA."""
-    require_cryptography()
     for host in hosts:
         validate_host(host)
     for user in users:
@@ -268,17 +266,6 @@ def key_usage(*, is_authority: bool) -> x509.KeyUsage:
     )
 
 
-def require_cryptography() -> None:
-    """Refuse if the library is missing, and say how to install it."""
-    try:
-        import cryptography  # noqa: F401  # only to see whether it is there
-    except ImportError:
-        raise UserError(
-            "Generating certificates requires a library that is not installed: "
-            f"{install_command('tls')}"
-        ) from None
-
-
 # -- --auto-tls -------------------------------------------------------------------------------
 
 
@@ -287,7 +274,6 @@ def make_self_signed(folder: Path, hosts: Sequence[str]) -> tuple[str, str]:
     files = str(folder / "cert.pem"), str(folder / "cert-key.pem")
     if all(map(os.path.exists, files)):
         return files
-    require_cryptography()
     folder.mkdir(parents=True, exist_ok=True)
     own = make_certificate("learnetcd", authority=None, hosts=hosts, uses=("server", "client"))
     own.write(folder, "cert")
@@ -300,7 +286,6 @@ def make_self_signed(folder: Path, hosts: Sequence[str]) -> tuple[str, str]:
 def run(args: Namespace) -> int:
     """Make the certificates, and print the flags that use them."""
     if getattr(args, "check", False) or getattr(args, "renew", False):
-        require_cryptography()
         from learnetcd.etcd.server.secure import renewal  # it imports the library
 
         return renewal.run(args)

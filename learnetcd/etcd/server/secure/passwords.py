@@ -9,8 +9,8 @@
 Each password has its own salt, which defeats precomputed hash tables. The rounds take about 50 ms,
 which is negligible for a user logging in but expensive for a dictionary attack.
 
-bcrypt uses the first 72 bytes of a password, and etcd silently drops the rest. We do the same, so
-that a longer password that was set through etcd works here.
+bcrypt uses only the first 72 bytes of a password. Like current etcd, both APIs therefore reject a
+longer new one. A longer one that was set earlier still works.
 
 Source: N. Provos, D. Mazières: A Future-Adaptable Password Scheme (1999); etcd 3.4
 etcdserver/api/v2auth/auth.go, passwordStore.

@@ -33,12 +33,12 @@ from learnetcd.etcd.net.tls import Tls
 from learnetcd.etcd.server import server_log
 from learnetcd.etcd.server.bootstrap.discovery import wait_for_cluster
 from learnetcd.etcd.server.bootstrap.preflight import fetch_cluster
-from learnetcd.etcd.server.bootstrap.srv import members_from_srv
+from learnetcd.etcd.server.bootstrap.srv import fetch_records
 from learnetcd.etcd.server.data_directory import proxy_folder
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.server.secure.tls_settings import peer_tls_files
 from learnetcd.etcd.storage.directory import PRIVATE_FOLDER
-from learnetcd.etcd.storage.real_files import open_privately
+from learnetcd.util.private_files import open_privately
 
 TIMEOUT_S = 5
 """The timeout for each request for the member list."""
@@ -161,7 +161,7 @@ async def configured_peer_urls(settings: Settings) -> list[str]:
     if settings.discovery:
         members = await wait_for_cluster(settings)
     elif settings.discovery_srv:
-        members = await members_from_srv(settings)
+        return [record.url for record in await fetch_records(settings)]
     else:
         members = settings.initial_cluster
     return sorted(url for member in members for url in member.peer_urls)

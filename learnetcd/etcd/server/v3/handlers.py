@@ -124,7 +124,7 @@ class V3Api:
         """Serve the driver's member. `workers` limits the threads used for passwords."""
         self._driver = driver
         self._callers = Authenticator(driver, client_cert_auth=facts.client_certificates_count)
-        self._accounts = AccountService(driver, self._callers, facts.passwords, workers)
+        self._accounts = AccountService(driver, peers, self._callers, facts.passwords, workers)
         self._large_reads = LargeReadExecutor(driver)
         self._streams_requiring_leader: set[Call] = set()
         """Streams that must end if the leader is lost."""

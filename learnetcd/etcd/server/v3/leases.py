@@ -36,17 +36,43 @@ from learnetcd.etcd.wire.rpcpb.lease import (
 )
 
 RETRY_S = 0.05
+MAX_PENDING_RENEWALS = 10_000
+"""Per stream. This bounds the memory that a client can use by never reading its responses."""
+MAX_FORWARDS = 64
+"""Per stream. Each renewal that a follower is forwarding takes a connection to the leader."""
 
 
 async def keep_alive(
     driver: MemberDriver, peers: Peers, callers: Authenticator, call: Call
 ) -> None:
-    """Renew each lease that the client names."""
-    async for request in call:
+    """Renew each lease that the client names, and respond in the order of the requests.
+
+    A renewal is judged by when it reaches the leader, so it must not wait for an earlier one.
+    """
+    room = trio.Semaphore(MAX_PENDING_RENEWALS)
+    forwards = trio.CapacityLimiter(MAX_FORWARDS)
+
+    async def renew(request: Message, turn: trio.Event, next_turn: trio.Event) -> None:
         assert isinstance(request, LeaseKeepAliveRequest), f"unexpected request: {request}"
-        if driver.member.v3.store.accounts.enabled:
-            await callers.authorize(call, request)
-        await call.send(await execute_on_leader(driver, peers, request))
+        try:
+            if driver.member.v3.store.accounts.enabled:
+                await callers.authorize(call, request)
+            response = await execute_on_leader(driver, peers, request, forwards)
+        finally:  # an error also comes after the earlier responses
+            if not turn.is_set():
+                await turn.wait()
+        await call.send(response)
+        next_turn.set()
+        room.release()
+
+    turn = trio.Event()
+    turn.set()
+    async with trio.open_nursery() as nursery:
+        async for request in call:
+            next_turn = trio.Event()
+            nursery.start_soon(renew, request, turn, next_turn)
+            turn = next_turn
+            await room.acquire()
 
 
 async def time_to_live(
@@ -57,7 +83,7 @@ async def time_to_live(
     if request.keys:
         await callers.catch_up()  # the leader may list keys from after a revocation
     caller = await callers.authorize(call, request)
-    response = await execute_on_leader(driver, peers, request)
+    response = await execute_on_leader(driver, peers, request, trio.CapacityLimiter(1))
     store = driver.member.v3.store
     if request.keys and store.accounts.enabled:
         store = store.fork()  # each key is checked, and there may be many
@@ -65,7 +91,9 @@ async def time_to_live(
     return response
 
 
-async def execute_on_leader(driver: MemberDriver, peers: Peers, request: LeaseRequest) -> Message:
+async def execute_on_leader(
+    driver: MemberDriver, peers: Peers, request: LeaseRequest, forwards: trio.CapacityLimiter
+) -> Message:
     """Serve a request here or at the leader. Raise `RpcError` if that times out."""
     with trio.move_on_after(driver.member.config.request_timeout_ms / 1000):
         while True:
@@ -74,7 +102,8 @@ async def execute_on_leader(driver: MemberDriver, peers: Peers, request: LeaseRe
             except RpcError as error:
                 if error.status != NOT_LEADER:
                     raise
-            response = await forward(driver, peers, request)
+            async with forwards:
+                response = await forward(driver, peers, request)
             decoded = None if response is None else parse_leader_response(response, request)
             if decoded is not None:
                 return replace(decoded, header=header(driver.member))

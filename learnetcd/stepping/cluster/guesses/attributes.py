@@ -48,7 +48,7 @@ def find_attribute(guess: Call, member_class: type) -> str:
     moved = replace(guess, arguments=tuple(others)).on_member(first)
     if guess.name in ("member", "node", "get_member"):
         return moved.member
-    attribute = vars(member_class).get(guess.name)
+    attribute = getattr(member_class, guess.name) if guess.name in dir(member_class) else None
     if isinstance(attribute, property):
         return f"{moved.member}.{guess.name}"
     return str(moved) if attribute and not rewrite(guess) else ""

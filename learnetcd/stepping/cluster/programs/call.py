@@ -38,6 +38,7 @@ class Call:
         self._request_id = 0
         self._encode_event: Callable[[Event], bytes | None] | None = None
         self._events_read = 0
+        self._has_sent_eof = False
         self._chunk = b""
         """The part of the body that is on its way. It is kept here in case a read is cancelled."""
         self._chunk_arrives_at = 0.0
@@ -101,6 +102,10 @@ class Call:
         assert isinstance(response, HttpResponse), "no simulated client has a password"
         return response
 
+    def send_eof(self) -> None:
+        """Ask the member to end a watch, which it does once both directions work."""
+        self._has_sent_eof = True
+
     def close(self) -> None:
         """Give up on the response, or stop watching."""
         world = self._runner.world
@@ -130,8 +135,13 @@ class Call:
         record = self._record
         if len(record.notices) > self._events_read:
             return True
-        has_ended = not record.watches or self._has_lost_leader()
+        has_ended = not record.watches or self._has_lost_leader() or self._has_read_eof()
         return has_ended and self._can_receive()
+
+    def _has_read_eof(self) -> bool:
+        if not self._has_sent_eof or self._runner.world.is_silent(self.member):
+            return False
+        return self._transport.state.can_send(self.member)
 
     def _has_lost_leader(self) -> bool:
         """Whether the member has had no leader for so long that it ends the stream."""

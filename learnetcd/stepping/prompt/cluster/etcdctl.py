@@ -67,7 +67,7 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
 
 def _relies_on_other_endpoints(host: SimulatedHost, arguments: Sequence[str]) -> bool:
     world = host.context.scheduler.world
-    if not world.setup.fidelity or not host.has_default_endpoints:
+    if not world.setup.follows_etcd or not host.has_default_endpoints:
         return False
     verb, _ = split_verb(ETCDCTL, arguments)
     return etcdctl_lines.needs_other_endpoint(world, verb)

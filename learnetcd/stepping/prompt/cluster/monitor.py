@@ -119,7 +119,7 @@ class Monitor:
                 self._log(member, INFO, "defragmented", current_db_size_bytes=size)
             case Crash(member, is_clean=True):
                 # A leader applies its own removal before any peer knows of it.
-                knows = world.setup.fidelity and member in world.machine(member).removed_ids
+                knows = world.setup.follows_etcd and member in world.machine(member).removed_ids
                 if decision.is_removed or knows or roster.is_removed(world, member):
                     self._log(member, WARNING, "server error", error=REMOVED)
                 else:

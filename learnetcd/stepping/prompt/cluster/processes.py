@@ -127,7 +127,7 @@ def stop_removed(scheduler: Scheduler) -> Steps[list[int]]:
     """End each member that learns of its removal, from its log or from a peer's rejection."""
     world = scheduler.world
     removed = [member for member in world.alive_ids if roster.is_removed(world, member)]
-    if world.setup.fidelity:  # a paused one finds out when it resumes (see `removals`)
+    if world.setup.follows_etcd:  # a paused one finds out when it resumes (see `removals`)
         removed = [member for member in removed if not world.paused(member)]
     for member in removed:
         yield from stop(scheduler, member, transfers=False)

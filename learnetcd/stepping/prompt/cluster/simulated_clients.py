@@ -1,6 +1,6 @@
 """etcdctl's HTTP clients, with simulated members in place of sockets.
 
-With `Setup.fidelity`, the v3 client dials until its deadline while all of its endpoints are down.
+With `Setup.follows_etcd`, the v3 client dials until its deadline while all its endpoints are down.
 
 Source: etcd 3.4 clientv3/options.go (FailFast), clientv3/retry.go.
 
@@ -49,7 +49,7 @@ class SimulatedClient(EndpointClient):
     def _redials(self, request: Request) -> bool:
         """Whether to wait for a connection. A watch or a brief attempt has its own retry loop."""
         has_own_loop = request.waits or 0 < request.limit_s < self.settings.total_timeout
-        return self._host.connection.world.setup.fidelity > 0 and not has_own_loop
+        return self._host.connection.world.setup.follows_etcd and not has_own_loop
 
     def _candidates(self, request: Request) -> Iterator[int]:
         """Yield each endpoint. If all of them are down, start again as soon as one is up."""

@@ -227,7 +227,7 @@ class SimulatedHost:
         deadline = round((self.now() + client.settings.total_timeout) * 1000)
 
         def call() -> Steps[Message]:
-            if self._scheduler.world.setup.fidelity:
+            if self._scheduler.world.setup.follows_etcd:
                 is_in_time = yield from self.connection.wait_for_any([member], deadline)
                 if not is_in_time:
                     raise DeadlineExceededError

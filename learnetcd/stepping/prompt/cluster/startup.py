@@ -21,7 +21,6 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.prompt.cluster import endpoints, roster
 from learnetcd.stepping.prompt.cluster.member_flags import (
     KNOBS,
-    OTHER_FLAGS,
     StartFlags,
     command_line,
     configure_decision,
@@ -47,7 +46,6 @@ if TYPE_CHECKING:
 
 __all__ = [
     "KNOBS",
-    "OTHER_FLAGS",
     "REFUSED_FLAGS",
     "Launch",
     "NotSimulatedError",

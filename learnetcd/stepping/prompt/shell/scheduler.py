@@ -156,7 +156,7 @@ class Scheduler:
 
         def is_moot() -> bool:
             is_open = self.world.clients[request.request_id].is_open
-            can_cancel = self.world.setup.fidelity or calls.is_up(self.world, request.member)
+            can_cancel = self.world.setup.follows_etcd or calls.is_up(self.world, request.member)
             return not (is_open and can_cancel)
 
         yield Wait(is_moot, decision=calls.cancel(self.world, request.request_id))

@@ -18,7 +18,7 @@ from learnetcd.stepping.session.capabilities import Capability, Unsupported
 from learnetcd.stepping.session.free_run import RunOutcome
 from learnetcd.stepping.session.lock import RLock, locked
 from learnetcd.stepping.session.real.hidden_values import without_values
-from learnetcd.stepping.session.real.remote_events import RemoteEvents, RemoteStep
+from learnetcd.stepping.session.real.remote_events import RemoteEvents
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.session.views import (
     BranchView,
@@ -32,9 +32,6 @@ from learnetcd.stepping.session.views import (
 )
 from learnetcd.stepping.simulator.decisions import Decision
 from learnetcd.stepping.simulator.statelines import NO_OP
-
-StatusReport = RemoteStep
-"""Its name in earlier releases."""
 
 
 class ReadableSession(Protocol):

@@ -35,8 +35,8 @@ SUPPORTED_FIELDS = {
 def real_scene(name: str) -> Scene:
     """Load a scene for real members; raise `UserError` if a setup line is unsupported."""
     scene = library.load_scene(name)
-    setup = scene.setup.with_corrections()  # real members need none
-    default = Setup().with_corrections()
+    setup = scene.setup
+    default = Setup()
     for field in fields(Setup):
         is_default = getattr(setup, field.name) == getattr(default, field.name)
         if not is_default and field.name not in SUPPORTED_FIELDS:

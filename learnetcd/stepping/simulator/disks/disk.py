@@ -114,12 +114,13 @@ class Disk(Protocol):
 class IncrementalReplay:
     """An incremental WAL replay: the state implied by the records read so far."""
 
-    __slots__ = ("_error", "_pending_snapshots", "_replay")
+    __slots__ = ("_abandons_markers", "_error", "_pending_snapshots", "_replay")
 
-    def __init__(self, initial: StoredState, atomic_install: bool = True) -> None:
-        """Start from the state that precedes the first record."""
+    def __init__(self, initial: StoredState, abandons_markers: bool = True) -> None:
+        """Start from the state before the first record. Only engine 1 abandons no markers."""
+        self._abandons_markers = abandons_markers
         self._replay = Replay(initial.snapshot)
-        self._pending_snapshots: PendingMarkers[Snapshot] = PendingMarkers(abandons=atomic_install)
+        self._pending_snapshots: PendingMarkers[Snapshot] = PendingMarkers()
         self._error = ""
         self._replay.read_marker(initial.snapshot.index, initial.snapshot.term)
         for entry in initial.entries:
@@ -134,7 +135,8 @@ class IncrementalReplay:
             match record:
                 case Entry():
                     self._replay.read_entry(record)
-                    self._pending_snapshots.read_entry(record.index)
+                    if self._abandons_markers:
+                        self._pending_snapshots.read_entry(record.index)
                 case HardState():
                     self._replay.read_state(record)
                 case Snapshot():
@@ -182,6 +184,7 @@ class IncrementalReplay:
         copy = IncrementalReplay.__new__(IncrementalReplay)
         copy._replay = self._replay.fork()
         copy._pending_snapshots = self._pending_snapshots.fork()
+        copy._abandons_markers = self._abandons_markers
         copy._error = self._error
         return copy
 
@@ -246,9 +249,9 @@ class ValueDisk(BaseDisk):
 
     __slots__ = ("_durable",)
 
-    def __init__(self, initial: StoredState, atomic_install: bool = True) -> None:
+    def __init__(self, initial: StoredState, abandons_markers: bool = True) -> None:
         super().__init__()
-        self._durable = IncrementalReplay(initial, atomic_install)
+        self._durable = IncrementalReplay(initial, abandons_markers)
 
     def sync(self, written: int) -> None:
         """Make the first `written` records durable."""

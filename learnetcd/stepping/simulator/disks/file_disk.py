@@ -73,7 +73,6 @@ class FileDisk(BaseDisk):
     """
 
     __slots__ = (
-        "_atomic_install",
         "_barriers",
         "_cache",
         "_directory",
@@ -84,10 +83,9 @@ class FileDisk(BaseDisk):
         "_storage",
     )
 
-    def __init__(self, member_id: int, initial: StoredState, atomic_install: bool = True) -> None:
+    def __init__(self, member_id: int, initial: StoredState) -> None:
         """Create a disk whose files hold the initial state `initial`."""
         super().__init__()
-        self._atomic_install = atomic_install
         self._barriers: frozenset[HardState] = frozenset()
         self._files = MemoryFiles()
         self._directory = Directory(f"S{member_id}.etcd")
@@ -133,10 +131,10 @@ class FileDisk(BaseDisk):
                     entries = []
                 case Snapshot():
                     storage.write(entries)
-                    if record is own or not self._atomic_install:
+                    if record is own:
                         storage.save_snapshot(record)
                     else:
-                        storage.install_snapshot(record)
+                        install_snapshot(storage, record)
                     entries = []
                     should_purge = True
         storage.write(entries)
@@ -150,11 +148,7 @@ class FileDisk(BaseDisk):
         if self._storage is None:
             self._files = self._copy_files()
             self._storage, _ = open_storage(
-                self._files,
-                self._directory.root,
-                SEGMENT_BYTES,
-                rules=self._rules,
-                abandons=self._atomic_install,
+                self._files, self._directory.root, SEGMENT_BYTES, rules=self._rules
             )
         return self._storage
 
@@ -238,13 +232,7 @@ class FileDisk(BaseDisk):
 
     def _read(self) -> StoredState:
         try:
-            stored = recover(
-                self._files,
-                self._directory,
-                SEGMENT_BYTES,
-                self._rules,
-                abandons=self._atomic_install,
-            ).stored
+            stored = recover(self._files, self._directory, SEGMENT_BYTES, self._rules).stored
         except CorruptDataError as error:
             reason = str(error).removesuffix(".")
             raise CorruptDiskError(reason, StoredState(self._initial_snapshot)) from None
@@ -275,7 +263,6 @@ class FileDisk(BaseDisk):
     def fork(self) -> FileDisk:
         """Return an independent copy."""
         copy = FileDisk.__new__(FileDisk)
-        copy._atomic_install = self._atomic_install
         copy._barriers = self._barriers
         copy._directory = self._directory
         copy._initial_snapshot = self._initial_snapshot
@@ -291,6 +278,11 @@ class FileDisk(BaseDisk):
     def _copy_files(self) -> MemoryFiles:
         """Copy the files, by way of a power failure that loses nothing."""
         return self._files.after_power_cut(survives=lambda: True)
+
+
+def install_snapshot(storage: Storage, snapshot: Snapshot) -> None:
+    """Write the leader's snapshot, which takes effect with the next hard state."""
+    storage.install_snapshot(snapshot)
 
 
 def _decode_survivors(on_disk: list[LocatedRecord], written: list[Record]) -> list[Record]:

@@ -9,5 +9,5 @@ It sends the same etcd requests as kube-apiserver, and keeps no state outside th
 can be recorded and rewound like any others. Chapter 20 is built on it.
 
 Modules, in reading order: `objects`, `errors`, `connection`, `apiserver`, `controllers`,
-`rollouts`, `watch_cache`, `narration`, `old_notes`.
+`rollouts`, `watch_cache`, `narration`.
 """

@@ -125,12 +125,15 @@ def _parse_change_command(match: re.Match[str]) -> Plan:
     submit = _plan_submit(match, MembershipRequest(change))
 
     def plan(world: World) -> list[Decision]:
-        # In a scene without `fidelity`, `reject_unsafe_changes` applies only to etcdctl.
-        if world.setup.is_strict or world.setup.has_profile_settings:
-            reconfiguration.require_allowed(world, matched_member(match), change)
+        check_change(world, matched_member(match), change)
         return submit(world)
 
     return plan
+
+
+def check_change(world: World, member: int, change: ConfigChange) -> None:
+    """Raise `UnsafeChangeError` if a member would reject a scene's membership change."""
+    reconfiguration.require_allowed(world, member, change)
 
 
 def parse_change(text: str) -> ConfigChange:

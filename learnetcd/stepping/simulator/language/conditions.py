@@ -23,6 +23,7 @@ from functools import partial
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.tracing import member_name
+from learnetcd.old_files.wording import request_spellings, result_spellings
 from learnetcd.stepping.simulator import load
 from learnetcd.stepping.simulator import world_queries as queries
 from learnetcd.stepping.simulator.histories import informed_clients, leased_keys
@@ -37,7 +38,6 @@ from learnetcd.stepping.simulator.language.corrections import (
     find_correction,
 )
 from learnetcd.stepping.simulator.language.free_text import without_comment
-from learnetcd.stepping.simulator.language.old_wording import request_spellings, result_spellings
 from learnetcd.stepping.simulator.world import World
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.input_limits import NESTING

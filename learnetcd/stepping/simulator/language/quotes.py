@@ -16,7 +16,7 @@ from difflib import SequenceMatcher
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.simulator.language.old_wording import TRACE_WORDS
+from learnetcd.old_files.wording import TRACE_WORDS
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import count, printable
 

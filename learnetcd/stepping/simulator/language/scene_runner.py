@@ -23,10 +23,10 @@ from difflib import get_close_matches
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.tracing import TraceEvent, member_name
+from learnetcd.old_files.wording import result_spellings, state_line_spellings
 from learnetcd.stepping.simulator.decisions import Decision
 from learnetcd.stepping.simulator.invariants import InvariantChecker, title_of
 from learnetcd.stepping.simulator.language import conditions, quotes
-from learnetcd.stepping.simulator.language.old_wording import result_spellings, state_line_spellings
 from learnetcd.stepping.simulator.language.scene_commands import SceneCommand
 from learnetcd.stepping.simulator.language.scene_file import Scene, SceneLine, render
 from learnetcd.stepping.simulator.sentences import (

@@ -23,7 +23,6 @@ SEPARATOR = " ? "
 """Separates a goal's text from its condition."""
 REASON_SEPARATOR = "\nwhy: "
 """Precedes each reason in the source text of a goal."""
-WHY = REASON_SEPARATOR  # its old name
 NOW = "now "
 """Precedes the condition of a goal that can reopen."""
 MAX_LABEL_LENGTH = 40

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 def update(world: World, machine: Machine) -> None:
     """Let a member that is not ready serve clients, if its latest step has made it ready."""
     member = world.member(machine.id)
-    if not world.setup.fidelity:
+    if not world.setup.follows_etcd:
         if member.raft.leader:
             publish(world, machine)
         return

@@ -50,13 +50,15 @@ def require_allowed(world: World, member: int, change: ConfigChange) -> None:
             raise UnsafeChangeError(message.rstrip())
 
 
+def checks_changes(world: World, member: int) -> bool:
+    """Whether a member is running, and rejects unsafe changes."""
+    return world.setup.rejects_unsafe_changes and world.alive(member)
+
+
 def rejection(world: World, member: int, change: Change) -> Status | None:
     """Return etcd's error for a change, provided that the setup rejects unsafe changes."""
-    if not world.setup.rejects_unsafe_changes or not world.alive(member):
+    if not checks_changes(world, member):
         return None
-    setup = world.setup
-    if setup.has_profile_settings and not setup.fidelity and setup.profile != "paper":
-        return None  # with `Cluster(fidelity=0)`, only etcdctl's changes are checked
     leader = routing.reachable_leader(world, member) or member
     learners = world.member(leader).raft.configuration.learners
     is_promotion = change.kind is ChangeKind.ADD_VOTER and change.member in learners
@@ -110,7 +112,7 @@ def server_info(world: World, member: int) -> ServerInfo:
 
 def _is_pause_unnoticed(world: World, member: int, peer: int) -> bool:
     """Whether a peer is paused, but its connection to a member has yet to time out."""
-    if not world.setup.fidelity or not world.paused(peer):
+    if not world.setup.follows_etcd or not world.paused(peer):
         return False
     blocked = world.cuts | world.network.mismatches
     is_linked = blocked.isdisjoint({(member, peer), (peer, member)})

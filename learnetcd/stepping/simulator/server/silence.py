@@ -7,7 +7,7 @@
     resume S2                S2 reads the request and the disconnection, and may propose x=Ann
 
 In etcd, the request's handler races with its cancellation. Here, the seed decides which one wins.
-All of this needs `Setup.fidelity`. Without it, the server times such a request out and drops it.
+All of this needs `Setup.follows_etcd`. Otherwise, the server times such a request out and drops it.
 
 Left out: a new gRPC connection, which sends no request before its handshake. See `Connection.reach`
 for the prompt, where every command makes one.
@@ -38,7 +38,7 @@ def client_deadline(world: World, record: ClientRecord) -> int | None:
 
 def queue_pending(world: World, member: int) -> None:
     """Queue the requests of a member that is being paused, so that their clients can give up."""
-    if world.setup.fidelity:
+    if world.setup.follows_etcd:
         for request_id in world.member(member).waiting:
             if request_id in world.clients.pending:
                 world.clients.enqueue(world.clients[request_id])
@@ -48,7 +48,7 @@ def abandon(world: World, request_id: int) -> None:
     """Let a client stop waiting. A request that its member has yet to read may stay behind."""
     clients = world.clients
     record = clients.queued.get(request_id)
-    if record and world.setup.fidelity and _outlives_its_client(world, record):
+    if record and world.setup.follows_etcd and _outlives_its_client(world, record):
         clients.unread = clients.unread | {request_id: record}
     clients.abandon(request_id, world.now, world.step)
 

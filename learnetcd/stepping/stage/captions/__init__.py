@@ -13,6 +13,5 @@ Modules, in reading order: `evidence`, `phrases`, `elections`, `repairs`, `repli
 """
 
 from learnetcd.stepping.stage.captions.text import BeatText, beat_text, opening_text, shorten
-from learnetcd.view_model.wording import CaptionSubject
 
-__all__ = ["BeatText", "CaptionSubject", "beat_text", "opening_text", "shorten"]
+__all__ = ["BeatText", "beat_text", "opening_text", "shorten"]

@@ -8,24 +8,36 @@ from typing import Any
 
 from learnetcd.events import Event
 from learnetcd.stepping.cluster import notebook
-from learnetcd.stepping.cluster.hooks import Hooks
-from learnetcd.stepping.tiny_cluster.run import TinyRun
-from learnetcd.stepping.tiny_cluster.world import Hook
+from learnetcd.stepping.cluster.hooks import ALL_EVENTS, Hook, Hooks
+from learnetcd.stepping.tiny_cluster.api.run import ProgramRun
+from learnetcd.stepping.tiny_cluster.events import MESSAGE_EVENTS
+from learnetcd.stepping.tiny_cluster.world import Hook as Tracer
 from learnetcd.util.debuggers import honoring_breakpoints
 
 
 class TinyHooks(Hooks):
     """The hooks for events run between two steps, and the trace hooks in the middle of one."""
 
-    def __init__(self, run: TinyRun) -> None:
+    def __init__(self, run: ProgramRun) -> None:
         super().__init__()
         self.is_calling = False
         self._run = run
         self._queue: deque[Event] = deque()
-        self._tracers: list[tuple[notebook.Cell | None, Hook]] = []
+        self._tracers: list[tuple[notebook.Cell | None, Tracer]] = []
 
-    def add_tracer(self, hook: Hook) -> None:
+    def add(self, hook: Hook) -> None:
+        """Add a hook for events."""
+        super().add(hook)
+        self._choose_step_size()
+
+    def remove(self, *hooks: Hook) -> None:
+        """Remove these hooks, if they are still there."""
+        super().remove(*hooks)
+        self._choose_step_size()
+
+    def add_tracer(self, hook: Tracer) -> None:
         """Add a trace hook, in place of those from an earlier run of the same cell."""
+        self._run.draw()  # it may change a member, which a later replay would not repeat
         cell = notebook.running_cell()
         kept = self._tracers
         if cell and cell.id:
@@ -38,7 +50,8 @@ class TinyHooks(Hooks):
 
     def remove_function(self, function: Callable[..., Any] | None) -> None:
         """Remove a hook of either kind, or all of them."""
-        self.remove(*(hook for hook in self if function in (None, hook.function)))
+        added = [hook for hook in self if not hook.is_internal]
+        self.remove(*(hook for hook in added if function in (None, hook.function)))
         self._set_tracers(
             [(cell, hook) for cell, hook in self._tracers if function not in (None, hook)]
         )
@@ -59,6 +72,11 @@ class TinyHooks(Hooks):
             self.is_calling = False
             self._queue.clear()
 
-    def _set_tracers(self, tracers: list[tuple[notebook.Cell | None, Hook]]) -> None:
+    def _choose_step_size(self) -> None:
+        """Skip idle heartbeats, unless a hook has named an event of messages."""
+        named = (hook.types for hook in self if hook.types != ALL_EVENTS)
+        self._run.skips_heartbeats = not any(types & MESSAGE_EVENTS for types in named)
+
+    def _set_tracers(self, tracers: list[tuple[notebook.Cell | None, Tracer]]) -> None:
         self._tracers = tracers
         self._run.hooks = [hook for _, hook in tracers]

@@ -1,7 +1,7 @@
 """A recorder for a run that nobody watches, such as a scenario of `check tiny`.
 
 The members do exactly the same. Their lines are not recorded, and nothing is drawn or captioned,
-which is most of a step's cost. To show a failure, the TUI plays the scenario again.
+which is most of a step's cost. To be shown, the run is played again.
 """
 
 from __future__ import annotations

@@ -93,17 +93,17 @@ def _choose(step: Step, words: Words) -> Reason | None:
 
 
 def _resent_to(step: Step) -> list[str]:
-    """The uncounted peers to which a leader sends the entry that it has just committed.
+    """The peers that lack the entry that a leader has just committed, and are sent it again.
 
-    After a delayed rejection, it also sends it to a peer that has acknowledged it.
+    It also goes to any other uncounted peer, but the diagram draws that as news of the commit.
     """
-    committed, matched = step.new.commit_index, step.new.match_index or {}
+    entry = step.committed[-1]
     messages = (packet.message for packet in step.shown)
     return [
         sent.receiver
         for sent in messages
-        if committed in (entry.index for entry in getattr(sent.body, "entries", ()))
-        and matched.get(sent.receiver, 0) < committed
+        if entry.index in (other.index for other in getattr(sent.body, "entries", ()))
+        and not step.after[sent.receiver].log.holds(entry)
     ]
 
 

@@ -9,6 +9,11 @@ from pathlib import Path
 
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.inside.parts import rows
+from learnetcd.stepping.tiny_cluster.inside.recovery import (
+    recovery_route,
+    recovery_start,
+    snapshot_route,
+)
 from learnetcd.stepping.tiny_cluster.inside.route import (
     Route,
     is_answered,
@@ -37,6 +42,8 @@ def with_inside(
     goes only as far as its selected call.
     """
     request = _current_request(moments, member, beat.first)
+    if unrequested := _without_request(beat, moments, member, request):
+        return unrequested
     draw = partial(_draw, member=member, request_id=request.id if request else 0)
     before = draw(moments[: beat.first] or moments)
     board = before
@@ -46,10 +53,7 @@ def with_inside(
         board = draw(_until_call(moments, outline))
         if _is_in_store(outline, outline.position):  # the commit has been lit by an earlier call
             before = draw(_before_applying(moments, outline.member))
-    new = [tile.id for tile in board.tiles if tile not in before.tiles]
-    arrows = [arrow.id for arrow in board.arrows if arrow.target in new]
-    subjects = (*with_context(board, new), *arrows)
-    beat = replace(beat, board=board, board_before=before, subjects=subjects)
+    beat = _with_boards(beat, before, board)
     if request and request.response.state != "waiting":
         is_over = steps_of(request, moments)[-1] < beat.first
         beat = without_past_steps(beat) if is_over else beat
@@ -61,6 +65,42 @@ def with_inside(
     own = _current_request(moments, name, beat.first)
     is_waiting = own is not None and own.response.state == "waiting"
     return turned(beat, _draw(shown, name, own.id if own and is_waiting else 0))
+
+
+def _with_boards(beat: Beat, before: Board, board: Board) -> Beat:
+    new = [tile.id for tile in board.tiles if tile not in before.tiles]
+    arrows = [arrow.id for arrow in board.arrows if arrow.target in new]
+    subjects = (*with_context(board, new), *arrows)
+    return replace(beat, board=board, board_before=before, subjects=subjects)
+
+
+def _without_request(
+    beat: Beat, moments: Sequence[Moment], member: str, request: Request | None
+) -> Beat | None:
+    """Show a recovery or a snapshot that the beat concerns, unless it belongs to a request."""
+    names = list(moments[-1].states)
+    concerned = [names[id_ - 1] for id_ in beat.focus[:1]]
+    earlier = moments[: beat.first] or moments
+    is_open = request is not None and steps_of(request, moments)[-1] >= beat.first
+    if not is_open:
+        concerned += (names[message.receiver - 1] for message in beat.after.messages)
+        if earlier[-1].states == moments[-1].states:  # nothing else is worth the picture
+            concerned += names
+    for name in [member] if member else concerned:
+        start = recovery_start(moments, name, beat.first)
+        if start is not None and not (is_open and request and request.name == name):
+            before = Route(name, earlier[-1])
+            if start < len(earlier):
+                before = recovery_route(earlier, name, start)
+            route = recovery_route(moments, name, start)
+        elif not is_open and (snapshot := snapshot_route(moments, name, beat.first)):
+            before = Route(name, earlier[-1])
+            route = snapshot
+        else:
+            continue
+        board = replace(_board(moments[-1], route, None), is_recovery=start is not None)
+        return _with_boards(beat, _board(earlier[-1], before, None), board)
+    return None
 
 
 def _current_request(moments: Sequence[Moment], member: str, since: int) -> Request | None:
@@ -89,6 +129,10 @@ def _draw(moments: Sequence[Moment], member: str, request_id: int) -> Board:
     if route is None:
         request = None
         route = Route(member or now.leader or next(iter(now.states)), now)
+    return _board(now, route, request)
+
+
+def _board(now: Moment, route: Route, request: Request | None) -> Board:
     columns = ("",) * max(len(COLUMNS), len(route.tiles) + 1)
     board = build_board(
         "", columns, [*rows(now, route, request), *route.tiles.values(), *route.arrows]
@@ -102,6 +146,9 @@ def _route_of(request: Request, moments: Sequence[Moment]) -> Route | None:
     steps = steps_of(request, moments)
     since = moments[steps.start :]
     route = Route(request.name, now)
+    later = moments[steps.stop :]
+    if any(moment.command.verb in ("restart", "snapshot") for moment in later):
+        return None  # its result would pass for a current one
     if not all(moment.states[request.name].is_up for moment in since):
         is_lost = not (is_answered(request) or now.states[request.name].is_up)
         return route if is_lost else None

@@ -69,7 +69,7 @@ class Route:
     def follow(self, request: Request, moments: Sequence[Moment]) -> None:
         """Look at each moment since the request was sent, as long as the roles stay the same."""
         self._step = moments[0].beat.last
-        self._head = self._add(HTTP, "receive")
+        self._head = self.add(HTTP, "receive")
         for moment in moments:
             self._step = moment.beat.last
             request = moment.requests[request.id - 1]
@@ -137,12 +137,12 @@ class Route:
 
     def _find_entry(self, moment: Moment, command: str) -> None:
         if moment.states[self.name].role != "leader":
-            self._head = self._add(RAFT, "forward")
+            self._head = self.add(RAFT, "forward")
         for state in moment.states.values():
             for entry in state.log.entries:
                 if entry.command == command:
                     self.entry, self.leader = entry, state.name
-                    self._head = self._add(self._row(state.name, RAFT), "append")
+                    self._head = self.add(self._row(state.name, RAFT), "append")
                     return
 
     def _follow_fsyncs(self, moment: Moment, entry: Entry) -> None:
@@ -153,20 +153,20 @@ class Route:
             # Without either, the code has skipped the fsync, or has yet to begin it.
             is_synced = state.durable.holds(entry)
             if has_room and state.log.holds(entry) and (is_synced or name in moment.syncing):
-                self._add(self._row(name, WAL), "fsync", [append], is_done=is_synced)
+                self.add(self._row(name, WAL), "fsync", [append], is_done=is_synced)
 
     def _follow_commit(self, moment: Moment, entry: Entry) -> None:
         leader, own = moment.states[self.leader], moment.states[self.name]
         if _has_committed(leader, entry):
             row = self._row(self.leader, RAFT)
-            self._head = self._add(row, "commit", self._counted_fsyncs(leader, entry))
+            self._head = self.add(row, "commit", self._counted_fsyncs(leader, entry))
         if not _has_committed(own, entry):
             return
-        self._head = self._add(RAFT, "commit")
+        self._head = self.add(RAFT, "commit")
         if own.applied_index >= entry.index:
-            self._head = self._add(STORE, "apply")
+            self._head = self.add(STORE, "apply")
         if own.log.snapshot.index >= entry.index:
-            self._add(SNAPSHOT, "save", is_done=own.durable.snapshot.index >= entry.index)
+            self.add(SNAPSHOT, "save", is_done=own.durable.snapshot.index >= entry.index)
 
     def _counted_fsyncs(self, leader: State, entry: Entry) -> list[str]:
         matches = {**(leader.match_index or {}), leader.name: entry.index}
@@ -176,9 +176,9 @@ class Route:
 
     def _respond(self, request: Request) -> None:
         if self.entry is None and request.verb == "get":
-            self._head = self._add(STORE, "read")
+            self._head = self.add(STORE, "read")
         if RESULT not in self.tiles:
-            respond = self._add(HTTP, "respond")
+            respond = self.add(HTTP, "respond")
             column = self.tiles[respond].first
             tone: Tone = "good" if request.response.state == "ok" else "plain"
             if request.missed:
@@ -190,8 +190,14 @@ class Route:
     def _row(self, name: str, part: str) -> str:
         return part if name == self.name else name
 
-    def _add(
-        self, row: str, verb: StepVerb, sources: Sequence[str] = (), *, is_done: bool = True
+    def add(
+        self,
+        row: str,
+        verb: StepVerb,
+        sources: Sequence[str] = (),
+        *,
+        is_done: bool = True,
+        label: str = "",
     ) -> str:
         """Return the ID of a box. Its first time counts, but an fsync may finish later."""
         id_ = stage_id(row, verb)
@@ -202,7 +208,7 @@ class Route:
             self.changed_in[id_] = self._step
             sources = sources or [self._head]
         for source in sources:  # a commit also counts the acks that come after it
-            if (arrow := BoardArrow(f"{source} to {id_}", source, id_)) not in self.arrows:
+            if (arrow := BoardArrow(f"{source} to {id_}", source, id_, label)) not in self.arrows:
                 self.arrows.append(arrow)
         if is_done and self.tiles[id_].style != "filled":
             self.changed_in[id_] = self._step

@@ -6,6 +6,8 @@ harm follows that step closely.
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.scenarios.driver import NO_LEADER, Driver, Script
@@ -38,12 +40,13 @@ def one_member(driver: Driver) -> Script:
 def two_candidates(driver: Driver) -> Script:
     """A term has one leader. A second one would commit its own write in place of the first's."""
     first, _, second = NAMES
-    driver.delayed_links = frozenset({(first, second), (second, first)})
     driver.awaits_lost_write = True
-    yield from driver.send("put", "x", "1", at=first)
-    yield from driver.send("put", "x", "2", at=second)
+    yield Command("partition", links=frozenset({frozenset((first, second))}))
     yield from driver.time_out(first)
     yield from driver.time_out(second)
+    yield from _wait_a_tick(driver, until=lambda: driver.moment.beat.after.violation)
+    yield from driver.send("put", "x", "1", at=first)
+    yield from driver.send("put", "x", "2", at=second)
     yield from _wait_a_tick(driver)
 
 
@@ -69,8 +72,8 @@ def split_vote(driver: Driver) -> Script:
     yield from driver.wait(lambda: driver.moment.leader, f"{NO_LEADER} after the vote was split")
 
 
-def _wait_a_tick(driver: Driver) -> Script:
-    """Unlike `Driver.run`, this leaves an endless exchange of messages to a simpler scenario."""
+def _wait_a_tick(driver: Driver, until: Callable[[], object] = lambda: False) -> Script:
+    """Unlike `Driver.run`, this leaves a repair that never ends to a simpler scenario."""
     end_ms = driver.now_ms + TICK_MS
-    move = Command("next", until_ms=end_ms, delayed_links=driver.delayed_links)
-    yield from driver.wait(lambda: driver.now_ms >= end_ms, move=move)
+    move = Command("next", until_ms=end_ms)
+    yield from driver.wait(lambda: until() or driver.now_ms >= end_ms, move=move)

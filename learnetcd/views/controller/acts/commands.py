@@ -208,7 +208,7 @@ def _change_membership(controller: Controller, action: str, rest: str) -> None:
         was_down = not world.alive(member)
         add = session.add_learner if action == "learner" else session.add_member
         add(member)
-        if was_down and world.setup.fidelity and session.history.timeline.world.alive(member):
+        if was_down and world.setup.follows_etcd and session.history.timeline.world.alive(member):
             controller.notice = f"Here, S{member} starts by itself. In etcd, you must start it."
     else:
         leader = world_queries.leader_of_latest_term(world)

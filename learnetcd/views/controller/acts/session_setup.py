@@ -8,7 +8,7 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.stepping.session.opening import SCENE_API
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.session import Session
-from learnetcd.util.text import user_path
+from learnetcd.util.saved_runs import save_as
 from learnetcd.views.controller.differences import DIFFERENCES
 
 if TYPE_CHECKING:
@@ -87,16 +87,7 @@ def branch(controller: Controller, text: str) -> None:
 def save(controller: Controller, text: str) -> None:
     """Save this branch as a recording; overwrite another file only if the name ends with `!`."""
     text = text.strip() or "run.recording"
-    path = text.removesuffix("!")
-    may_overwrite = text.endswith("!") or path in controller.overwritable_files
-    try:
-        if not may_overwrite and user_path(path).is_file():
-            raise UserError(
-                f"{path} already exists. Type another name, or {path}! to overwrite it."
-            )
-        controller.session.full().save(path)
-    except OSError as error:
-        raise UserError(f"Cannot write {path}: {error.strerror}.") from error
+    path = save_as(text, controller.session.full().save, controller.overwritable_files)
     controller.overwritable_files.add(path)
     controller.notice = f"Saved: {path}"
     if remarks := _save_remarks(controller.session.full()):

@@ -20,19 +20,22 @@ VERBS: dict[str, Verb] = {
 }
 """The commands that are one action on the clicked member or message."""
 
+CLICKS = (*VERBS, "get", "cut", "heal", "time_out_together")
+IMPOSSIBLE = "That is not possible at this step."
+
 
 def perform_click(controller: RunController, command: object) -> None:
     """Perform a command as one action, or raise `UserError`."""
     match command:
         case {"do": str(name), "target": str(target), **rest} if name in VERBS:
             action, *_ = _actions_on(controller, target, VERBS[name])
-            controller.perform(action, str(rest.get("words", "")))
+            _perform(controller, action, str(rest.get("words", "")))
         case {"do": "get", "target": str(target), "words": str(words)}:
             key, _, mode = words.rpartition(" ")
             linearizable, local = _actions_on(controller, target, "get")
-            controller.perform(local if mode == "serializable" else linearizable, key)
+            _perform(controller, local if mode == "serializable" else linearizable, key)
         case {"do": "cut", "words": str(groups)}:
-            controller.perform(controller.action_of(KEYS_BY_NAME["C"]), groups.replace(" ", ""))
+            _perform(controller, controller.action_of(KEYS_BY_NAME["C"]), groups.replace(" ", ""))
         case {"do": "heal"}:
             controller.press(KEYS_BY_NAME["H"])
         case {"do": "time_out_together", "words": str(members)}:
@@ -40,6 +43,11 @@ def perform_click(controller: RunController, command: object) -> None:
             for member in members.split():
                 timeouts += _actions_on(controller, f"member {member}", "time_out")
             controller.move(partial(_perform_all, timeouts), is_action=True)
+
+
+def _perform(controller: RunController, action: Action, answer: str) -> None:
+    """A menu's field shows its default, so an empty one does not stand for that."""
+    controller.move(partial(action.perform, answer), is_action=True)
 
 
 def _perform_all(actions: list[Action]) -> None:
@@ -58,4 +66,4 @@ def _actions_on(controller: RunController, target: str, verb: Verb) -> list[Acti
         return actions
     if verb == "time_out":
         raise UserError("Only a member whose loop is idle can time out. Press Next first.")
-    raise UserError("That is not possible at this step.")
+    raise UserError(IMPOSSIBLE)

@@ -19,6 +19,7 @@ export class Goals {
 
   /** @param {Goal[]} goals @param {string} [label] */
   show(goals, label) {
+    this.#note.style.visibility = this.#why.style.visibility = "";
     const shown = JSON.stringify(goals);
     if (shown === this.#shown) return;
     this.#shown = shown;
@@ -37,5 +38,11 @@ export class Goals {
       if (item.textContent !== text) item.textContent = text;
       item.classList.toggle("reached", is_reached);
     }
+  }
+
+  /** The picture is on its way to these goals, so the remarks on earlier ones may be false. @param {Goal[]} goals */
+  expect(goals) {
+    if (JSON.stringify(goals) !== this.#shown)
+      this.#note.style.visibility = this.#why.style.visibility = "hidden";
   }
 }

@@ -29,6 +29,8 @@ const LOGS_BESIDE_STORES = 200;
 const LOGS_BESIDE_QUESTION = 126;
 /** On a projector, the ring keeps this much farther from the window's edge. */
 const EDGE = 14;
+/** In a narrower ring, as a 4:3 projector would have, the labels of messages cover the members. */
+const LEAST_STEADY_WIDTH = 350;
 /** How far a label reaches into its member's disc. On a projector, it keeps clear of the timer instead. */
 const DOCKED = 4;
 /** The room for logs with one wide column and four narrow ones. */
@@ -60,7 +62,7 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth, store
   const wantedWidth = row < NARROW_ROW ? STORES : stores; // a narrow store needs two lines
   const withStores = wantsStores && sideWithStores(width, ids.length, wantedWidth);
   const beside = withStores || sideWidth(width, hasLogs, logsWidth);
-  const side = steadyWidth ? width - steadyWidth : beside;
+  const side = steadyWidth ? width - Math.max(steadyWidth, LEAST_STEADY_WIDTH) : beside;
   const below = logsHeight + (layers.includes("votes") ? METER : 0) + (hasLogs ? 0 : 20);
   const cluster = {
     width: hasPanel && !isNarrow ? width - side : width,
@@ -77,7 +79,7 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth, store
   const edge = steadyWidth ? EDGE : 0;
   const corners = ring(ids.length, cluster.width - edge, cluster.height - edge, radius + 20);
   const inset = corners.map(({ x, y }) => ({ x: x + edge, y }));
-  const centers = belowClient(inset, radius, cluster);
+  const centers = belowClient(inset, radius, { height: cluster.height - edge });
   // A projector's ring cannot widen, so its client narrows. In the middle, it would look like a hub.
   const cornerMargins = steadyWidth && ids.length > 3 ? 27 : 24;
   const cornerWidth = clamp(cluster.width / 2 - radius - cornerMargins, 84, isNarrow ? 108 : 124);

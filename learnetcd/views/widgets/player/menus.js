@@ -86,11 +86,7 @@ function nextWrite({ members, clients }, typedKey) {
 
 /** @type {(link: Link, target: string, context: MenuContext) => HTMLElement[]} */
 function linkMenu(link, target, context) {
-  const { frame, isTiny, send } = context;
-  if (isTiny) {
-    // Its simulator separates whole members.
-    return isCut(link) ? [healAll(send)] : [link.a, link.b].flatMap((id) => isolateOrHeal(id, context));
-  }
+  const { frame, send } = context;
   const verb = isCut(link) ? "Heal" : "Cut";
   const ends = `${nameOf(frame, link.a)}–${nameOf(frame, link.b)}`;
   const items = [button(`${verb} the link ${ends}`, () => send({ do: "toggle", target }))];

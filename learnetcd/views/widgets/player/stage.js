@@ -241,10 +241,12 @@ export class Stage {
     }
     this.#isUndoing = false;
     const isBusy = !this.isAtRest;
-    if (!isBusy) this.#goals.show(script.goals ?? []); // otherwise, once the picture has got there
+    // The goals are shown once the picture has got there.
+    if (isBusy) this.#goals.expect(script.goals ?? []);
+    else this.#goals.show(script.goals ?? []);
     this.#prompt.show(script.prompt ?? {}, isBusy && !this.race);
     if (script.notice && script.interactive && !script.keeps_playing) this.pause();
-    // What a hook has printed may name the winner.
+    // A notice may name the winner.
     const isEarly = this.isInFlight || this.#behind > 0 || (this.race && script.keeps_playing);
     this.#heldNotice = isEarly ? noticeOf(script, old) : "";
     this.notify(isEarly ? "" : noticeOf(script, old));
@@ -357,7 +359,7 @@ export class Stage {
     this.isPlaying = true;
     const restarts = Boolean(this.#poster) || (this.#isAtEnd && !this.script?.interactive);
     const isRecorded = !this.#isAtLastBeat && (this.beat?.last ?? 0) < this.#freeFrom;
-    this.#stopsAtEnd = restarts || isRecorded || Boolean(this.script?.has_script);
+    this.#stopsAtEnd = restarts || isRecorded;
     if (restarts) this.seek(0);
     else if (!this.race) this.next();
     this.#update();
@@ -406,7 +408,7 @@ export class Stage {
 
   /** Whether the text around the stage follows the scene, and not another scene. */
   get #readsOn() {
-    return !this.#following && !this.script?.following && !this.element.matches(".fills");
+    return !this.#following && !this.element.matches(".fills");
   }
 
   get #canGoBack() {
@@ -573,18 +575,16 @@ export class Stage {
   #offerMore() {
     const { script } = this;
     this.#hasEnded = false;
-    const [address, name] = [this.#following, script?.following];
+    const address = this.#following;
     const again = () => {
       this.#press(() => this.seek(0));
       this.autoplay();
     };
-    const proceed = () =>
-      address ? location.assign(address) : this.#press(() => this.#send?.({ do: "play", words: name }));
     const offers = [button("Again", again)];
     if (script?.interactive && !this.beat?.board)
       offers.push(button("Break it", () => this.#selector.selectVictim()));
-    if (address || name) offers.push(button("Next scene", proceed, "next"));
-    if (script?.interactive || address || name) this.#popup.open("The end of the scene", offers);
+    if (address) offers.push(button("Next scene", () => location.assign(address), "next"));
+    if (script?.interactive || address) this.#popup.open("The end of the scene", offers);
   }
 
   #update() {
@@ -613,6 +613,7 @@ export class Stage {
     const seen = isUnseen ? this.number - 1 : this.#seen;
     this.#scrubber.show(this.script, this.number, seen);
     this.element.classList.toggle("running", this.#isRunning);
+    this.element.classList.toggle("unfinished", isPending || this.#behind > 0);
     this.element.classList.toggle("racing", Boolean(this.race));
     this.#paceRace();
   }
@@ -714,7 +715,6 @@ export class Stage {
     if (name === this.#pane.name) return;
     this.#pane.name = name;
     this.showVerdicts(name === "why");
-    if (name && this.script?.is_tiny) this.#finishRace(); // it has no pages for a time within a beat
   }
 
   /** Send a command about what the reader sees. A key that needs text opens its field first. @param {Command} command */

@@ -404,10 +404,6 @@ interface Script {
   has_left_scene?: boolean;
   /** Whether Python is there to continue the run and to change it. */
   interactive?: boolean;
-  /** The run is at the start of a scene whose script Python plays on the first "next". */
-  has_script?: boolean;
-  /** The name of the scene to offer at the end. */
-  following?: string;
   /** While a prediction is open: the things that answer it, such as `member 2`. */
   choices?: string[];
   /** The code of each beat, for a page without Python. */

@@ -5,10 +5,13 @@ import { connect } from "./kernel.js";
 import { keepCharacters } from "./keys.js";
 import { OnCall } from "./on_call.js";
 import { contrast } from "./popups.js";
+import { html } from "./shapes.js";
 import { Stage } from "./stage.js";
 import { followTheme } from "./theme.js";
 
 const PATIENCE_MS = 3000;
+/** To act after going back, the tiny edition replays its run. */
+const TINY_PATIENCE_MS = 8000;
 /** The intervals at which Python is asked to load more of a recording, and to poll real members. */
 const LOADING_MS = 200;
 const POLLING_MS = 1000;
@@ -27,8 +30,9 @@ function initialize({ model }) {
   return () => timers.forEach(clearInterval);
 }
 
-/** @param {{model: Model, el: HTMLElement, patienceMs?: number}} context */
-function render({ model, el, patienceMs = PATIENCE_MS }) {
+/** @param {{model: Model, el: HTMLElement}} context */
+function render({ model, el }) {
+  const patienceMs = model.get("shown").stage?.is_tiny ? TINY_PATIENCE_MS : PATIENCE_MS;
   /** The id of the last command, until Python has responded to it. Earlier responses are out of date. */
   let awaited = "";
   let alarm = 0;
@@ -66,7 +70,9 @@ function render({ model, el, patienceMs = PATIENCE_MS }) {
   if (difference) stage.element.append(contrast(difference));
   keepCharacters(el, (key) => (onCall ?? stage).notify(`The key ${key} is not available here.`));
   const stopFollowingTheme = followTheme(el);
-  el.append(stage.element);
+  /** What the hooks have printed during the last click. */
+  const output = html("pre", { className: "le-printed" });
+  el.append(stage.element, output);
 
   let responded = "";
   const show = () => {
@@ -79,6 +85,7 @@ function render({ model, el, patienceMs = PATIENCE_MS }) {
       return;
     }
     awaited = "";
+    output.replaceChildren(model.get("shown").printed ?? "");
     if (script?.incident) {
       const { scenes } = el.dataset;
       onCall ??= new OnCall({ send: (command) => send({ stage: command }), scenes });

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from types import ModuleType
 
-from learnetcd.etcd.member.identity import member_id
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.tracing.elections import BecameLeader
 from learnetcd.stepping.simulator import world_queries
@@ -314,106 +313,6 @@ elects itself, and a client writes once or twice. Which Raft index does the last
     ),
 )
 
-# --- retired: kept for learners who have begun them -----------------------------------------------
-
-MEMBERS = (
-    (("http://localhost:2380",), "etcd-cluster"),
-    (("http://10.25.72.164:2380",), "etcd-token"),
-    (("http://b:2380", "http://a:2380"), "class"),
-    (("http://a:2380", "http://b:2380"), "class"),
-    (("https://a:2380",), ""),
-    (("http://10.0.0.7:2380",), "etcd-cluster"),  # its hash begins with a zero
-)
-"""Peer URLs, each with a cluster token."""
-
-
-def check_member_id(module: ModuleType) -> str:
-    """Compare the learner's IDs with etcd's."""
-    for urls, token in MEMBERS:
-        result = module.member_id(list(urls), token)
-        expected = f"{member_id(urls, token):x}"
-        if result != expected:
-            return mismatch(f"member_id({list(urls)!r}, {token!r})", result, expected)
-    return ""
-
-
-MEMBER_ID = Code(
-    name="member_id",
-    letter="d",
-    optional=True,
-    title="Compute a member ID",
-    task="""
-Write `member_id(peer_urls, token)`, which returns the ID that etcd gives a founding member:
-
-1. Sort the member's peer URLs, concatenate them, and append the cluster token.
-2. Take the first eight bytes of the SHA-1 hash of that string, as a big-endian number.
-3. Format the number in lowercase hexadecimal, without leading zeros.
-
-With the defaults, `["http://localhost:2380"]` and `"etcd-cluster"`, you get `"8e9e05c52164694d"`.
-""",
-    hints=Hints(
-        question="Does your result stay the same if the URLs are listed in a different order?",
-        rule="etcd's `NewMember` hashes the sorted URLs and the token with no separators, and the "
-        "ID is printed as a number.",
-        near_solution="Use `hashlib.sha1` on the encoded string, `int.from_bytes` on a slice of "
-        "the digest, and the format code `x`.",
-    ),
-    reference_symbols=("learnetcd.etcd.member.identity:member_id",),
-    check=check_member_id,
-)
-
-
-def check_leader_elected(run: Run) -> str:
-    """The only member has been elected."""
-    return "" if run.events(BecameLeader) else "S1 has not been elected yet."
-
-
-OWN_ELECTION = MakeIt(
-    name="own_election",
-    letter="f",
-    optional=True,
-    title="An election with one voter",
-    task="""
-Even a cluster of one member needs a leader. Get S1 elected. `sleep 1` lets time pass, and
-`time out S1` makes its election timer expire at once.
-""",
-    hints=Hints(
-        question="What is a follower waiting for when there is no leader?",
-        rule="A follower that hears from no leader for an election timeout increments its term "
-        "and votes for itself (Raft §5.2).",
-        near_solution="The timer expires within two seconds, and one vote is a majority of one.",
-    ),
-    goal=check_leader_elected,
-)
-
-TWO_NUMBERS = Quiz(
-    name="two_numbers",
-    optional=True,
-    question="A v2 response from a single member has `modifiedIndex` 4 and the header "
-    "`X-Raft-Index: 7`. Why do the numbers differ?",
-    options=(
-        Right(
-            "One counts changes to the store, and the other counts log entries.",
-            why="some entries, such as a leader's no-op entry, change no key",
-        ),
-        Wrong(
-            "The member lags three entries behind the cluster.",
-            belief="M17",
-            refuted_by="fresh-member",
-            because="In a similar case, a new member is the whole cluster, and the two numbers "
-            "still differ.",
-            correction="A single member has nobody to lag behind.",
-        ),
-        Wrong(
-            "Three writes have failed.",
-            belief="M17",
-            refuted_by="fresh-member",
-            because="In a similar case, a new member's only write succeeds, and the two numbers "
-            "still differ.",
-            correction="Some entries, such as a leader's no-op, are not writes at all.",
-        ),
-    ),
-)
 
 # --- quizzes --------------------------------------------------------------------------------------
 
@@ -451,11 +350,9 @@ CHAPTER = read_chapter(
         FIRST_FAILOVER,
         HOW_MUCH_FAILURE,
         READ_ANSWER,
-        OWN_ELECTION,
         FIRST_INDEX,
-        MEMBER_ID,
     ),
-    quizzes=(AFTER_A_CRASH, TWO_NUMBERS),
+    quizzes=(AFTER_A_CRASH,),
     statements=(
         Statement("An acknowledged write survives a power failure.", "crash-alone"),
         Statement("A write that reaches no majority can be lost.", "lost-write"),

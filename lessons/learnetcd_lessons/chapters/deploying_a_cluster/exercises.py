@@ -10,11 +10,8 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Commands,
     Hints,
-    Option,
-    Predict,
     Quiz,
     Right,
-    Round,
     Statement,
     Wrong,
 )
@@ -24,77 +21,6 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 
-WORKS = (Option("yes", "can commit"), Option("no", "not can commit"))
-
-DOES_IT_WORK = Predict(
-    name="does_it_work",
-    letter="a",
-    title="Does it accept writes?",
-    optional=True,  # retired: chapter 4 asks this
-    task="""
-Each cluster is configured correctly, but some hosts or links are missing. It has three members
-unless the question says otherwise. Ten seconds later, can it commit a write?
-""",
-    hints=Hints(
-        question="How many members are configured, and how many of them can one leader reach?",
-        rule="Raft §5.2: a candidate needs votes from a majority of the full cluster, whether or "
-        "not the other members are running.",
-        near_solution="Work out the majority of the configured members. Then look for one running "
-        "member that can reach that many, counting itself.",
-    ),
-    question="Ten seconds later, can the cluster commit a write?",
-    rounds=(
-        Round(
-            "S1 has started for the first time. S2 and S3 are still being installed.",
-            WORKS,
-            setup="profile etcd-3.3",
-            start="crash S2; crash S3",
-            then="run 10 s",
-            why="one of three configured members is not a majority",
-        ),
-        Round(
-            "Now S2 starts too. S3 has never run.",
-            WORKS,
-            setup="profile etcd-3.3",
-            start="crash S2; crash S3; run 3 s",
-            then="restart S2; run 10 s",
-            why="even the first election needs only a majority",
-        ),
-        Round(
-            "After a power failure, S2 and S3 come back. S1, the original leader, does not.",
-            WORKS,
-            setup="profile etcd-3.3",
-            start="elect S1; put S1 x=1; settle; crash S1; crash S2; crash S3",
-            then="restart S2; restart S3; run 10 s",
-            why="no member is special, so any two of the three can elect a leader",
-        ),
-        Round(
-            "The initial cluster lists five members, but only two machines have been delivered.",
-            WORKS,
-            setup="profile etcd-3.3; members S1 S2 S3 S4 S5",
-            start="crash S3; crash S4; crash S5",
-            then="run 10 s",
-            why="all five count from the start, so a majority is three",
-        ),
-        Round(
-            "S2 and S3 can't reach each other. S1, the leader, can reach both.",
-            WORKS,
-            setup="profile etcd-3.3",
-            start="cut 2>3 3>2; elect S1",
-            then="run 10 s",
-            why="followers exchange messages only with the leader",
-        ),
-        Round(
-            "S2 and S3 still can't reach each other, and now S1 stops.",
-            WORKS,
-            setup="profile etcd-3.3",
-            start="cut 2>3 3>2; elect S1; settle",
-            then="crash S1; run 10 s",
-            why="a majority is running, but neither member can get the other's vote",
-            decided_by="S2 term 2 and S3 term 2 and quiet",
-        ),
-    ),
-)
 
 # --- code -----------------------------------------------------------------------------------------
 
@@ -330,7 +256,7 @@ CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
     summary="Configure a new cluster, and verify that it really tolerates a failure.",
-    exercises=(DOES_IT_WORK, WORKS_TOGETHER, THREE_HEALTHY_LINES, REPAIR),
+    exercises=(WORKS_TOGETHER, THREE_HEALTHY_LINES, REPAIR),
     quizzes=(THE_FIRST_HOST, WORKS_TODAY, WHAT_IS_HEALTHY),
     statements=(
         Statement("A new cluster needs a majority of its configured members.", "first-start"),

@@ -335,33 +335,6 @@ WHO_IS_NEEDED = Quiz(
     ),
 )
 
-AFTER_A_RESTART = Quiz(
-    name="after_a_restart",
-    optional=True,
-    question="S2 votes for S1 in term 5, but the response is lost, and S1 dies. S2 loses power and "
-    "restarts. S3, which has the longest log, then requests its vote for term 5. How does S2 "
-    "respond?",
-    options=(
-        Right(
-            "It rejects the request, although S1 can no longer win.",
-            why="S2 has reloaded its vote from disk, and can't know that it was never counted",
-        ),
-        Wrong(
-            "It grants the vote, because S3's log is up to date.",
-            belief="M4",
-            refuted_by="lost-vote",
-            because="In a similar case, S2 does forget its vote, and one term gets two leaders.",
-            correction="S2's vote in term 5 is on its disk, and it has no second one.",
-        ),
-        Wrong(
-            "It stays silent until it hears from a leader.",
-            belief="",
-            refuted_by="vote-memory",
-            because="S2 responds at once, using the term and vote from its disk.",
-            correction="A restarted member responds at once, from its saved state.",
-        ),
-    ),
-)
 
 SPLIT = Quiz(
     name="split",
@@ -448,7 +421,7 @@ CHAPTER = read_chapter(
     __name__,
     summary="Predict who wins an election, and explain why a term never has two leaders.",
     exercises=(NEXT_LEADER, SPLIT_VOTE, GRANT_VOTE, TWO_LEADERS, THREE_MEMBERS, VOTE),
-    quizzes=(WHO_IS_NEEDED, AFTER_A_RESTART, SPLIT, WHO_WAITS_AFRESH, LONGER_TIMEOUTS),
+    quizzes=(WHO_IS_NEEDED, SPLIT, WHO_WAITS_AFRESH, LONGER_TIMEOUTS),
     statements=(
         Statement("A term has at most one leader, regardless of timing.", "vote-once"),
         Statement("A split vote costs time, but never safety.", "split"),

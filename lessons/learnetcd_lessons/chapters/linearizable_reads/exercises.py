@@ -434,32 +434,6 @@ load balancer sends each request to a different member.
 
 # --- quizzes --------------------------------------------------------------------------------------
 
-ANY_MEMBER = Quiz(
-    name="any_member",
-    optional=True,
-    question="x is 1 on every member, and then a write of x=2 is acknowledged. Bob now sends a "
-    "serializable read to S3, a follower. What does it take for him to get 1?",
-    options=(
-        Right(
-            "Only an ordinary delay on the network.",
-            why="S3 reads its own store, and may not have applied x=2 yet",
-        ),
-        Wrong(
-            "A lost write, because every member applied x=2 before the OK.",
-            belief="M1",
-            refuted_by="lagging-follower",
-            because="The write is acknowledged once a majority has it. S3 receives it later.",
-            correction="The OK does not wait for every member to apply the write.",
-        ),
-        Wrong(
-            "A partition that keeps S3 from checking with the leader.",
-            belief="M27",
-            refuted_by="lagging-follower",
-            because="S3 responds immediately, without sending any message.",
-            correction="A serializable read never checks with the leader.",
-        ),
-    ),
-)
 
 AT_THE_LEADER = Quiz(
     name="at_the_leader",
@@ -556,7 +530,7 @@ CHAPTER = read_chapter(
     is_lettered=True,
     summary="Explain which reads can be stale, and what a linearizable read costs.",
     exercises=(FOO_BAR_FOO, FRESH_OR_OLD, TOO_EARLY, SERVE_READ, READ_FORWARD, READ_OWN_WRITE),
-    quizzes=(ANY_MEMBER, AT_THE_LEADER, NOT_THERE, AFTER_THE_QUESTION),
+    quizzes=(AT_THE_LEADER, NOT_THERE, AFTER_THE_QUESTION),
     statements=(
         Statement("A serializable read can be stale, even at the leader.", "deposed-leader"),
         Statement("A linearizable read needs a majority, but no log entry.", "linearizable-read"),

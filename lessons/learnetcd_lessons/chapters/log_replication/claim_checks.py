@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.stepping.cluster.request import status_of
-from learnetcd.stepping.simulator import world_queries
 from learnetcd_lessons.checks.client_programs.faults import (
     FAILOVER,
     WRITE_TIMEOUTS,
@@ -21,7 +19,7 @@ OTHER = "other"
 
 def check_owner_reported(run: Run, result: object) -> str:
     """The program must report whether it owns the key, and must not leave the key free."""
-    values = v3_owners(run) if uses_v3(run) else v2_owners(run)
+    values = owners(run)
     if len(values) > 1:
         return (
             "your program overwrote or deleted `owner`, which may belong to another client. Only a "
@@ -40,45 +38,22 @@ def check_owner_reported(run: Run, result: object) -> str:
 def explain_claim(run: Run) -> str:
     """Name the mistake of a program that has mishandled a timeout."""
     timed_out = [record for record in own_requests(run) if status_of(record) == "unknown"]
-    if not (timed_out and uses_v3(run)) or len(v3_owners(run)) > 1:
+    if not timed_out or len(owners(run)) > 1:
         return ""
     if any(record in timed_out for record in own_revisions(run).values()):
         return "A write that timed out had committed, so the key that you find may be your own."
     return "A write that times out may be lost, so retry until you know who the owner is."
 
 
-def uses_v3(run: Run) -> bool:
-    """Whether the program used the v3 key. Solutions from earlier versions use the v2 API."""
-    return any(isinstance(record.request, V3Request) for record in own_requests(run))
-
-
-def v3_owners(run: Run) -> list[str]:
-    """The successive values of the v3 key."""
+def owners(run: Run) -> list[str]:
+    """The successive values of the key."""
     changes = run.world.member(min(run.world.alive_ids)).v3.store.keys.changes(0)
     return [change.kv.value.decode() for change in changes if change.kv.key == b"owner"]
 
 
-def v2_owners(run: Run) -> list[str]:
-    """The values of the v2 key that a write replaced or deleted, and its final value."""
-    values = []
-    for record in run.world.clients.values():
-        event = None if record.answer is None else record.answer.event
-        if event is None or event.action == "get":
-            continue
-        if event.prev_node is not None and event.prev_node.key == "/owner":
-            values.append(event.prev_node.value or "")
-    final = world_queries.value_at(run.world, min(run.world.alive_ids), "owner", "v2")
-    if final is not None:
-        values.append(final)
-    elif values:
-        values.append("")  # the key was deleted
-    return values
-
-
 def other_claims(member: str) -> str:
-    """The commands with which another client claims the key, in both stores."""
-    v3_claim = f"v3 txn {member} if version(owner)=0 then put owner={OTHER}"
-    return f"v2 put {member} owner={OTHER} prev_exist:off; {v3_claim}; settle"
+    """The commands with which another client claims the key."""
+    return f"v3 txn {member} if version(owner)=0 then put owner={OTHER}; settle"
 
 
 CLAIM_FAULTS = RandomFaults(

@@ -375,38 +375,13 @@ BEHIND_THE_CUT = Quiz(
     ),
 )
 
-ONE_REVISION = Quiz(
-    name="one_revision",
-    optional=True,  # retired: chapter 10 now asks this
-    question="A v3 store is at revision 7, and a transaction writes three keys. What is the "
-    "revision afterward?",
-    options=(
-        Right("8", why="all the writes of a transaction share one revision"),
-        Wrong(
-            "10, one more for each key",
-            belief="",
-            refuted_by="v3-one-revision",
-            because="All three keys change in revision 8. In a similar case, a transaction moves "
-            "money between two accounts, and both balances change in revision 4.",
-            correction="The revision rises once per transaction, not once per key.",
-        ),
-        Wrong(
-            "It depends on the length of the Raft log.",
-            belief="M17",
-            refuted_by="v3-one-revision",
-            because="The revision counts changes to the store, not log entries. In a similar case, "
-            "a transaction changes two balances, and the revision grows by one.",
-            correction="The revision counts changes to keys, not log entries.",
-        ),
-    ),
-)
 
 CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
     summary="Explain how partial failures stall Raft, and how CheckQuorum and PreVote help.",
     exercises=(TERMS_RISE, WHOSE_RULES, UNKNOWN_BUILD, PROMOTE),
-    quizzes=(DEAD_OR_DEAF, WAIT_LONGER, BEHIND_THE_CUT, ONE_REVISION),
+    quizzes=(DEAD_OR_DEAF, WAIT_LONGER, BEHIND_THE_CUT),
     statements=(
         Statement(
             "Without CheckQuorum, a leader that can't receive is worse than a crashed one.",

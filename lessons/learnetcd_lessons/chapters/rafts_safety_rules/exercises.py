@@ -324,62 +324,6 @@ Check our first attempt, and step through the write that it loses. Then finish i
 
 # --- quizzes --------------------------------------------------------------------------------------
 
-ON_A_MAJORITY = Quiz(
-    name="on_a_majority",
-    optional=True,
-    question="S1 leads term 4, and the logs are `1 2 4 / 1 2 4 / 1 2 / 1 2 / 1 3`. When may S1 "
-    "commit the entry from term 2?",
-    options=(
-        Right(
-            "Once it knows that a third member has the entry from term 4.",
-            why="an entry from an earlier term commits only along with one from the current term",
-        ),
-        Wrong(
-            "Now, because four members have it, and two have a later one.",
-            belief="M2",
-            refuted_by="fig8-on",
-            because="The member with the log `1 3` could still win three votes, and overwrite it. "
-            "In a similar case with three members, a majority has the entry b, and it is "
-            "overwritten anyway.",
-            correction="A leader counts replicas only for entries from its own term.",
-        ),
-        Wrong(
-            "Once it knows that all four members have synced it.",
-            belief="M2",
-            refuted_by="fig8-on",
-            because="Syncing it doesn't keep the member with the log `1 3` from winning. In a "
-            "similar case with three members, the entry b is durable on a majority, and is "
-            "overwritten anyway.",
-            correction="No count of an earlier term's entry commits it, even on disk.",
-        ),
-    ),
-)
-
-WRONG_GUESS = Quiz(
-    name="wrong_guess",
-    optional=True,
-    question="A leader's next index for a follower is far too high. What happens?",
-    options=(
-        Right(
-            "The follower rejects the request, and the leader backs up.",
-            why="the consistency check fails when the follower lacks the previous entry",
-        ),
-        Wrong(
-            "The follower's log gets a gap.",
-            belief="M6",
-            refuted_by="log-backtracking",
-            because="The follower rejects every request whose previous entry it doesn't have.",
-            correction="A follower accepts entries only if it has the one before them.",
-        ),
-        Wrong(
-            "The leader counts replicas that don't exist.",
-            belief="M6",
-            refuted_by="log-backtracking",
-            because="The leader counts by the match index, which only a response can advance.",
-            correction="The leader counts match indexes, which followers have confirmed.",
-        ),
-    ),
-)
 
 TWO_AT_ONCE = Quiz(
     name="two_at_once",
@@ -425,7 +369,7 @@ CHAPTER = read_chapter(
         SAFE_COMMIT,
         LOOP,
     ),
-    quizzes=(ON_A_MAJORITY, WRONG_GUESS, TWO_AT_ONCE),
+    quizzes=(TWO_AT_ONCE,),
     statements=(
         Statement(
             "An uncommitted entry from an earlier term can be lost even on a majority.", "fig8-on"

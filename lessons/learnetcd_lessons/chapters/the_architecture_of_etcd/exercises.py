@@ -10,11 +10,8 @@ from learnetcd.views.figures.exported.request_path import request_stages
 from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
-    Option,
-    Predict,
     Quiz,
     Right,
-    Round,
     Statement,
     Wrong,
 )
@@ -192,96 +189,6 @@ The row in which the leader appends the entry is the only one that has both:
     check=check_request_paths,
 )
 
-# --- retired: kept for learners who have begun it -------------------------------------------------
-
-SIX_WORDS = Predict(
-    name="six_words",
-    optional=True,
-    title="Test six definitions",
-    task="""
-Each question quotes a common definition and describes a run that puts it to the test. Predict the
-outcome. Three of the six definitions are wrong.
-""",
-    hints=Hints(
-        question="If the definition were true, how would the run have to end?",
-        rule="Servers start as followers. Each term begins with an election, and may end without "
-        "a leader (Raft §5.1, §5.2). Each log entry has an index (§5.3).",
-        near_solution="The definitions of the candidate, the leader and the WAL are correct.",
-    ),
-    rounds=(
-        Round(
-            '"A follower is a member that lost an election." S3 has been down from the start, and '
-            "has never been a candidate. What is its role when it starts?",
-            (
-                Option("follower", "S3 is follower"),
-                Option("none, until it has lost an election", "not S3 is follower"),
-            ),
-            start="crash S3; elect S1; settle",
-            then="restart S3; run 200 ms",
-            why="every member starts as a follower",
-            decided_by="S3 term 1",
-        ),
-        Round(
-            '"A candidate is a follower that has stopped receiving heartbeats." The leader, S1, '
-            "has crashed. What do the others do?",
-            (
-                Option("they wait for S1 to return", "not term 2"),
-                Option("one of them starts an election", "term 2"),
-            ),
-            start="elect S1; settle; crash S1",
-            then="run 2500 ms",
-            why="a follower becomes a candidate when its election timeout expires",
-        ),
-        Round(
-            '"A term begins when a member becomes the leader." Next, all three members become '
-            "candidates at once, and each votes for itself. Which term are they in?",
-            (
-                Option("none yet, because a term needs a leader", "not term 1"),
-                Option("term 1, which has no leader", "term 1 and not leader"),
-            ),
-            setup="timer S1 12; timer S2 12; timer S3 12",
-            then="run 1250 ms",
-            why="a term begins with an election, whether or not anyone wins it",
-            decided_by="S1 term 1 and S2 term 1 and S3 term 1 and quiet",
-        ),
-        Round(
-            '"Only a leader commits entries." The leader, S1, has just been cut off from S2 and '
-            "S3. A client writes to S2. Is the write committed 300 ms later?",
-            (
-                Option("yes, because S2 and S3 are a majority", "committed 1"),
-                Option("no, because S2 and S3 have no leader yet", "not committed 1"),
-            ),
-            start="elect S1; settle; cut 1|23",
-            then="put S2 x=1; run 300 ms",
-            why="a majority needs a leader to commit, and the election timeout has not expired",
-        ),
-        Round(
-            '"An index numbers the keys." The log has one entry, which wrote the only key. A '
-            "client now deletes a key that doesn't exist. What is the last index?",
-            (
-                Option("1", "not stored 2"),
-                Option("2", "stored 2"),
-            ),
-            start="elect S1; put S1 x=1; settle",
-            then="delete S1 y; settle",
-            why="an index numbers log entries, even those that change no key",
-            decided_by="answered c2",
-        ),
-        Round(
-            '"An entry is in the WAL before it is committed." The write x=1 has just been '
-            "acknowledged. All three members lose power and restart. Does x survive?",
-            (
-                Option("yes", "S2 applied x=1"),
-                Option("no, it was only in memory", "not S2 applied x=1"),
-            ),
-            setup="profile etcd-3.3",
-            start="elect S1; put S1 x=1; run until answered c1",
-            then="crash S1; crash S2; crash S3; restart S1; restart S2; restart S3; run 5 s",
-            why="a majority had synced the entry to disk before the write was acknowledged",
-            decided_by="S2 committed 3",
-        ),
-    ),
-)
 
 # --- quizzes --------------------------------------------------------------------------------------
 
@@ -370,7 +277,7 @@ WHICH_NUMBERS = Quiz(
 CHAPTER = read_chapter(
     __name__,
     summary="Follow a write and a read through a member's components, and diagnose a slow one.",
-    exercises=(NINE_STATIONS, PATH, SIX_WORDS),
+    exercises=(NINE_STATIONS, PATH),
     quizzes=(RED_OR_BLUE, SLOW_DISK, WHICH_NUMBERS),
     statements=(
         Statement("Clients never see an uncommitted write.", "store-last"),

@@ -351,39 +351,12 @@ ONE_ENTRY_LESS = Quiz(
     ),
 )
 
-NEW_DISK = Quiz(
-    name="new_disk",
-    optional=True,
-    question="S2's disk has failed, and you have replaced it. What is the safe way to bring S2 "
-    "back?",
-    options=(
-        Right(
-            "Remove S2 from the cluster, and add it again as a new member.",
-            why="a new member has a new ID, and no earlier promises to break",
-        ),
-        Wrong(
-            "Start it as before, and let the leader refill its log.",
-            belief="M4",
-            refuted_by="lost-disk",
-            because="The leader can't restore a vote, so here S2 votes twice in one term.",
-            correction="S2 has forgotten its votes and the entries that it acknowledged.",
-        ),
-        Wrong(
-            "Start it from a copy of S1's data directory.",
-            belief="M4",
-            refuted_by="lost-disk",
-            because="The copy has S1's identity and votes, so S2's are lost. In a similar case, S2 "
-            "starts with an empty disk, and votes twice in one term.",
-            correction="That directory has S1's identity and S1's vote.",
-        ),
-    ),
-)
 
 CHAPTER = read_chapter(
     __name__,
     summary="Predict what survives a crash, and explain which messages must wait for the disk.",
     exercises=(SURVIVES, LOST_WRITE, WAL, WORST_DISK, RECOVER),
-    quizzes=(AFTER_THE_NIGHT, ONE_ENTRY_LESS, NEW_DISK),
+    quizzes=(AFTER_THE_NIGHT, ONE_ENTRY_LESS),
     statements=(
         Statement("A crash can lose only records that were not yet synced.", "crash-durability"),
         Statement("A committed write survives even if all members crash at once.", "all-crash"),

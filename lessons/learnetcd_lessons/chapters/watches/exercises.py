@@ -8,8 +8,6 @@ from learnetcd_lessons.chapters.watches.cache_checks import (
 )
 from learnetcd_lessons.chapters.watches.checks import (
     SILENT_S,
-    check_alarm_missed,
-    check_all_values_returned,
     check_watch_stays_silent,
 )
 from learnetcd_lessons.chapters.watches.scenarios import (
@@ -38,33 +36,6 @@ from learnetcd_lessons.checks.exercise import (
 from learnetcd_lessons.content.chapter import read_chapter
 
 # --- make it happen -------------------------------------------------------------------------------
-
-
-MISSED_ALARM = MakeIt(
-    name="missed_alarm",
-    letter="d",
-    title="Miss an event (v2)",
-    optional=True,
-    task="""
-A program rings a bell when the v2 key `alarm` becomes `fire`. It runs a simple loop: wait for the
-next change, handle it, and repeat. Its first watch is already waiting at S1.
-
-You play both the writers and the loop. Write `alarm=fire` so that the program misses it, but does
-receive a later change. `etcdctl` writes only v3 keys, so use these simulator commands:
-
-    put S1 alarm=fire  # a write
-    settle             # wait until all requests and messages have been handled
-    watch S1 alarm     # the loop's next iteration
-""",
-    hints=Hints(
-        question="What happens to a change while the program is handling the previous one?",
-        rule="etcd's v2 API: a watch returns after its first event. Without waitIndex, the next "
-        "watch covers only changes from the moment that it arrives.",
-        near_solution="End the first watch with a harmless change, and write fire before the "
-        "second watch starts. Then watch again, and make one more change.",
-    ),
-    goal=check_alarm_missed,
-)
 
 
 SILENCE = MakeIt(
@@ -180,98 +151,6 @@ chapter 10 that a compaction discards the history before a revision.
 )
 
 
-def v2_watch_options(watch: str) -> tuple[Option, ...]:
-    """What can become of a v2 watch."""
-    return (
-        Option("it returns an event", f"told {watch}"),
-        Option("it keeps waiting", f"{watch} watching"),
-        Option("it fails with errorCode 401", f"{watch} refused 401"),
-    )
-
-
-RETURNS_OR_WAITS = Predict(
-    name="returns_or_waits",
-    letter="e",
-    title="Does the watch return? (v2)",
-    optional=True,
-    task="""
-In each question, a client watches the v2 key `x` with `wait=true`. Does the request return an
-event, keep waiting, or fail? In these simulated clusters, the first change has etcd index 1.
-""",
-    hints=Hints(
-        question="At which index does the watch start, and is there a matching event from there?",
-        rule="etcd's v2 API: without waitIndex, a watch starts now. With it, the watch returns the "
-        "key's first event at or after that index, unless the index is older than the buffer.",
-        near_solution="Number the changes, counting every key. Any write is an event, even with "
-        "the same value. A key inside a directory is not the directory itself.",
-    ),
-    question="What happens to the watch?",
-    rounds=(
-        Round(
-            "One client sets x, and then another starts watching it, without `waitIndex`.",
-            v2_watch_options("c2"),
-            setup="api v2",
-            start="elect S1; put S1 x=hello; settle",
-            then="watch S1 x; run 10 s",
-            why="without waitIndex, a watch covers only future changes",
-            outcome="Ten seconds later, the watch is still waiting for the next change.",
-        ),
-        Round(
-            "x was set at index 1. The client watches with `waitIndex=1`.",
-            v2_watch_options("c2"),
-            setup="api v2",
-            start="elect S1; put S1 x=hello; settle",
-            then="watch S1 x since:1; run 10 s",
-            why="waitIndex is inclusive, and the event is still in the buffer",
-        ),
-        Round(
-            "x was set at index 1. The client uses the v2 command `watch --after-index 1`.",
-            v2_watch_options("c2"),
-            setup="api v2",
-            start="elect S1; put S1 x=hello; settle",
-            then="watch S1 x since:2; run 10 s",
-            why="--after-index 1 sends waitIndex=2, and there is no such event yet",
-            outcome="Ten seconds later, the watch is still waiting for a change after index 1.",
-        ),
-        Round(
-            "x is 1. While the client is watching, another client sets x to 1 again.",
-            v2_watch_options("c2"),
-            setup="api v2",
-            start="elect S1; put S1 x=1; settle",
-            then="watch S1 x; put S1 x=1; settle",
-            why="every write is an event, even if the value stays the same",
-        ),
-        Round(
-            "x is a directory, and the watch is not recursive. Another client creates a key in x.",
-            v2_watch_options("c2"),
-            setup="api v2",
-            start="elect S1; put S1 x/old=1; settle",
-            then="watch S1 x; put S1 x/new=1; settle",
-            why="only a recursive watch covers the keys inside a directory",
-        ),
-        Round(
-            "Here the buffer holds 4 events. x was set at index 1, and y was then set five times. "
-            "The client watches x with `waitIndex=2`.",
-            v2_watch_options("c7"),
-            setup="api v2; knob kept_events 4",
-            start="elect S1; put S1 x=1; put S1 y=1; put S1 y=2; put S1 y=3; put S1 y=4; "
-            "put S1 y=5; settle",
-            then="watch S1 x since:2; run 10 s",
-            why="the event at index 2 has left the buffer, so the member can't tell which key it "
-            "was for",
-        ),
-        Round(
-            "The client watches at S3, which is partitioned. Another client sets x at S1.",
-            v2_watch_options("c1"),
-            setup="api v2",
-            start="elect S1; settle; cut 12|3",
-            then="watch S3 x; put S1 x=1; run 10 s",
-            why="S3 never receives the entry, and a watch does not detect the partition",
-            outcome="S1 and S2 apply x=1, but S3 does not, so its watcher keeps waiting.",
-        ),
-    ),
-)
-
 # --- client programs ------------------------------------------------------------------------------
 
 
@@ -371,136 +250,9 @@ then stay silent. Each new watch, and each request after a timeout, goes to anot
     explain=explain_watches,
 )
 
-LAST_VALUE = "end"
-
-
-def put_commands(*values: str, to: str = "S1") -> str:
-    """Writes of x, one after the other."""
-    return "; ".join(f"put {to} x={value}; settle" for value in values)
-
-
-OTHER_KEYS = "; ".join(f"put S1 y={number}" for number in range(1, 10))
-START = f"elect S1; {put_commands('1')}"
-
-FOLLOW = ClientProgram(
-    name="follow",
-    letter="f",
-    title="Follow a key without gaps (v2)",
-    optional=True,
-    task=f"""
-Write `follow(client, me)`. It returns a list of every value that the v2 key `x` takes, once each
-and in order, from the current value through `{LAST_VALUE}`. No client deletes `x`.
-
-    client.get("x")                            the current state
-    client.watch("x", since=7, timeout_s=10)   the first change at or after index 7
-
-Both return an object with `value`, `modified_index` (the key's) and `etcd_index` (the store's).
-`watch` raises `NoAnswer` after a timeout or a broken connection, and the next request then goes to
-another member. It raises `Refused` if the index has left the event buffer, which holds only 8
-events in some scenarios.
-""",
-    hints=Hints(
-        question="What do you need in order to resume at another member? And if none can resume?",
-        rule="etcd's v2 API: after errorCode 401, get the key, and watch from that response's "
-        "X-Etcd-Index plus one. The key's modifiedIndex may be too old again.",
-        near_solution="Track the index up to which you know everything. An event advances it to "
-        "the event's index, and a read to the store's. A read may return a value that you already "
-        "have.",
-    ),
-    scenarios=(
-        ClientScenario(
-            "Other clients write between your requests",
-            START,
-            (
-                ("request 1", f"settle; {put_commands('2', '3')}"),
-                ("request 2", f"settle; {put_commands(LAST_VALUE)}"),
-            ),
-        ),
-        ClientScenario(
-            "Your member crashes",
-            START,
-            (("request 2", f"crash S1; elect S2; {put_commands('2', '3', LAST_VALUE, to='S2')}"),),
-        ),
-        ClientScenario(
-            "Your member is partitioned",
-            START,
-            (("request 2", f"cut 1|23; elect S2; {put_commands('2', '3', LAST_VALUE, to='S2')}"),),
-        ),
-        ClientScenario(
-            "Other keys change often, and x does not",
-            START,
-            (
-                ("request 1", f"settle; {OTHER_KEYS}; settle"),
-                ("request 4", f"settle; {put_commands('2', LAST_VALUE)}"),
-            ),
-            setup="knob kept_events 8",
-        ),
-        ClientScenario(
-            "x changes once, and then other keys change often",
-            START,
-            (
-                ("request 1", f"settle; {put_commands('2')}; {OTHER_KEYS}; settle"),
-                ("request 4", f"settle; {put_commands('3', LAST_VALUE)}"),
-            ),
-            setup="knob kept_events 8",
-        ),
-    ),
-    check_run=check_all_values_returned,
-    reference_symbols=("learnetcd.client.mirror:Mirror.follow",),
-)
 
 # --- quizzes --------------------------------------------------------------------------------------
 
-TWO_CHANGES = Quiz(
-    name="two_changes",
-    optional=True,
-    question="A v2 client is waiting with `wait=true`. The key is then set twice within a "
-    "millisecond. What does the request return?",
-    options=(
-        Right("The first event only.", why="a long poll ends with its first event"),
-        Wrong(
-            "Both events, in order.",
-            belief="M15",
-            refuted_by="watch",
-            because="x is set twice here, but the watcher receives only x=1.",
-            correction="The request ends with its first event.",
-        ),
-        Wrong(
-            "One event, with the latest value.",
-            belief="M15",
-            refuted_by="watch",
-            because="Events are never merged. The watcher receives the first one.",
-            correction="etcd does not merge events.",
-        ),
-    ),
-)
-
-WHAT_IS_LOST = Quiz(
-    name="what_is_lost",
-    optional=True,
-    question="A v2 watch fails with errorCode 401. What has the cluster lost?",
-    options=(
-        Right(
-            "Only the record of older changes. Every key is intact.",
-            why="the event buffer is separate from the keys and their current values",
-        ),
-        Wrong(
-            "The writes that the client was waiting for.",
-            belief="M15",
-            refuted_by="falls-off",
-            because="After the error, the client reads x and finds the value that was written.",
-            correction="Those writes were applied, and only their events are gone.",
-        ),
-        Wrong(
-            "Nothing, because another member still has those events.",
-            belief="",
-            refuted_by="falls-off",
-            because="S3 rejects the same watch. Members apply the same log, so their buffers hold "
-            "the same events.",
-            correction="Every member keeps only its latest 1,000 events.",
-        ),
-    ),
-)
 
 NO_NEWS = Quiz(
     name="no_news",
@@ -539,8 +291,8 @@ CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
     summary="Follow changes without missing any, and recover when a watch falls behind.",
-    exercises=(MISSED_ALARM, SILENCE, RETURNS_OR_WAITS, FOLLOW, WHICH_EVENTS, MIRROR),
-    quizzes=(TWO_CHANGES, WHAT_IS_LOST, NO_NEWS),
+    exercises=(SILENCE, WHICH_EVENTS, MIRROR),
+    quizzes=(NO_NEWS,),
     statements=(
         Statement("A watch that resumes from a revision misses nothing.", "v3-watch-resumes"),
         Statement(

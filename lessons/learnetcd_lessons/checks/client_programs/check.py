@@ -25,7 +25,7 @@ from learnetcd_lessons.checks.client_programs.watchdog import (
 )
 from learnetcd_lessons.checks.clients_v2 import Client
 from learnetcd_lessons.checks.connection import NoAnswer, Refused
-from learnetcd_lessons.checks.etcd_client import EARLIER_CLIENT, Etcd
+from learnetcd_lessons.checks.etcd_client import Etcd
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario
 from learnetcd_lessons.checks.run import Run
 
@@ -51,32 +51,11 @@ def first_mistake(exercise: ClientProgram, program: Program) -> tuple[str, Run |
             f"Define {exercise.name} with `def`, not `async def`, and remove each `await`: the "
             "client's calls block."
         )
-    takes_etcd = exercise.random_faults is not None and _client_name(program) == "etcd"
-    mistake, run = _first_mistake_with(exercise, program, takes_etcd)
-    if not (mistake and takes_etcd):
-        return mistake, run
-    # A program for the earlier client may call it `etcd` too.
-    needs_earlier_client = EARLIER_CLIENT in mistake
-    if needs_earlier_client or _imports_earlier_client(program):
-        earlier_mistake, earlier_run = _first_mistake_with(exercise, program, takes_etcd=False)
-        if needs_earlier_client or not earlier_mistake:
-            return earlier_mistake, earlier_run
-    return mistake, run
-
-
-def _imports_earlier_client(program: Program) -> bool:
-    names = getattr(program, "__globals__", {})
-    return any(name in names for name in ("clients", "Client", "NoAnswer", "Refused"))
-
-
-def _first_mistake_with(
-    exercise: ClientProgram, program: Program, takes_etcd: bool
-) -> tuple[str, Run | None]:
     for scenario in exercise.scenarios:
-        if failure := _run_scenario(exercise, scenario, program, takes_etcd):
+        if failure := _run_scenario(exercise, scenario, program):
             return f"{scenario.name}: {failure.mistake}", failure.run
     faults = exercise.random_faults
-    if faults and (failure := _find_random_failure(exercise, faults, program, takes_etcd)):
+    if faults and (failure := _find_random_failure(exercise, faults, program)):
         lines = [f"{faults.scenario.name}: {failure.mistake}"]
         if failure.faults:
             lines += ["In this run:", *(f"  {sentence}" for sentence in failure.faults)]
@@ -97,12 +76,12 @@ def sleep_note(exercise: ClientProgram, program: Program, source: bytes) -> str:
     """Return a line of advice, after a newline, if a program uses `time.sleep`. Else return ""."""
     if exercise.play or not re.search(rb"(?m)^[^#\n]*(time\.sleep\(|from time .*sleep)", source):
         return ""
-    sleep = f"{_client_name(program)}.sleep"
-    return f"\nUse `{sleep}` instead of `time.sleep`: the cluster's time is simulated."
+    client = next(iter(inspect.signature(program).parameters), "")
+    return f"\nUse `{client}.sleep` instead of `time.sleep`: the cluster's time is simulated."
 
 
 def _find_random_failure(
-    exercise: ClientProgram, faults: RandomFaults, program: Program, takes_etcd: bool
+    exercise: ClientProgram, faults: RandomFaults, program: Program
 ) -> Failure | None:
     """Return the first failure in the seeded runs, without the faults that it does not need."""
 
@@ -111,7 +90,7 @@ def _find_random_failure(
         if faults.last:
             schedule += ((f"request {faults.requests + 1}", faults.last),)
         scenario = replace(faults.scenario, faults=schedule)
-        return _run_scenario(exercise, scenario, program, takes_etcd, faults)
+        return _run_scenario(exercise, scenario, program, faults)
 
     for schedule in faults.schedules():
         if failure_with(schedule):
@@ -123,14 +102,13 @@ def _run_scenario(
     exercise: ClientProgram,
     scenario: ClientScenario,
     program: Program,
-    takes_etcd: bool,
     faults: RandomFaults | None = None,
 ) -> Failure | None:
     if exercise.play is not None:
         mistake, played = exercise.play(scenario, program)
         return Failure(mistake, played) if mistake else None
     client = Client(scenario)
-    result, mistake = _call(program, client, Etcd(client) if takes_etcd else client)
+    result, mistake = _call(program, client, Etcd(client) if exercise.random_faults else client)
     run = client.run(faults.last if faults else None)
     assert exercise.check_run is not None, f"{exercise.name} has no check"
     mistake = mistake or exercise.check_run(run, result)
@@ -141,11 +119,6 @@ def _run_scenario(
     if exercise.explain and (cause := exercise.explain(run)):
         mistake += f" {cause}"
     return Failure(mistake, run, tuple(client.fault_log))
-
-
-def _client_name(program: Program) -> str:
-    """The first parameter. `etcd` gets an `Etcd`, and any other the client of earlier versions."""
-    return next(iter(inspect.signature(program).parameters), "")
 
 
 def _call(program: Program, connection: Client, client: Etcd | Client) -> tuple[object, str]:

@@ -15,17 +15,14 @@ Modules, in reading order: `chapter`, `definition`, `catalog`, `ids`, `programs`
 
 from learnetcd_lessons.content.chapter.catalog import chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.chapter import (
-    EXERCISE_DIRECTIVE,
-    EXPECTED_FEEDBACK,
     WITHHELD_COMMAND,
     Attempt,
     Chapter,
     exercise_names_in_text,
-    has_stub_file,
     is_scene_exercise,
     suffix,
 )
-from learnetcd_lessons.content.chapter.definition import HEADING, read_chapter
+from learnetcd_lessons.content.chapter.definition import read_chapter
 from learnetcd_lessons.content.chapter.ids import (
     QUIZ,
     all_ids,
@@ -45,17 +42,15 @@ from learnetcd_lessons.content.chapter.ids import (
 from learnetcd_lessons.content.chapter.programs import (
     LAB_FILE,
     MEMBER_FILE,
-    SOLUTION,
     assemble_member,
     exercises_by_part,
     tiny_edition_files,
 )
 
 __all__ = [
-    "EXERCISE_DIRECTIVE", "EXPECTED_FEEDBACK", "HEADING", "LAB_FILE", "MEMBER_FILE", "QUIZ",
-    "SOLUTION", "WITHHELD_COMMAND", "Attempt", "Chapter", "all_ids", "assemble_member",
-    "chapter_by_id", "chapter_by_number", "chapters", "exercise_by_id", "exercise_names_in_text",
-    "exercise_or_none", "exercises_by_part", "find_id", "first_edition_ids", "has_stub_file",
-    "heading_of", "ids_of", "is_optional", "is_scene_exercise", "label_of", "name_of",
-    "parse_id", "read_chapter", "suffix", "tiny_edition_files", "title_of",
+    "LAB_FILE", "MEMBER_FILE", "QUIZ", "WITHHELD_COMMAND", "Attempt", "Chapter", "all_ids",
+    "assemble_member", "chapter_by_id", "chapter_by_number", "chapters", "exercise_by_id",
+    "exercise_names_in_text", "exercise_or_none", "exercises_by_part", "find_id",
+    "first_edition_ids", "heading_of", "ids_of", "is_optional", "is_scene_exercise", "label_of",
+    "name_of", "parse_id", "read_chapter", "suffix", "tiny_edition_files", "title_of",
 ]  # fmt: skip

@@ -20,7 +20,8 @@ from learnetcd_lessons.checks.exercise import (
     with_course_defaults,
 )
 from learnetcd_lessons.content.chapter.chapter import Chapter, position_in_text
-from learnetcd_lessons.content.first_edition import first_edition_chapter, is_builtin_chapter
+from learnetcd_lessons.old_files.first_edition import first_edition_chapter, is_builtin_chapter
+from learnetcd_lessons.old_files.retired_questions import RETIRED_QUESTIONS
 
 HEADING = re.compile(r"^# (\d+) (.+)$", re.M)
 
@@ -53,6 +54,8 @@ def read_chapter(
         released = first_edition.quizzes  # the others follow these, in the order given
         return released.index(quiz.name) if quiz.name in released else inf
 
+    if is_builtin_chapter(package):
+        quizzes += RETIRED_QUESTIONS.get(package.rpartition(".")[2], ())
     if package.startswith("learnetcd_lessons."):  # other authors' rounds keep their meaning
         exercises = tuple(map(_with_course_defaults, exercises))
     return Chapter(

@@ -13,6 +13,7 @@ from learnetcd.errors import UserError, did_you_mean
 from learnetcd_lessons.checks.exercise import Exercise, Method
 from learnetcd_lessons.content.chapter.catalog import chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.chapter import Chapter
+from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES, find_retired
 
 QUIZ = "quiz"
 """The ID suffix of a chapter's quizzes, in place of an exercise number: `3.quiz`."""
@@ -29,12 +30,15 @@ def exercise_by_id(id_: str) -> tuple[Chapter, Exercise]:
     if not (dot and number.isdigit() and position.isdigit()):
         raise UserError(f"Expected an exercise ID such as 3.2, but got {id_!r}.")
     chapter = chapter_by_number(int(number))
-    if not 1 <= int(position) <= len(chapter.exercises):
+    if id_ in RETIRED_EXERCISES:
+        raise RETIRED_EXERCISES[id_].error()
+    numbers = chapter.exercise_numbers()
+    if int(position) not in numbers:
         raise UserError(
             f"There is no exercise {id_}: the last in chapter {number} is "
-            f"{number}.{len(chapter.exercises)}."
+            f"{number}.{max(numbers, default=0)}."
         )
-    return chapter, chapter.exercises[int(position) - 1]
+    return chapter, chapter.exercises[numbers.index(int(position))]
 
 
 def ids_of(chapter: Chapter) -> list[str]:
@@ -72,13 +76,17 @@ def is_optional(id_: str, route: str = "") -> bool:
 
 
 def title_of(id_: str) -> str:
-    """Return the title of an exercise or quiz."""
+    """Return the title of an exercise or quiz, even a retired one."""
+    if id_ in RETIRED_EXERCISES:
+        return RETIRED_EXERCISES[id_].title
     exercise = exercise_or_none(id_)
     return "Quiz" if exercise is None else exercise.title
 
 
 def label_of(id_: str) -> str:
-    """Return the label of an exercise or quiz."""
+    """Return the label of an exercise or quiz, even a retired one."""
+    if id_ in RETIRED_EXERCISES:
+        return RETIRED_EXERCISES[id_].label
     if id_.endswith(QUIZ):
         return id_
     chapter, exercise = exercise_by_id(id_)
@@ -108,6 +116,8 @@ def parse_id(typed: str, other_names: Iterable[str] = ()) -> str:
     """Like `find_id`, but raise `UserError`, which may also suggest one of `other_names`."""
     if id_ := find_id(typed):
         return id_
+    if retired := find_retired(typed):
+        raise retired.error()
     if typed == QUIZ:
         raise UserError(f"Each chapter has a quiz. Add its number, as in 3.{QUIZ}.")
     if matches := _matching_ids(typed):

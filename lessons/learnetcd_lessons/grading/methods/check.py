@@ -14,13 +14,13 @@ from tempfile import TemporaryDirectory
 from learnetcd.checks.raft_lab.film import MISTAKE
 from learnetcd.errors import UserError
 from learnetcd.stepping.tiny_cluster.folds import apply_folds, folds_in
+from learnetcd.util.edits import write_released
 from learnetcd.util.text import join_with_and, read_text
 from learnetcd.view_model.model import Beat
 from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.answer import read_answer
-from learnetcd_lessons.content.chapter import tiny_edition_files
 from learnetcd_lessons.content.chapter.programs import fold_notes, method_exercises
 from learnetcd_lessons.content.definitions import module_text
 from learnetcd_lessons.content.splice import Spliced, splice
@@ -69,8 +69,7 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
         return Mistake(f"Syntax error on line {error.lineno or 1}: {error.msg}.")
     module_file = f"{exercise.module}.py"
     with TemporaryDirectory(prefix="learnetcd-method-") as directory:
-        for name, text in tiny_edition_files().items():
-            Path(directory, Path(name).name).write_text(text, encoding="utf-8")
+        write_released(Path(directory))
         copy = Path(directory, module_file).resolve()
         copy.write_text(spliced.text, encoding="utf-8")
         with warnings.catch_warnings(record=True) as caught:

@@ -44,7 +44,7 @@ _before_prompt() {{
     [[ -d {state} ]] || command mkdir {state}
     : >| {state}/ready
     set -$options
-}}; unset HISTFILE; readonly PROMPT_COMMAND='{{ _before_prompt; }} > /dev/null 2>&1'; set -a
+}}; readonly PROMPT_COMMAND='{{ _before_prompt; }} > /dev/null 2>&1'; set -a +m
 """
 
 

@@ -19,6 +19,7 @@ from dataclasses import dataclass, field
 
 from learnetcd.errors import UserError
 from learnetcd.util.transcript_format import COMMAND, INPUT, MEMBER_TERMINAL, OWN_TERMINAL
+from learnetcd_lessons.checks.servers import environment
 from learnetcd_lessons.jupyter.real_members.members import KEYS
 
 
@@ -90,7 +91,9 @@ def _why_incomplete(text: str) -> str:
 
 
 def _syntax_error(text: str) -> str:
-    checked = subprocess.run(["bash", "-n"], input=text.encode(), capture_output=True, check=False)
+    checked = subprocess.run(
+        ["bash", "-n"], input=text.encode(), env=environment(), capture_output=True, check=False
+    )
     return checked.stderr.decode(errors="replace").strip() if checked.returncode else ""
 
 

@@ -71,7 +71,11 @@ class Members:
             self.launcher_directory, self.spare_ports, self.spare_url("m1")
         )
         self._watchdog = subprocess.Popen(
-            ["bash", "-c", WATCHDOG], stdin=subprocess.PIPE, bufsize=0, process_group=0
+            ["bash", "-c", WATCHDOG],
+            env=environment(),
+            stdin=subprocess.PIPE,
+            bufsize=0,
+            process_group=0,
         )
         self.close = weakref.finalize(
             self, _clean_up, self._watchdog, self.processes, self.shells, folder

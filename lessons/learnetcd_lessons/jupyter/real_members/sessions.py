@@ -15,6 +15,8 @@ from learnetcd_lessons.content.transcripts import MEMBERS, typed_lines
 from learnetcd_lessons.jupyter.real_members.members import Members
 from learnetcd_lessons.jupyter.real_members.shell import Shell
 
+DISCARDED = "(The earlier members are gone, with any keys and files that you added.)"
+
 
 class Sessions:
     """The terminal sessions of one notebook, of which one is open at a time."""
@@ -28,6 +30,8 @@ class Sessions:
     def run(self, commands: str) -> Iterator[str]:
         """Run the reader's own commands on the current members, or else on three new ones."""
         if not self._is_open():
+            if self._shell is not None:
+                yield DISCARDED
             yield from self._start(MEMBERS["three"])
         yield from self._run(commands)
 
@@ -38,6 +42,8 @@ class Sessions:
         if not (earlier and earlier == self._finished and self._is_open()):
             # In order, a change of members is part of the chapter, and needs no explanation.
             in_order = bool(self._finished) and self._finished[-1] is self._blocks[number - 2]
+            if self._shell is not None and not (in_order and self._is_open()):
+                yield DISCARDED
             yield from self._start(MEMBERS[block.server])
             if earlier and not in_order:
                 yield "(Repeating earlier cells as printed, to set up what this one expects.)"

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 import dns.asyncresolver
 import dns.message
+import dns.name
 import dns.rrset
 import pytest
 import trio
@@ -19,10 +20,13 @@ from learnetcd.etcd.net.tls import Tls, TlsFiles
 from learnetcd.etcd.server.bootstrap import discovery, srv
 from learnetcd.etcd.server.bootstrap.discovery import register_and_wait
 from learnetcd.etcd.server.bootstrap.preflight import find_cluster
+from learnetcd.etcd.server.options.configuration import read_settings
 from learnetcd.etcd.server.options.settings import InitialMember, Settings
+from learnetcd.etcd.server.v2proxy.director import configured_peer_urls
 from tests.etcd.server.forwarding import ForwardProxy, running_forward_proxy
 from tests.etcd.server.secured_server import file, files, running_tls_server
-from tests.support.processes import OURS, Process
+from tests.oracle.damage import post
+from tests.support.processes import OURS, Process, free_url
 from tests.support.waiting import TIMEOUT_S, elapsed, eventually
 
 
@@ -106,6 +110,50 @@ def test_invalid_registry_entry_is_rejected(registry: Process):
     registry.put("/odd/_config/size", "2")
     registry.put("/odd/1", "hello")
     assert "are not valid members" in discovery_error(settings_of(registry, "odd", 1))
+
+
+def test_deleting_the_token_ends_every_waiting_member_with_an_error(registry: Process):
+    registry.put("/gone/_config/size", "3")
+
+    async def wait(number: int) -> None:
+        with pytest.raises(UserError, match="has been deleted"):
+            await register_and_wait(settings_of(registry, "gone", number))
+
+    async def delete_meanwhile() -> None:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(wait, 1)
+            nursery.start_soon(wait, 2)
+            await eventually(lambda: len(registry.get("/gone")["node"].get("nodes", [])) == 2)
+            registry.request("DELETE", "/gone?recursive=true")
+
+    trio.run(delete_meanwhile)
+
+
+@pytest.mark.parametrize(
+    "fault", ["listen-peer-urls", "listen-metrics-urls", "data-dir", "wal-dir"]
+)
+def test_a_member_that_cannot_start_does_not_register(registry: Process, tmp_path, fault: str):
+    registry.put(f"/{fault}/_config/size", "1")
+    (tmp_path / "file").touch()
+    unusable = registry.url if "urls" in fault else tmp_path / "file" / "folder"
+    flag = f"--discovery={registry.url}/v2/keys/{fault}"
+    failed = Process(OURS, tmp_path / "data", flag, f"--{fault}={unusable}", name="m1")
+    assert failed.exit_code() == 1
+    ports = failed.port, failed.peer_port
+    member = Process(OURS, tmp_path / "data", flag, name="m1", ports=ports)
+    try:
+        member.wait_until_ready().stop()
+        existing = "--initial-cluster-state=existing"  # a restart ignores how it first started
+        member = Process(OURS, tmp_path / "data", flag, existing, name="m1", ports=ports)
+        member.wait_until_ready()
+    finally:
+        member.kill()
+
+
+def test_a_member_cannot_join_an_existing_cluster_by_a_token():
+    settings = Settings(discovery="http://127.0.0.1:1/v2/keys/x", initial_cluster_state="existing")
+    with pytest.raises(UserError, match="is for new clusters"):
+        trio.run(find_cluster, settings)
 
 
 def test_unreachable_registry_is_retried_with_backoff(
@@ -227,6 +275,7 @@ def name_server(monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, list[str]
     thread.start()
     resolver = dns.asyncresolver.Resolver(configure=False)
     resolver.nameservers, resolver.port = ["127.0.0.1"], listener.getsockname()[1]
+    resolver.search = [dns.name.from_text("org")]
     monkeypatch.setattr(dns.asyncresolver, "default_resolver", resolver)
     yield records
     listener.sendto(b"", listener.getsockname())
@@ -234,8 +283,8 @@ def name_server(monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, list[str]
     listener.close()
 
 
-def discover_by_srv(**overrides: str) -> tuple[InitialMember, ...]:
-    own_urls = ("http://127.0.0.1:2382",)
+def discover_by_srv(scheme: str = "http", **overrides: str) -> tuple[InitialMember, ...]:
+    own_urls = (f"{scheme}://127.0.0.1:2382",)
     fields = {"name": "b", "discovery_srv": "example.org"} | overrides
     settings = Settings(initial_advertise_peer_urls=own_urls, **fields)  # type: ignore[arg-type]
     return trio.run(srv.members_from_srv, settings)
@@ -257,9 +306,14 @@ def test_members_are_discovered_from_srv_records(name_server: dict[str, list[str
 def test_tls_members_use_separate_srv_records(name_server: dict[str, list[str]]):
     name_server["_etcd-server-ssl._tcp.example.org."] = ["0 0 2382 localhost."]
     own_member = InitialMember("b", ("https://localhost:2382",))
-    assert discover_by_srv() == (own_member,)
+    assert discover_by_srv("https") == (own_member,)
+    with pytest.raises(UserError, match="They list https://localhost:2382"):
+        discover_by_srv("http")
     name_server["_etcd-server._tcp.example.org."] = ["0 0 2381 localhost."]
-    assert set(discover_by_srv()) == {own_member, InitialMember("0", ("http://localhost:2381",))}
+    assert set(discover_by_srv("https")) == {
+        own_member,
+        InitialMember("0", ("http://localhost:2381",)),
+    }
 
 
 def test_a_domain_may_have_several_clusters(name_server: dict[str, list[str]]):
@@ -277,7 +331,38 @@ def test_member_without_a_matching_srv_record_is_rejected(name_server: dict[str,
         discover_by_srv()
 
 
-def test_unresolvable_srv_host_is_rejected(name_server: dict[str, list[str]]):
-    name_server["_etcd-server._tcp.example.org."] = ["0 0 2381 nowhere.invalid."]
-    with pytest.raises(UserError, match=re.escape("cannot resolve nowhere.invalid")):
-        discover_by_srv()
+def test_each_address_is_one_member_and_an_unresolvable_one_is_skipped(name_server):
+    both = ["0 0 2381 localhost.", "1 0 2381 localhost.", "0 0 2382 localhost."]
+    name_server["_etcd-server-ssl._tcp.example.org."] = both
+    name_server["_etcd-server._tcp.example.org."] = [*both, "0 0 2383 ."]
+    assert set(discover_by_srv(discovery_srv="example")) == {  # by the search list
+        InitialMember("0", ("http://localhost:2381",)),
+        InitialMember("b", ("http://localhost:2382",)),
+    }
+
+
+def test_a_proxy_needs_no_srv_record_of_its_own(name_server):
+    name_server["_etcd-server._tcp.example.org."] = ["0 0 2381 localhost."]
+    settings = Settings(discovery_srv="example.org", proxy="on")
+    assert trio.run(configured_peer_urls, settings) == ["http://localhost:2381"]
+
+
+def test_a_member_joins_an_existing_cluster_by_srv_records(name_server, tmp_path):
+    first = Process(OURS, tmp_path / "data", name="a")
+    try:
+        own_url = free_url()
+        added = post(first.wait_until_ready(), "cluster/member/add", {"peerURLs": [own_url]})
+        ports = (first.peer_port, own_url.rpartition(":")[2])
+        name_server["_etcd-server._tcp.example.org."] = [f"0 0 {port} 127.0.0.1." for port in ports]
+        settings, _ = read_settings(
+            [
+                "--discovery-srv=example.org",
+                "--initial-cluster-state=existing",
+                f"--initial-advertise-peer-urls={own_url}",
+            ],
+            {},
+            str,
+        )
+        assert trio.run(find_cluster, settings).own_id == int(added["member"]["ID"])
+    finally:
+        first.kill()

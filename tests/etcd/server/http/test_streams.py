@@ -47,7 +47,7 @@ async def test_disconnected_watcher_is_cancelled(server):
     await client.read_until("\r\n\r\n")
     await client.stream.send_eof()
     await eventually(lambda: server.driver.cancelled == [1])
-    assert await client.read_to_end() == ""
+    assert await client.read_to_end() == "0\r\n\r\n"  # as in etcd, the body ends properly
 
 
 @run

@@ -164,5 +164,20 @@ def test_settings_file_with_bom_and_crlf_is_read(tmp_path: Path, flag: str, text
         file.write_bytes(f"\ufeff{text}".encode(encoding))
         assert read_settings([f"{flag}={file}"], {}, serve.read_file)[0] == settings
     file.write_bytes(text.encode("utf-16-le"))  # etcd needs the byte-order mark too
-    with pytest.raises(UserError, match="is encoded as UTF-16"):
+    with pytest.raises(UserError, match="Save it as UTF-8"):
         read_settings([f"{flag}={file}"], {}, serve.read_file)
+
+
+@pytest.mark.parametrize("section", ["client-transport-security", "peer-transport-security"])
+@pytest.mark.parametrize(
+    "lines", ["client-cert-auth:true", "- client-cert-auth: true", "{client-cert-auth:true}", "''"]
+)
+def test_a_malformed_tls_section_is_rejected(section: str, lines: str):
+    with pytest.raises(UserError, match=f"{section} in f: expected indented"):
+        settings_of("--config-file=f", f=f"{section}:\n  {lines}\n")
+
+
+@pytest.mark.parametrize("name", ["cert-file", "client-cert-auth", "trusted-ca-file"])
+def test_a_flags_name_in_a_tls_section_gets_the_sections_name_as_a_hint(name: str):
+    _, (warning,) = settings_of("--config-file=f", f=f"peer-transport-security:\n  peer-{name}: a")
+    assert warning.endswith(f"Did you mean {name!r}?")

@@ -76,6 +76,16 @@ def test_real_environment_overrides_the_environment_file():
     assert settings.name == "b"
 
 
+def test_a_flag_overrides_the_environment_file_but_an_empty_variable_does_not():
+    settings, _ = settings_of(
+        "--environment-file=f",
+        "--name=b",
+        environ={"ETCD_MAX_WALS": ""},
+        f="ETCD_NAME=a\nETCD_MAX_WALS=7",
+    )
+    assert (settings.name, settings.max_wals) == ("b", 7)
+
+
 def test_a_file_of_variables_may_name_the_configuration_file():
     settings, warnings = settings_of(
         environ={"ETCD_ENVIRONMENT_FILE": "f"}, f="ETCD_CONFIG_FILE=g\nETCD_NAME=b", g="name: a"
@@ -93,6 +103,7 @@ def test_a_file_of_variables_may_name_the_configuration_file():
         ('ETCD_NAME="a # b"  # c', "a # b"),
         ("ETCD_NAME=a#b", "a#b"),
         ("ETCD_NAME=", ""),
+        ("ETCD_NAME=  # remark", ""),
         ("; ETCD_NAME=a\n[Member]\n\n#x\nETCD_NAME=z", "z"),
         ("[Member]  # remark\nETCD_NAME=a", "a"),
         ('export ETCD_NAME="a"', "a"),

@@ -113,10 +113,6 @@ def test_proxy_needs_no_cluster_entry_or_advertised_url():
             "--discovery-proxy: expected a proxy URL",
         ),
         (["--discovery-proxy=x:y"], "--discovery-proxy: expected a proxy URL"),
-        (
-            ["--discovery=http://x/y", "--initial-cluster-state=existing"],
-            "--discovery is for new clusters",
-        ),
         (["--client-cert-auth"], "--client-cert-auth requires --trusted-ca-file"),
         (["--cipher-suites=x"], "--cipher-suites: unknown cipher suite 'x'"),
         (
@@ -125,7 +121,6 @@ def test_proxy_needs_no_cluster_entry_or_advertised_url():
         ),
         (["--proxy=readonly", "--trace-stream"], "cannot be used with --proxy"),
         (["--impl=raft.py", "--record=a.recording"], "--impl cannot be used with --record"),
-        (["--own=raft.py", "--record=a.recording"], "--impl cannot be used with --record"),
         (["--cipher-suites=TLS_RSA_WITH_RC4_128_SHA"], "RC4 and 3DES are not available"),
         (["--listen-metrics-urls=http://a:1"], "must be an IP address"),
         (

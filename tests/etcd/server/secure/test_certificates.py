@@ -66,9 +66,3 @@ def test_certificates_are_not_mixed_with_those_of_another_authority(tmp_path: Pa
     with pytest.raises(UserError, match="already exists"):
         certificates.make_certificates(tmp_path)
     assert [path.name for path in tmp_path.iterdir()] == ["client.pem"]
-
-
-def test_missing_cryptography_prints_an_install_hint(monkeypatch):
-    monkeypatch.setitem(__import__("sys").modules, "cryptography", None)
-    with pytest.raises(UserError, match=r"not installed: .* install .*\[tls\]'"):
-        certificates.make_certificates(Path("/nowhere"))

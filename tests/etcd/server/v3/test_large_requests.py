@@ -178,7 +178,11 @@ def test_a_physical_compaction_returns_when_the_records_have_left_the_database()
         await execute(driven, CompactionRequest(22))
         await driven.driver.database.save()
         with driven.storage.backend.read() as reader:
-            assert not list(reader.bucket(b"key").items())
+            revisions = [revision for revision, _ in reader.bucket(b"key").items()]
+        # Only the tombstones of the compaction's own revision stay, for watchers that start there.
+        assert [(int.from_bytes(each[:8]), each[-1:]) for each in revisions] == [(22, b"t")] * len(
+            KEYS
+        )
 
     run(test, step_work=STEP)
 

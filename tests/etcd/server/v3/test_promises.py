@@ -1,14 +1,21 @@
 """Servers keep the promises of their responses despite pauses, crashes and slow disks."""
 
+import json
 import shutil
 import signal
-from contextlib import ExitStack, contextmanager
-from unittest.mock import AsyncMock, Mock
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing, contextmanager
+from functools import partial
+from http.client import HTTPConnection
+from unittest.mock import AsyncMock, MagicMock, Mock
 
 import pytest
 import trio
 
-from learnetcd.etcd.server.v3 import lock_service
+from learnetcd.cli import main
+from learnetcd.etcd.api_v3.message_json import to_json
+from learnetcd.etcd.server.v3 import leases, lock_service
 from learnetcd.etcd.server.v3.callers import Authenticator, Client
 from learnetcd.etcd.wire.rpcpb import auth, kv, lease
 from learnetcd.etcd.wire.rpcpb.cluster import MemberUpdateRequest
@@ -24,17 +31,19 @@ from learnetcd.etcd.wire.rpcpb.errors import (
     AUTH_OLD_REVISION,
     INVALID_TOKEN,
     PERMISSION_DENIED,
+    TIMEOUT,
     USER_EMPTY,
+    RpcError,
 )
-from learnetcd.etcd.wire.rpcpb.lock import LockRequest, UnlockRequest
+from learnetcd.etcd.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequest
 from learnetcd.etcd.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
-from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster, watcher_count
 from tests.etcd.history.clusters import txn
 from tests.etcd.server.test_member_driver import run
-from tests.etcd.server.v3.json_calls import PendingCall, call
-from tests.support.processes import OURS, Process
-from tests.support.waiting import elapsed, eventually, wait_until
+from tests.etcd.server.v3.json_calls import PendingCall, call, grant
+from tests.support.processes import OURS, PATIENT_V3, Process
+from tests.support.waiting import TIMEOUT_S, elapsed, eventually, wait_until
 
 pytestmark = pytest.mark.outside
 
@@ -100,6 +109,53 @@ def test_a_lease_that_was_reported_as_expired_stays_expired_after_a_crash(folder
         assert ask("timetolive", request, lease.LeaseTimeToLiveResponse).TTL == -1
     finally:
         server.kill()
+
+
+@pytest.mark.plain("it delays a renewal")
+def test_a_renewal_does_not_wait_for_an_earlier_one_but_its_response_does(monkeypatch):
+    arrived = []
+    stream = MagicMock(send=AsyncMock())
+    stream.__aiter__.return_value = [lease.LeaseKeepAliveRequest(number) for number in (1, 2, 3)]
+
+    async def renew_once_all_have_arrived(driver, peers, request, forwards):
+        arrived.append(request.ID)
+        if request.ID == 1:
+            await eventually(lambda: len(arrived) == 3)
+        if request.ID == 3:
+            raise RpcError(TIMEOUT)
+        return request.ID
+
+    monkeypatch.setattr(leases, "execute_on_leader", renew_once_all_have_arrived)
+    with pytest.RaisesGroup(RpcError):
+        trio.run(leases.keep_alive, Mock(), Mock(), AsyncMock(), stream)
+    assert [sent.args for sent in stream.send.await_args_list] == [(1,), (2,)]
+
+
+def test_a_follower_responds_to_many_renewals_in_order(cluster):
+    _, follower = leader_and_follower(cluster)
+    ids = [grant(follower.url), grant(follower.url), 1] * 50
+    renewals = "".join(to_json(lease.LeaseKeepAliveRequest(number)) for number in ids)
+    with closing(HTTPConnection("127.0.0.1", follower.port, timeout=TIMEOUT_S)) as stream:
+        stream.request("POST", "/v3/lease/keepalive", renewals)
+        assert [int(json.loads(line)["result"]["ID"]) for line in stream.getresponse()] == ids
+
+
+def test_etcdctl_watch_ends_at_a_member_without_a_leader(folder, capsys):
+    cluster = Cluster(folder, [OURS] * 2, "--election-timeout=500")
+    try:
+        cluster.wait_until_they_serve()
+        command = ["etcdctl", f"--endpoints={cluster.clients[0]}", "watch", "k"]
+        with ThreadPoolExecutor() as threads:
+            running = threads.submit(
+                subprocess.run, [*OURS[:-1], *command], capture_output=True, timeout=TIMEOUT_S
+            )
+            wait_until(lambda: watcher_count(cluster.clients[0]) or running.done())
+            cluster.kill(2)
+        assert running.result().returncode == main(command) == 5
+        for errors in (running.result().stderr.decode(), capsys.readouterr().err):
+            assert errors.startswith("watch was canceled (etcdserver: no leader)")
+    finally:
+        cluster.kill_all()
 
 
 def test_two_healthy_members_elect_a_leader_despite_an_eager_one_with_a_slow_disk(folder):
@@ -232,6 +288,57 @@ def test_a_member_that_lags_rejects_a_revoked_token(cluster):
             if response.events:
                 accepted.append((name, "watch", None))
     assert accepted == []
+
+
+def test_a_member_that_has_missed_auth_enable_rejects_an_anonymous_v2_change(cluster):
+    leader, follower = leader_and_follower(cluster)
+    administer(follower.url, "", *add_administrator("root"))
+    with closing(HTTPConnection("127.0.0.1", follower.port, timeout=TIMEOUT_S)) as connection:
+        with paused(follower):
+            filler = [("kv/put", kv.PutRequest(b"filler", b"x" * 500_000))] * 8
+            administer(leader.url, "", *filler, ENABLE)
+            connection.request("DELETE", "/v2/members/1")
+        assert connection.getresponse().status == 401
+
+
+def test_a_waiter_keeps_its_place_if_its_member_installs_a_snapshot(folder):
+    cluster = Cluster(folder, [OURS] * 3, STABLE_LEADER, "--pre-vote", "--snapshot-count=100")
+    try:
+        cluster.wait_until_they_serve()
+        leader, follower = leader_and_follower(cluster)
+        enable_authentication(leader.url)
+        root, token = log_in(leader.url, "root"), log_in(follower.url, "ann")
+        held = call(leader.url, "lock/lock", LockRequest(b"db"), LockResponse, root)
+        with PendingCall(follower.url, "lock/lock", LockRequest(b"db", LEASE), token) as waiter:
+            key = kv.RangeRequest(b"db/%x" % LEASE)
+            wait_until(lambda: call(follower.url, "kv/range", key, kv.RangeResponse, root).kvs)
+            with paused(follower):
+                filler = [("kv/put", kv.PutRequest(b"filler", b"x" * 1_000_000))] * 20
+                administer(
+                    leader.url, root, *filler, ("auth/role/add", auth.AuthRoleAddRequest("r"))
+                )
+                put = ("kv/put", kv.PutRequest(b"k"))
+                with ThreadPoolExecutor(20) as threads:  # more than the leader keeps in its log
+                    list(threads.map(partial(administer, leader.url, root), [put] * 5_300))
+            follower.wait_for_log("received a snapshot")
+            administer(leader.url, root, ("lock/unlock", UnlockRequest(held.key)))
+            assert waiter.result(LockResponse).key == key.key
+    finally:
+        cluster.kill_all()
+
+
+def test_a_user_name_may_have_a_colon_if_the_password_has_its_own_flag(folder):
+    server = Process(OURS, folder / "data")
+    try:
+        url = server.wait_until_ready().url
+        administer(url, "", *add_administrator("team:app"))
+        enable_authentication(url)
+        get = ["etcdctl", f"--endpoints={url}", *PATIENT_V3, "get", "k"]
+        assert main([*get, "--user=team:app", "--password=secret"]) == 0
+        assert main([*get, "--user=ann:secret"]) == 0
+        assert main([*get, "--user=ann:secret", "--password=secret"]) != 0
+    finally:
+        server.kill()
 
 
 def test_a_revocation_ends_waiting_calls_but_not_an_established_watch(folder):

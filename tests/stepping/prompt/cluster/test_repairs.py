@@ -14,9 +14,7 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.figures.exported.cluster_text import safety_status
 
-SETUP = Setup(
-    profile="etcd-3.5", knobs=(("strict_reconfig_check", True),), api="v3"
-).with_corrections()
+SETUP = Setup(profile="etcd-3.5", knobs=(("strict_reconfig_check", True),), api="v3")
 PEERS = {number: f"http://127.0.0.1:{2378 + 2 * number}" for number in range(1, 6)}
 
 
@@ -143,9 +141,7 @@ def test_a_failed_start_leaves_the_member_down_with_the_reason_in_its_log(operat
     assert error in operator.types("logs S2 -n 1")
 
 
-@pytest.mark.parametrize(
-    ("setup", "reached"), [(SETUP, 1), (Setup(api="v3").with_corrections(), 3)]
-)
+@pytest.mark.parametrize(("setup", "reached"), [(SETUP, 1), (Setup(api="v3"), 3)])
 def test_only_an_incident_has_the_default_endpoint_of_etcdctl(setup, reached):
     operator = Operator(setup)
     assert operator.types("defrag").count("Finished") == reached
@@ -226,7 +222,7 @@ def test_etcd_finds_a_restored_directory_by_its_name(operator):
 
 
 def test_without_the_setting_start_keeps_the_disk_of_a_stopped_member():
-    operator = Operator(Setup(api="v3").with_corrections())
+    operator = Operator(Setup(api="v3"))
     operator.succeeds("stop S2", "start S2", "start S4")
     assert operator.world.member(2).raft.log.last_index > 0
     assert operator.world.alive_ids == (1, 2, 3, 4)
@@ -257,7 +253,7 @@ def test_any_repair_can_be_replayed_rewound_and_drawn(operator, seed):
 @pytest.mark.parametrize(("start", "keeps_disk"), [("start S2", True), ("start S2 empty", False)])
 @pytest.mark.parametrize("rest_of_line", ["", "; ps"])
 def test_start_erases_a_disk_only_on_request(fault, start, keeps_disk, rest_of_line):
-    operator = Operator(Setup(profile="etcd-3.5", api="v3").with_corrections())
+    operator = Operator(Setup(profile="etcd-3.5", api="v3"))
     operator.succeeds(fault, "partition 2|13")
     operator.prompt.enter(start + rest_of_line)
     assert operator.world.alive(2)
@@ -265,7 +261,7 @@ def test_start_erases_a_disk_only_on_request(fault, start, keeps_disk, rest_of_l
 
 
 def test_a_stopped_member_keeps_data_that_was_moved_away_and_back():
-    operator = Operator(Setup(api="v3").with_corrections())
+    operator = Operator(Setup(api="v3"))
     operator.succeeds("stop S3", "mv S3.etcd b", "mv b S3.etcd", "partition 12|3", "start S3")
     assert operator.world.member(3).raft.log.last_index > 0
 

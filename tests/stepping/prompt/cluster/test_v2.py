@@ -13,7 +13,7 @@ from tests.etcd.etcdctl import v2_tutorial
 from tests.stepping.prompt.cluster.test_repairs import SETUP, Operator
 
 
-@pytest.fixture(params=[SETUP, Setup(api="v3").with_corrections()], ids=["incident", "plain"])
+@pytest.fixture(params=[SETUP, Setup(api="v3")], ids=["incident", "plain"])
 def operator(request):
     operator = Operator(request.param)
     operator.succeeds("export ETCDCTL_API=2")

@@ -3,8 +3,10 @@
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session, Subject
 from learnetcd.stepping.session.views.v3_store import V3StoreView
+from learnetcd.stepping.simulator.setup import Setup
 
 
 def send_v3(session: Session, *lines: str) -> V3StoreView:
@@ -52,10 +54,10 @@ def test_a_key_keeps_its_versions_until_compaction(elected: Session):
 
 def test_narration_describes_what_a_compaction_discarded(elected: Session):
     send_v3(elected, "put S1 x=1", "delete S1 x", "put S1 x=2", "put S1 z=1", "delete S1 z")
-    send_v3(elected, "compact S1 6")
+    send_v3(elected, "put S1 y=1", "compact S1 7")
     narration = [sentence.text for sentence in elected.narration(1, elected.view().step)]
     assert (
-        "S1 compacts its history before revision 6: it discards 4 old versions, including all of z."
+        "S1 compacts its history before revision 7: it discards 4 old versions, including all of z."
     ) in narration
 
 
@@ -158,13 +160,19 @@ def test_two_transactions_applied_in_one_step_are_explained_separately(elected: 
         ("compact S1 7", "- revision 7 is in the future (current: 1)"),
         ("txn S1 then put x=1, put x=2", "- a transaction is a single revision, so it "
          "can write a key only once"),
-        ("lease S2 keep-alive 7", "- only the leader tracks the TTLs of leases"),
     ],
 )  # fmt: skip
 def test_why_explains_a_rejected_request(elected: Session, line: str, reason: str):
     send_v3(elected, line)
     assert elected.view().clients[-1].outcome == "refused"
     assert reason in why(elected, client(elected))
+
+
+def test_why_explains_a_renewal_that_no_server_forwards():
+    session = Session(new_cluster(Setup(engine=1)))  # as in a live run
+    session.act("elect S1")
+    send_v3(session, "lease S2 keep-alive 7")
+    assert "- only the leader tracks the TTLs of leases" in why(session, client(session))
 
 
 def test_a_rejected_transaction_may_still_have_written(elected: Session):
@@ -225,6 +233,7 @@ def test_why_explains_a_deletion_caused_by_a_lease(elected: Session):
 @pytest.mark.parametrize(("lease", "is_missing"), [(7, False), (8, True)])
 def test_keeping_a_missing_lease_alive_is_explained(elected: Session, lease: int, is_missing: bool):
     send_v3(elected, "lease S1 grant 30 id:7", f"lease S1 keep-alive {lease}")
+    elected.act("run 100 ms")  # a quorum must confirm the leader
     expected = f"- lease {lease} expired or never existed; etcd does not report an error"
     assert (expected in why(elected, client(elected))) == is_missing
 

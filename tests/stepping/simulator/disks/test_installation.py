@@ -6,7 +6,7 @@ from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd.stepping.simulator.language.scene_runner import play
 from tests.etcd.raft.test_safety_fixes import TORN_SNAPSHOT
 
-SNAPSHOTS = "api v3; corrections on; knob snapshot_entries 2; knob keep_entries 0"
+SNAPSHOTS = "api v3; knob snapshot_entries 2; knob keep_entries 0"
 
 ABANDONED_MARKER = """elect S1; partition 12|345; put S1 a=1; put S1 b=1; put S1 c=1; run 50 ms
 elect S3; put S3 a=2; put S3 b=2; put S3 c=2; run 100 ms; disk S2 slow 5000; partition 1|2345
@@ -38,6 +38,6 @@ def test_a_run_is_safe_only_with_an_atomic_installation(tmp_path, setup, command
         return play(load_scene(str(scene)))
 
     assert play_with("").ok
-    unsafe = play_with("; knob atomic_install off")
+    unsafe = play_with("; engine 1; corrections on; knob atomic_install off")
     assert not unsafe.ok
     assert unsafe.stopped == (commands is ABANDONED_MARKER)  # its last restart fails

@@ -215,8 +215,8 @@ class ManualCluster:
 
 @pytest.fixture
 def cluster():
-    """Three members with the paper's knobs."""
-    return ManualCluster()
+    """Three members with the paper's knobs, whose leader appends each write at once."""
+    return ManualCluster(hold_proposals=False)
 
 
 @pytest.fixture

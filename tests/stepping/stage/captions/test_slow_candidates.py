@@ -5,7 +5,7 @@ from learnetcd.stepping.stage import Stage
 
 def beats_of(tmp_path, commands):
     scene = tmp_path / "scene.txt"
-    header = "claim: An election waits.\nstep-size: effect\nsetup: api v3; corrections on\n\n"
+    header = "claim: An election waits.\nstep-size: effect\nsetup: api v3\n\n"
     scene.write_text(header + commands.replace("; ", "\n") + "\n", encoding="utf-8")
     return [str(beat.caption) for beat in Stage.open(str(scene)).beats()]
 

@@ -174,7 +174,9 @@ def is_skipped(line, view):
 
 def check_put(view, member, expect, details):
     (key,) = re.findall(r"PUT (\w+)=", view.lines[0].value)
-    (revision,) = re.findall(r"at revision (\d+)", " ".join(line.value for line in view.lines))
+    (revision,) = re.findall(
+        r"at index (\d+) \(v3's revision", " ".join(line.value for line in view.lines)
+    )
     history = member.moment.world.member(member.id).v3.store.keys.history(key.encode())
     (version,) = (record.kv for record in history if record.kv.mod_revision == int(revision))
     creates = any(

@@ -23,7 +23,7 @@ def open_player(tmp_path):
     def open_(setup="profile etcd-3.5", picture="member S1"):
         path = tmp_path / "queue.txt"
         path.write_text(
-            f"claim: Requests wait.\npicture: {picture}\nsetup: api v3; {setup}; corrections on\n"
+            f"claim: Requests wait.\npicture: {picture}\nsetup: api v3; {setup}\n"
             "start: elect S1; put S1 x=0; settle\n"
         )
         controller = Controller(Session.open(str(path)))

@@ -158,7 +158,7 @@ def test_a_large_store_shows_the_key_that_differs():
     stage = stage_after(*puts, "run 200 ms", "cut 1|23", "put S2 k7=2", "run 200 ms")
     stores = stage.view().beat.after.stores
     assert stores.cells_at(0) == ["k7=1", "k7=2", "k7=2"]
-    assert stores.headings[1] == "Stores (+40 keys)"
+    assert stores.headings[1] == "Stores (40 hidden)"
 
 
 def test_check_marks_survive_a_crash_but_not_the_restart():

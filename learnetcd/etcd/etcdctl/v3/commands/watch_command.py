@@ -5,13 +5,12 @@
     $ learnetcd etcdctl watch /k -- sh -c 'echo $ETCD_WATCH_KEY $ETCD_WATCH_VALUE'
 
 If its member fails, a watch resumes at the next endpoint from the last revision it saw, plus one.
-It therefore misses no events unless that revision has been compacted.
+It therefore misses no events unless that revision has been compacted. A member that has no leader
+may be missing events, so it ends the watch.
 
 With `--interactive`, each line of stdin, such as `watch --prefix /jobs/`, begins another watch.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/watch_command.go; clientv3/watch.go.
-
-Differs: a watch also runs on a member that has no leader, where etcdctl ends it.
 
 Left out: the interactive `progress` command, which requests the store's current revision.
 """
@@ -42,6 +41,7 @@ from learnetcd.etcd.etcdctl.v3.gateway import stream_responses
 from learnetcd.etcd.etcdctl.v3.go_fields import format_value
 from learnetcd.etcd.etcdctl.v3.output import as_json, print_lines, show
 from learnetcd.etcd.etcdctl.v3.programs import PROGRAMS
+from learnetcd.etcd.wire.rpcpb.errors import NO_LEADER
 from learnetcd.etcd.wire.rpcpb.values import Event, KeyValue, ResponseHeader
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
 from learnetcd.util.text import go_quote
@@ -54,6 +54,7 @@ def watch(call: Call) -> None:
     if call.bool_flag("interactive"):
         watch_interactively(call)  # never returns
     args, command = split_keys_and_command(call.arguments)
+    call.client.headers["Grpc-Metadata-hasleader"] = "true"
     for response in watch_responses(call, create_request(call, args)):
         if response.canceled:
             print_error(f"watch was canceled ({cancel_reason(response)})\n")
@@ -144,6 +145,9 @@ def watch_responses(call: Call, request: WatchCreateRequest) -> Iterator[WatchRe
                     yield response
                 request = replace(request, start_revision=next_revision(request, response))
         except RequestError as failure:
+            if str(failure) == NO_LEADER.message:
+                yield WatchResponse(canceled=True, cancel_reason=NO_LEADER.message)
+                return
             is_broken = failure.may_have_been_received or failure.is_connection_error
             if not is_broken:
                 raise

@@ -19,11 +19,11 @@ from learnetcd.etcd.store_v3.key_space import KeySpace
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, RangeResponse, TxnRequest, TxnResponse
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.old_files.kubernetes_notes import with_data
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Note, TypeLine
 from learnetcd.stepping.simulator.kubernetes.apiserver import COMPACT_KEY
 from learnetcd.stepping.simulator.kubernetes.narration import OK, program_of
-from learnetcd.stepping.simulator.kubernetes.old_notes import with_data
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.view_model.model.board import Tone

@@ -1,4 +1,4 @@
-# gets: That breaks L6, leader append-only
+# gets: That breaks G6
 from learnetcd.student_code import AppendAnswer
 
 

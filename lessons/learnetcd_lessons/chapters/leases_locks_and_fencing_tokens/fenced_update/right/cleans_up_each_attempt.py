@@ -2,24 +2,25 @@
 
 from contextlib import contextmanager, suppress
 
-from learnetcd_lessons.checks.clients import Refused
+from learnetcd import RequestRejectedError
+from learnetcd.client.v3 import Key, get, put
 
 
 @contextmanager
-def session(client):
-    lease_id = client.v3_grant(10)
-    with suppress(Refused):
+def session(etcd):
+    lease_id = etcd.grant_lease(10)
+    with suppress(RequestRejectedError):
         yield lease_id
-    with suppress(Refused):
-        client.v3_revoke(lease_id)
+    with suppress(RequestRejectedError):
+        etcd.revoke_lease(lease_id)
 
 
-def fenced_update(client, me):
+def fenced_update(etcd, me):
     while True:
-        with session(client) as lease_id:
-            client.v3_txn("mod(lock)=0", f"put lock={me} lease:{lease_id}")
-            holder = client.v3_get("lock")
+        with session(etcd) as lease_id:
+            etcd.txn(when=[Key("lock").mod_revision == 0], then=[put("lock", me, lease=lease_id)])
+            holder = etcd.txn(then=[get("lock")]).results[0].pair
             if holder and holder.lease == lease_id:
-                client.save(me, holder.create_revision)
+                etcd.save(me, holder.create_revision)
                 return
-        client.sleep(1)
+        etcd.sleep(1)

@@ -1,17 +1,22 @@
 """Reading the counter before the receipt is safe: a late commit changes the counter, too."""
 
-from learnetcd_lessons.checks.clients import NoAnswer
+from learnetcd import OutcomeUnknownError
+from learnetcd.client.v3 import Key, get, put
 
 
-def promote(client, me):
+def promote(etcd, me):
     while True:
         try:
-            counter = client.v3_get("promotions")
-            if client.v3_get("order/7") is not None:
+            counter = etcd.txn(then=[get("promotions")]).results[0].pair
+            if etcd.get("order/7") is not None:
                 return
-            client.v3_txn(
-                f"mod(promotions)={counter.mod_revision}",
-                f"put primary={me}, put promotions={int(counter.value) + 1}, put order/7=done",
+            etcd.txn(
+                when=[Key("promotions").mod_revision == counter.mod_revision],
+                then=[
+                    put("primary", me),
+                    put("promotions", str(int(counter.value) + 1)),
+                    put("order/7", "done"),
+                ],
             )
-        except NoAnswer:
+        except OutcomeUnknownError:
             pass

@@ -2,17 +2,22 @@
 
 from contextlib import suppress
 
-from learnetcd_lessons.checks.clients import NoAnswer
+from learnetcd import OutcomeUnknownError
+from learnetcd.client.v3 import Key, put
 
 
-def promote(client, me):
+def promote(etcd, me):
     while True:
-        with suppress(NoAnswer):
-            client.v3_txn("version(order7)=0", "put order7=pending")
-            if client.v3_get("order7").value == "done":
+        with suppress(OutcomeUnknownError):
+            etcd.compare_and_swap("order7", None, "pending")
+            if etcd.get("order7") == "done":
                 return
-            count = int(client.v3_get("promotions").value)
-            client.v3_txn(
-                f"value(order7)=pending and value(promotions)={count}",
-                f"put order7=done, put promotions={count + 1}, put primary={me}",
+            count = etcd.get("promotions")
+            etcd.txn(
+                when=[Key("order7").value == "pending", Key("promotions").value == count],
+                then=[
+                    put("order7", "done"),
+                    put("promotions", str(int(count) + 1)),
+                    put("primary", me),
+                ],
             )

@@ -1,23 +1,26 @@
 """Keep every change since the last list, and derive the dict and the next revision from them."""
 
-from learnetcd_lessons.checks.clients import NoAnswer, Refused
+from learnetcd import OutcomeUnknownError, RequestRejectedError
+from learnetcd.client.v3 import get
 
 
-def mirror(client, me):
-    listing, events = None, []
+def mirror(etcd, me):
+    listing, changes = None, []
     while True:
         try:
             if listing is None:
-                listing, events = client.v3_range("web/"), []
+                listing, changes = etcd.txn(then=[get("web/", prefix=True)]), []
             else:
-                position = max([listing[1], *(event.mod_revision for event in events)])
-                events += client.v3_watch("web/", position + 1, prefix=True, timeout_s=2)
-        except NoAnswer:
+                position = max([listing.revision, *(change.revision for change in changes)])
+                watch = etcd.watch("web/", prefix=True, revision=position + 1)
+                etcd.sleep(2)
+                watch.cancel()
+                changes += watch.changes
+        except OutcomeUnknownError:
             continue
-        except Refused:
+        except RequestRejectedError:
             listing = None
             continue
-        latest = {item.key: item for item in [*listing[0], *events]}
+        latest = {item.key: item.value for item in [*listing.results[0], *changes]}
         if "web/end" in latest:
-            live = [item for item in latest.values() if getattr(item, "type", "") != "DELETE"]
-            return {item.key: item.value for item in live}
+            return {key: value for key, value in latest.items() if value is not None}

@@ -1,0 +1,167 @@
+"""No vote is lost: not by stepping back, by a show of hands, or by correcting the lecture."""
+
+import json
+import random
+from pathlib import Path
+
+import pytest
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
+from learnetcd_lectures.class_record import ClassRecord
+from learnetcd_lectures.command import open_room
+from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.lecturer import presenter as presenter_module
+from learnetcd_lectures.lecturer.presenter import Presenter
+from learnetcd_lectures.lecturer.resuming import class_to_resume
+from learnetcd_lectures.presentation import Presentation
+from learnetcd_lectures.rehearsal import rehearse
+
+TEXT = """\
+title: Mine
+api: v3
+card: Elections
+ask: Ready?
+- yes
+- no
+scene: first-leader
+. .
+ask: When does S2 lead?
+- with S1's vote: S2 leads and not S3 term 1
+- with all votes: S2 leads and S3 term 1
+.
+ask: Ready?
+- yes
+- no
+card: The end
+"""
+
+
+def give(text: str = TEXT, folder: Path = Path()) -> Presenter:
+    """Start or resume a class, as the command does."""
+    rehearsed = rehearse(parse("mine", text))
+    record = class_to_resume(rehearsed, folder) or ClassRecord.new("mine", text, folder)
+    presenter = Presenter(
+        Presentation(rehearsed, record, open_room(record), Controller(Session.open()))
+    )
+    presenter.publish()
+    return presenter
+
+
+def vote(presenter: Presenter, **options: int) -> None:
+    room = presenter.presentation.room
+    for student, option in options.items():
+        assert room.vote(student, room.number, option) == ""
+
+
+def next_question(presenter: Presenter) -> None:
+    presenter.act("next")
+    while not presenter.presentation.is_voting:
+        presenter.act("next")
+
+
+def recorded(presenter: Presenter) -> list[list[int]]:
+    presenter.poll()
+    record = ClassRecord.read(presenter.presentation.record.path)
+    return [vote.counts for vote in record.votes.values()]
+
+
+def test_each_question_keeps_each_students_latest_choice():
+    rng = random.Random(1)
+    presenter = give()
+    lecture = presenter.presentation
+    choices = {}
+    for _ in range(120):
+        presenter.act(rng.choice(["next", "next", "next", "back", "back"]))
+        if lecture.is_voting:
+            student, option = rng.choice("abcdef"), rng.randrange(2)
+            vote(presenter, **{student: option})
+            choices.setdefault(str(lecture.part.number), {})[student] = option
+    presenter.poll()
+    assert len(choices) == 3
+    for line, by_student in choices.items():
+        options = list(by_student.values())
+        assert lecture.record.votes[line].counts == [options.count(0), options.count(1)]
+
+
+def test_typed_counts_end_the_vote_by_phone_until_they_are_cleared():
+    presenter = give()
+    room = presenter.presentation.room
+    next_question(presenter)
+    presenter.enter_counts("4 19")
+    presenter.enter_counts("0 0")
+    assert recorded(presenter) == [[0, 0]]
+    vote(presenter, ann=1)
+    presenter.enter_counts("4 19")
+    assert "not counted" in room.vote("ben", room.number, 0)
+    assert (room.counts(), recorded(presenter)) == ((4, 19), [[4, 19]])
+    assert not room.screen["notice"]
+    presenter.enter_counts("0 0")
+    assert (room.counts(), recorded(presenter)) == ((0, 1), [[0, 1]])
+
+
+def test_the_record_restores_the_counts_of_a_lost_room():
+    presenter = give()
+    next_question(presenter)
+    vote(presenter, ann=1, ben=1)
+    presenter.poll()
+    presenter.presentation.record.path.with_suffix(".room").unlink()
+    assert recorded(give()) == [[0, 2]]
+
+
+def test_a_corrected_lecture_continues_with_its_votes_and_its_pages():
+    before = give()
+    next_question(before)
+    vote(before, ann=0)
+    next_question(before)
+    vote(before, ann=1, ben=1)
+    before.poll()
+    corrected = TEXT.replace("card: Elections", "card: Raft\ncard: Terms").replace(
+        "- no", "- No", 1
+    )
+    after = give(corrected)
+    assert after.presentation.part.text == "When does S2 lead?"
+    assert after.presentation.room.secret == before.presentation.room.secret
+    vote(after, ann=0)
+    assert recorded(after) == [[1, 1], [1, 0]]
+    assert list(after.presentation.record.votes) == ["10", "removed 1"]
+
+
+def test_a_question_keeps_its_votes_through_two_edits_even_if_it_is_moved():
+    question = "ask: Tea?\n- yes\n- no\n"
+    cards = "".join(f"card: {number}\n" for number in range(6))
+    presenter = give(f"title: Mine\n{question}{cards}card: The end")
+    vote(presenter, ann=0, ben=1)
+    presenter.poll()
+    for text in (f"card: New\n{question}{cards}", f"{cards}{question}"):
+        presenter = give(f"title: Mine\n{text}card: The end")
+        if not presenter.presentation.is_voting:
+            next_question(presenter)
+        vote(presenter, ann=1)
+        assert recorded(presenter) == [[0, 2]]
+
+
+def test_a_namesake_in_another_folder_begins_its_own_class(tmp_path):
+    next_question(give())
+    assert give(f"{TEXT}card: More", tmp_path).presentation.position == 0
+
+
+def test_phones_lose_a_question_that_the_lecture_has_left():
+    presenter = give()
+    next_question(presenter)
+    next_question(presenter)
+    presenter.act("back")
+    room = presenter.presentation.room
+    assert json.loads(room.public_events[-1]) == {"withdrawn": 2}
+    assert room.vote("ann", 2, 0)
+
+
+@pytest.mark.parametrize(("seconds", "is_voting"), [(0.2, True), (2, False)])
+def test_a_double_press_does_not_skip_a_vote(monkeypatch, seconds, is_voting):
+    monkeypatch.setattr(presenter_module, "MIN_VOTE_S", 1)
+    monkeypatch.setattr(presenter_module, "monotonic", lambda: 100)
+    presenter = give()
+    presenter.act("next")
+    monkeypatch.setattr(presenter_module, "monotonic", lambda: 100 + seconds)
+    presenter.act("next")
+    assert presenter.presentation.is_voting == is_voting
