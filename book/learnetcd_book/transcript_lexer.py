@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pygments.lexer import RegexLexer, bygroups  # type: ignore[import-untyped]
 from pygments.token import Comment, Generic  # type: ignore[import-untyped]
 
-from learnetcd.util.transcript_format import NAME
+from learnetcd.view_model.transcript_format import NAME
 
 if TYPE_CHECKING:
     from sphinx.application import Sphinx

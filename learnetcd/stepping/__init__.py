@@ -13,4 +13,6 @@ Programs use the first two packages.
     labels/        the full edition's requests and entries, as a picture names them
     prompt/        `etcdctl` and a small shell on a simulated cluster
     playground/    a simulated cluster under a steady load
+
+Modules, in reading order: `cuts` (partitions as text), `saved_runs`.
 """

@@ -14,7 +14,7 @@ Start with `model/beat.py`.
     focus/   chooses what a picture shows beside its caption
     layout/  arranges things in the same way for all painters
 
-Modules, in reading order: `wording` (the captions), `common_reasons` (Why), `run` (moving through
-beats), `pictures` (their names), `inside` (the parts of a member), `target` (what a user can
-select), `json_form`.
+Modules, in reading order: `wording` (the captions), `common_reasons` (Why), `clause_sentences` (the
+conditions of Raft's rules), `run` (moving through beats), `pictures` (their names), `inside` (the
+parts of a member), `target` (what a user can select), `transcript_format`, `json_form`.
 """

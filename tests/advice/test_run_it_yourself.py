@@ -5,7 +5,12 @@ import sys
 from itertools import takewhile
 from pathlib import Path
 
-from learnetcd.util.transcript_format import OWN_TERMINAL, match_output, parse_steps, with_real_ids
+from learnetcd.view_model.transcript_format import (
+    OWN_TERMINAL,
+    match_output,
+    parse_steps,
+    with_real_ids,
+)
 from learnetcd_lessons.content.transcripts import terminal_blocks
 from learnetcd_lessons.content.unnumbered import RUN
 from tests.advice.printed import SPAN, blocks, section

@@ -6,7 +6,7 @@ import pytest
 
 from learnetcd.stepping.prompt.cluster import kubectl
 from learnetcd.stepping.simulator.language.scene_runner import play
-from learnetcd.util.transcript_format import parse_steps
+from learnetcd.view_model.transcript_format import parse_steps
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_book.evening import story
 from learnetcd_lessons.terminal.pages import played

@@ -9,7 +9,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.util import platforms
-from learnetcd.util.transcript_format import match_output, parse_steps
+from learnetcd.view_model.transcript_format import match_output, parse_steps
 from learnetcd_lessons.checks.servers import environment
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.content.transcripts import terminal_blocks

@@ -6,7 +6,7 @@ from dataclasses import asdict, replace
 
 import pytest
 
-from learnetcd.util.transcript_format import match_output, parse_steps
+from learnetcd.view_model.transcript_format import match_output, parse_steps
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book import in_page

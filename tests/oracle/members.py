@@ -8,7 +8,7 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from learnetcd.util.transcript_format import MEMBER_TERMINAL, Step, match_output
+from learnetcd.view_model.transcript_format import MEMBER_TERMINAL, Step, match_output
 from tests.support.processes import (
     OPENER,
     Process,

@@ -14,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from tempfile import mkdtemp
 
-from learnetcd.util.transcript_format import Step, match_output, parse_steps, with_real_ids
+from learnetcd.view_model.transcript_format import Step, match_output, parse_steps, with_real_ids
 from tests.oracle.members import Members
 from tests.support.processes import environment, is_asleep
 from tests.support.waiting import TIMEOUT_S, WaitTimeoutError, wait_until

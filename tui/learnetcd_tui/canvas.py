@@ -20,9 +20,9 @@ from rich.cells import cell_len
 from learnetcd.util.graphemes import graphemes
 from learnetcd.util.text import format_ms as format_ms  # released as `milliseconds`
 from learnetcd.util.text import printable, split_at_spaces
-from learnetcd.util.transcript_format import COMMAND
 from learnetcd.view_model.labels import fit_label
 from learnetcd.view_model.target import Target
+from learnetcd.view_model.transcript_format import COMMAND
 
 COMMAND_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+\s*""")
 """Matches a word of a command and its trailing spaces; quoted spaces are part of the word."""

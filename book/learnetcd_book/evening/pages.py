@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd.stepping.stage import Stage
-from learnetcd.util.transcript_format import COMMAND
+from learnetcd.view_model.transcript_format import COMMAND
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd_book import frames
 from learnetcd_book.chapter_page import answer_html, raw_html, spoiler

@@ -27,7 +27,7 @@ from pathlib import Path
 
 from learnetcd.stepping.simulator.language import scene_file
 from learnetcd.stepping.simulator.language.library import INCIDENTS, scene_text
-from learnetcd.util.transcript_format import parse_steps
+from learnetcd.view_model.transcript_format import parse_steps
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_lessons.content.course import EVENING
 from learnetcd_lessons.content.transcripts import id_lines

@@ -12,8 +12,8 @@ from typing import Any
 
 from learnetcd.stepping.code_view.excerpt import Note, Reasons, excerpt, listed
 from learnetcd.tiny.raft import AppendEntries, Entry
-from learnetcd.util import clause_sentences as sentences
 from learnetcd.util.text import describe_entries, join_with_and
+from learnetcd.view_model import clause_sentences as sentences
 from learnetcd.view_model.code import Call, CodeView
 
 RaftState = Any

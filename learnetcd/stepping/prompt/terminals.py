@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 
 from learnetcd.stepping.prompt.shell.scheduler import Job, Scheduler
-from learnetcd.util.transcript_format import NAME, OWN_TERMINAL
+from learnetcd.view_model.transcript_format import NAME, OWN_TERMINAL
 
 INTERRUPT = "^C"
 SUSPEND = "^Z"

@@ -11,7 +11,7 @@ from typing import Any
 from learnetcd.stepping.prompt import PromptLine
 from learnetcd.stepping.prompt.tables import fit_tables
 from learnetcd.stepping.stage import Stage
-from learnetcd.util.transcript_format import COMMAND, INPUT, with_real_ids
+from learnetcd.view_model.transcript_format import COMMAND, INPUT, with_real_ids
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.widgets.transcript import Transcript
 

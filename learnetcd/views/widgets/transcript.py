@@ -15,7 +15,7 @@ from learnetcd.stepping.prompt import PromptLine
 from learnetcd.stepping.session.run_tree import Origin, start_history
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.scene_file import parse
-from learnetcd.util.transcript_format import COMMAND, INPUT, match_output, with_real_ids
+from learnetcd.view_model.transcript_format import COMMAND, INPUT, match_output, with_real_ids
 
 PROFILE = "etcd-3.5"
 

@@ -16,7 +16,7 @@ import ast
 import re
 from collections.abc import Iterator
 
-from learnetcd.util.transcript_format import parse_steps
+from learnetcd.view_model.transcript_format import parse_steps
 from learnetcd_lessons.authoring.cheats import accepted_cheats
 from learnetcd_lessons.checks.exercise import BreakIt, Code, MakeIt, Predict, Right
 from learnetcd_lessons.content.chapter import Chapter

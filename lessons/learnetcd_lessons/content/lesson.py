@@ -39,7 +39,7 @@ from itertools import pairwise, takewhile
 from learnetcd.errors import UserError
 from learnetcd.stepping.simulator.language.stage_lines import Goal, parse_goal
 from learnetcd.util.source_lookup import source_of
-from learnetcd.util.transcript_format import COMMAND
+from learnetcd.view_model.transcript_format import COMMAND
 from learnetcd_lessons.content import definitions
 from learnetcd_lessons.content.tables import format_as_list, format_columns
 
@@ -223,7 +223,7 @@ class TerminalPart:
     """What runs in the first terminal: `alone` is one member, `three` is a cluster, and
     `article` is a cluster whose members all advertise the first one's client URL."""
     text: str
-    """The commands and their output, as `learnetcd.util.transcript_format` describes them."""
+    """The commands and their output, as `learnetcd.view_model.transcript_format` describes them."""
     apis: tuple[str, ...] = ()
     """The APIs that the commands use: `v2`, `v3`, both or neither."""
     goals: tuple[Goal, ...] = ()

@@ -14,7 +14,7 @@ from functools import cache
 
 from learnetcd.stepping.prompt import can_run
 from learnetcd.stepping.prompt.terminals import INTERRUPT, RESUME, SUSPEND
-from learnetcd.util.transcript_format import COMMAND, ID, Step, parse_steps
+from learnetcd.view_model.transcript_format import COMMAND, ID, Step, parse_steps
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_lessons.checks.exercise import OwnMember
 from learnetcd_lessons.content.chapter import Chapter

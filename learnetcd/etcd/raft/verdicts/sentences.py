@@ -24,7 +24,7 @@ from learnetcd.etcd.raft.verdicts.facts import (
     VoteFacts,
 )
 from learnetcd.etcd.tracing import member_name
-from learnetcd.util import clause_sentences as shared
+from learnetcd.view_model import clause_sentences as shared
 
 Facts = TypeVar("Facts")
 Sentences = tuple[Callable[[Facts], str], Callable[[Facts], str]]

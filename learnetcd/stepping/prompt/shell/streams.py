@@ -11,7 +11,7 @@ from typing import Literal, NamedTuple
 from learnetcd.stepping.prompt.shell.scheduler import Steps, Wait
 from learnetcd.stepping.prompt.shell.syntax import ShellError
 from learnetcd.util.text import printable
-from learnetcd.util.transcript_format import NAME, OWN_TERMINAL
+from learnetcd.view_model.transcript_format import NAME, OWN_TERMINAL
 
 MAX_CHARACTERS = 2_000_000
 """The size limit of a file, a pipe and a word."""

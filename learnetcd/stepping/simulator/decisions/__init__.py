@@ -24,6 +24,7 @@ Modules, in reading order: `decision`, `due`, `external`, `machines`, `network`,
 `programs`, `parsing`.
 """
 
+from learnetcd.stepping.cuts import Link
 from learnetcd.stepping.simulator.decisions.decision import Decision, ImpossibleDecisionError
 from learnetcd.stepping.simulator.decisions.due import (
     ApplyCommitted,
@@ -106,7 +107,6 @@ from learnetcd.stepping.simulator.decisions.programs import (
     ResumeClient,
     StartClient,
 )
-from learnetcd.util.cuts import Link
 
 __all__ = [
     "KINDS",

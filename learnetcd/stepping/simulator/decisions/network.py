@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from learnetcd.stepping.cuts import Link
 from learnetcd.stepping.simulator.decisions.decision import Decision, MessageDecision
-from learnetcd.util.cuts import Link
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 

@@ -18,7 +18,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from learnetcd.errors import UserError
-from learnetcd.util.transcript_format import COMMAND, INPUT, MEMBER_TERMINAL, OWN_TERMINAL
+from learnetcd.view_model.transcript_format import COMMAND, INPUT, MEMBER_TERMINAL, OWN_TERMINAL
 from learnetcd_lessons.checks.servers import environment
 from learnetcd_lessons.jupyter.real_members.members import KEYS
 

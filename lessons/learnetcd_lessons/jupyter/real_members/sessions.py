@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from learnetcd.util.transcript_format import with_real_ids
+from learnetcd.view_model.transcript_format import with_real_ids
 from learnetcd_lessons.content.lesson import TerminalPart
 from learnetcd_lessons.content.transcripts import MEMBERS, typed_lines
 from learnetcd_lessons.jupyter.real_members.members import Members

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from learnetcd.errors import UserError
-from learnetcd.util.transcript_format import (
+from learnetcd.view_model.transcript_format import (
     INPUT,
     match_output,
     parse_steps,
