@@ -6,3 +6,6 @@ The clients, the nemesis and the checks are in the notebook, where the student r
 Modules, in reading order: `history`, `network`, `corruption`, `launcher`, `cluster`, `runner`,
 `coverage`, `stalls`, `report`, `timeline`, `mutants`.
 """
+
+PASSED_FILE = ".passed-fault-test"
+"""An empty file in the folder of a program that has passed."""
