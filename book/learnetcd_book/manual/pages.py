@@ -4,7 +4,8 @@
     ![A cluster](stage.svg)             the picture, copied next to the pages
     [`raft.py`](../learnetcd/...)       a link into the repository if its address is known, or text
 
-The rest of the text is unchanged, so the files are readable in the repository.
+The rest of the text is unchanged, so the files are readable in the repository. Only the list of
+differences from etcd is added, from the source.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ import re
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from learnetcd.cli import differences
 from learnetcd_book.manual import contents
 from learnetcd_lessons.content.unnumbered import PAGES
 
@@ -35,6 +37,8 @@ def manual_pages(root: Path, source_url: str = "") -> dict[str, str]:
     texts = {f"manual/{part.name}.md": part_page(part) for part in parts}
     for path, name in names.items():
         text = (root / path).read_text("utf-8")
+        if name == "differences":  # a visitor cannot run the command that lists them
+            text += f"\n{differences.markdown()}"
         text, pictures = adapt_links(text, path, names, source_url)
         if title := contents.TITLES.get(name):
             text = re.sub(r"\A# .*", f"# {title}", text)

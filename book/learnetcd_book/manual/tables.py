@@ -11,7 +11,6 @@ import sys
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 
-from learnetcd.cli import differences
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.stepping.simulator.invariants.checker import catalogue
 from learnetcd.stepping.simulator.language import conditions, scene_commands
@@ -87,7 +86,6 @@ def broken_rule_table() -> str:
 TABLES: dict[str, Callable[[], str]] = {
     "commands": lambda: form_tables(scene_commands.GROUPS),
     "conditions": lambda: form_tables(conditions.GROUPS),
-    "differences": differences.markdown,
     "keys": key_tables,
     "pages": lambda: contents.index(contents.find_root()),
     "invariants": _invariant_table,

@@ -9,6 +9,8 @@ To import a module, Python tries each finder in `sys.meta_path` in turn. Ours co
 handles only the modules that the mutant edits. The resulting bytecode is not cached, so no later
 program can load it by accident.
 
+A mutant edits the source, rather than replacing a function, so that it reads as a small diff.
+
 Only a new process can be patched. A module that is already imported would keep its correct code,
 and other modules may hold references into it (`from ... import majority`).
 

@@ -12,6 +12,10 @@ The streams that a client opens have odd, increasing IDs. ID 0 stands for the wh
 A stream is forgotten as soon as either side ends it. Frames for it may still be on their way, and
 are discarded. An error that concerns one stream resets only that stream.
 
+Because this code does no I/O, gRPC shares its port, poller and TLS with HTTP/1.1. No library fits:
+`h2` is slow and does not compile with mypyc, `jh2` speeds up only the headers, and `zttp` is
+experimental. `grpcio` brings its own threads, so a member could not be paused to step through it.
+
 Left out: priorities and server push, which etcd's clients do not use.
 
 Source: RFC 9113, sections 5 (streams) and 6 (frames).

@@ -12,7 +12,12 @@
     b (token 15), then a (token 12).
 
 A demo runs several programs, each with its own connection to the cluster. Three of the faults
-affect a program, and the fourth kills the cluster's leader.
+affect a program, and the fourth kills the cluster's leader. They break these naive versions:
+
+    killed    discovery, balance, queue
+    paused    all except queue
+    cut       all except lock and queue
+    leader    pubsub, which like coordinate fails even without a fault
 
 The tests and the lessons run the same demos on a simulated cluster, in simulated time.
 

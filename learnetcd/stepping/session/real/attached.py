@@ -4,7 +4,8 @@
     learnetcd tui --attach http://127.0.0.1:2379 http://127.0.0.1:2381 ...
 
 Each server reports its own status and events (`learnetcd.etcd.server.observe.trace_client`); a real
-etcd reports less (`etcd_status`). `observed_cluster` makes one history of their reports.
+etcd reports less (`etcd_status`). `observed_cluster` makes one history of their reports. It lags
+one report behind, to put causes before effects.
 
 An attached session only observes. It has no simulated world to step, rewind or explain, although
 `past` replays the most recent events. Messages in flight and network partitions aren't shown,

@@ -1,6 +1,13 @@
 """The answers about a table agree with exhaustive searches and with runs of the real code.
 
-`make long` runs this module as a program, with wider bounds.
+`make long` runs this module as a program, with these wider bounds:
+
+- The logs of 500 random runs, with 3 to 7 members. Each gets a history that reproduces it.
+- All 7,770 tables of 3 members with up to 3 entries and 4 terms, against a search over terms.
+- All 11,628 tables of 5 members with up to 2 entries and 4 terms, likewise. Of those that the
+  exhaustive search never reaches, 42 get "no history was found" instead of "no".
+- The model checker, on every order of messages for 2 members with 2 elections, 2 writes, a crash
+  and a lost message. It reaches the same tables.
 """
 
 import random
