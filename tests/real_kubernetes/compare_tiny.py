@@ -33,8 +33,8 @@ def start_etcd(folder, stack):
 
 
 def start_tiny(folder, stack):
-    members = TinyMembers(FOLDER, folder)
-    stack.callback(members.stop)
+    members = TinyMembers(FOLDER, folder, v3=True)
+    stack.callback(members.close)
     members.start()
     return list(members.urls.values())
 

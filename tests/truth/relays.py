@@ -7,7 +7,7 @@ from random import Random
 
 import trio
 
-from learnetcd.checks.fault_injection.network import RelayNetwork
+from learnetcd.etcd.server.local.network import RelayNetwork
 from tests.support.paths import ROOT
 from tests.support.processes import free_ports, url_of
 
@@ -40,12 +40,11 @@ async def serve(ports, peer_ports):
     network = RelayNetwork({name: url_of(port) for name, port in ports.items()}, Random(1))
     async with trio.open_nursery() as nursery:
         for name, port in ports.items():
-            nursery.start_soon(network.relay, name, port, peer_ports[name])
+            nursery.start_soon(network.relay, name, url_of(port), url_of(peer_ports[name]))
         async for line in trio.wrap_file(sys.stdin):
             network.heal()
             if isolated := line.strip():
-                for peer in ports.keys() - {isolated}:
-                    network.cut_between(isolated, peer)
+                network.isolate(isolated)
             print("done", flush=True)
         nursery.cancel_scope.cancel()
 

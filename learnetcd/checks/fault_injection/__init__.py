@@ -8,7 +8,7 @@
 The simulator can try more runs and explain why something went wrong, but its sockets, files and
 clocks are only models, which may themselves be wrong.
 
-Modules, in reading order: `faulty_files`, `launcher`, `network`, `members`, `ordered_response`,
+Modules, in reading order: `faulty_files`, `launcher`, `members`, `ordered_response`,
 `client_history`, `clients`, `ttl_clients`, `queue_clients`, `watchers`, `faults`, `index_order`,
 `deadlines`; the package `v3`; `final_checks`, `fault_test`.
 """

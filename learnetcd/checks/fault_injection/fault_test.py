@@ -32,7 +32,6 @@ from learnetcd.checks.fault_injection.members import (
     Members,
     poll_until,
 )
-from learnetcd.checks.fault_injection.network import RelayNetwork
 from learnetcd.checks.fault_injection.queue_clients import QueueClient
 from learnetcd.checks.fault_injection.ttl_clients import TtlClient
 from learnetcd.checks.fault_injection.v3 import workload
@@ -44,7 +43,8 @@ from learnetcd.checks.fault_injection.watchers import run_stream_watch, run_watc
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.member.request import KeyRequest, Method
 from learnetcd.etcd.net.http_client import HttpClient, NoResponseError
-from learnetcd.etcd.server.local.local_member import Address, free_ports, localhost_url
+from learnetcd.etcd.server.local.local_member import Address, free_urls
+from learnetcd.etcd.server.local.network import RelayNetwork
 from learnetcd.stepping.simulator.histories.history import KeyVerdict
 
 SIZE = 3
@@ -142,7 +142,7 @@ class FaultTest:
     ) -> None:
         """Prepare a run in which `etcds` of the three members are real etcd servers."""
         # Each member has three URLs: for its clients, for its peers, and for its relay.
-        urls = [localhost_url(port) for port in free_ports(3 * SIZE)]
+        urls = free_urls(3 * SIZE)
         addresses = [Address(*urls[first : first + 3]) for first in range(0, len(urls), 3)]
         rng = Random(seed)
         self.history = ClientHistory(v3=V3History(has_etcds=etcds > 0))
@@ -187,9 +187,8 @@ class FaultTest:
     def _start_relays_and_watchers(self, nursery: trio.Nursery) -> None:
         """Start the relays and watchers."""
         for process, address in zip(self._members.all, self._addresses, strict=True):
-            port = _port_of(address.public_url)
-            target = _port_of(address.peer_url)
-            nursery.start_soon(self.trial.network.relay, process.name, port, target)
+            relay = self.trial.network.relay
+            nursery.start_soon(relay, process.name, address.public_url, address.peer_url)
         for number in range(1, CHAINS + 1):
             rng = Random(f"{self._seed} watcher {number}")
             name = f"watcher {number}"
@@ -302,11 +301,6 @@ class FaultTest:
                 if response.status == 200:
                     return response
             await trio.sleep(SETTLE_S)
-
-
-def _port_of(url: str) -> int:
-    _, _, port = url.rpartition(":")
-    return int(port)
 
 
 def is_idle(stores: dict[str, Json]) -> bool:

@@ -27,7 +27,7 @@ from learnetcd.checks.fault_injection.members import (
     Members,
     poll_until,
 )
-from learnetcd.checks.fault_injection.network import RelayNetwork
+from learnetcd.etcd.server.local.network import RelayNetwork
 from learnetcd.etcd.storage.directory import Directory, segments
 from learnetcd.etcd.storage.real_files import RealFiles
 from learnetcd.etcd.storage.record import RecordType, make_record, pack_record, unpack_record
@@ -150,9 +150,7 @@ async def freeze(context: FaultContext, process: MemberProcess) -> None:
 async def cut_off_the_leader(context: FaultContext) -> None:
     """Isolate the leader. The other two members still form a majority."""
     leader = await context.members.leader()
-    for process in context.members.all:
-        if process is not leader:
-            context.network.cut_between(leader.name, process.name)
+    context.network.isolate(leader.name)
     await context.wait_for_write()
     await trio.sleep(2 * ELECTION_S)
 

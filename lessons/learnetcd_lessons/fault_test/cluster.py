@@ -6,8 +6,8 @@
 
     run_cluster(Path("my_etcd"), story)
 
-The members use free ports and a temporary folder. They are killed when a run returns, raises or is
-interrupted, but they outlive a Python process that is itself killed.
+The members use free ports and a temporary folder. They are killed when a run ends in any way.
+Each reaches each peer through a TCP relay, because an isolated member must keep running.
 """
 
 from __future__ import annotations
@@ -16,14 +16,14 @@ import json
 import linecache
 import re
 import signal
-import subprocess
-import sys
 from collections import deque
 from collections.abc import Awaitable, Callable
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import replace
-from itertools import permutations
+from functools import partial
 from pathlib import Path
+from random import Random
+from subprocess import Popen
 from tempfile import TemporaryDirectory
 from textwrap import shorten
 from typing import TypeVar
@@ -32,11 +32,12 @@ from urllib.parse import urlencode
 import trio
 
 from learnetcd.errors import UserError
-from learnetcd.etcd.server.local.local_member import free_ports
-from learnetcd_lessons.fault_test import launcher
+from learnetcd.etcd.server.local.local_member import LOOPBACK, port_of
+from learnetcd.etcd.server.local.monitoring import follow_output
+from learnetcd.etcd.server.local.network import RelayNetwork
+from learnetcd.etcd.server.local.tiny_members import TinyMembers
 from learnetcd_lessons.fault_test.corruption import Corruption, corrupt
 from learnetcd_lessons.fault_test.history import MEMBERS, Change, History, Kind, Operation
-from learnetcd_lessons.fault_test.network import HOST, Network
 from learnetcd_lessons.jupyter.tasks import run_tasks
 
 KEY = "/v2/keys/list"
@@ -64,21 +65,24 @@ class _Interrupt(KeyboardInterrupt):
         return [str(self)]
 
 
-def run_cluster(program: str | Path, main: Callable[[ProcessCluster], Awaitable[Result]]) -> Result:
+def run_cluster(
+    program: str | Path, main: Callable[[ProcessCluster], Awaitable[Result]], *, v3: bool = False
+) -> Result:
     """Call `main` with a cluster whose members have yet to be started, and return its result."""
     folder = program_folder(program)
 
-    async def run(data_dir: Path) -> Result:
+    async def run(members: TinyMembers) -> Result:
         async with trio.open_nursery() as nursery:
-            cluster = ProcessCluster(folder, data_dir, nursery)
-            await cluster.connect()
-            result = await main(cluster)
+            result = await main(ProcessCluster(members, nursery))
             nursery.cancel_scope.cancel()
         return result
 
-    with TemporaryDirectory(prefix="learnetcd-") as data_dir:
+    with (
+        TemporaryDirectory(prefix="learnetcd-") as data,
+        closing(TinyMembers(folder, Path(data), v3=v3, relayed=True, output="pipe")) as members,
+    ):
         try:
-            return run_tasks(run, Path(data_dir))
+            return run_tasks(run, members)
         except KeyboardInterrupt:
             raise _Interrupt("Interrupted. The members have been stopped.") from None
 
@@ -109,32 +113,30 @@ def _source_of(condition: Callable[[], object]) -> str:
 class ProcessCluster:
     """The members m1, m2 and m3. All that happens to them is recorded in `history`."""
 
-    def __init__(self, program: Path, data_dir: Path, nursery: trio.Nursery) -> None:
+    def __init__(self, members: TinyMembers, nursery: trio.Nursery) -> None:
         self.history = History()
-        self._program = program
-        self._data_dir = data_dir
+        self._members = members
+        self._running = members.processes.running
         self._nursery = nursery
         self._began = trio.current_time()
-        self._network = Network(nursery, self._record_snapshot)
-        self._processes: dict[str, trio.Process] = {}
         self._starting: set[str] = set()
+        self._isolated: set[str] = set()
         self._corruptions: dict[str, tuple[Corruption, Change]] = {}
-        ports = iter(free_ports(2 * len(MEMBERS)))
-        self._client_ports = {member: next(ports) for member in MEMBERS}
-        # By sender and receiver. Only a member itself is told the port on which it listens.
-        self._peer_ports = {(member, member): next(ports) for member in MEMBERS}
-
-    async def connect(self) -> None:
-        """Start the relays."""
-        for sender, receiver in permutations(MEMBERS, 2):
-            port = await self._network.add_link(
-                sender, receiver, self._peer_ports[receiver, receiver]
-            )
-            self._peer_ports[sender, receiver] = port
+        self._network = RelayNetwork(members.peer_urls, Random())
+        for (sender, receiver), url in members.relay_urls.items():
+            link = self._network.links[sender, receiver]
+            link.on_delivery = partial(self._record_snapshot, sender, receiver)
+            target = members.peer_urls[receiver]
+            nursery.start_soon(self._network.relay, receiver, url, target, sender)
 
     def now(self) -> float:
         """The seconds since the run began."""
         return trio.current_time() - self._began
+
+    def url(self, member: str) -> str:
+        """A member's URL for clients."""
+        _check_members(member)
+        return self._members.urls[member]
 
     def roles(self) -> list[str]:
         """The latest leader, followed by the other two members."""
@@ -161,7 +163,7 @@ class ProcessCluster:
         """Repeat `read` or `write` until it succeeds, and return the key's value."""
         deadline = self.now() + STALL_TIMEOUT_S
         while not (operation := await request(member, **options)).ok:
-            if member not in self._processes:
+            if member not in self._running:
                 raise StallError(f"{member} is not running.")
             if self.now() > deadline:
                 raise StallError(
@@ -174,13 +176,13 @@ class ProcessCluster:
     async def _request(
         self, kind: Kind, method: str, member: str, options: dict[str, object]
     ) -> Operation:
-        _check_members(member)
+        url = self.url(member)
         start = self.now()
         status = None
         value = error = ""
         no_response = suppress(OSError, trio.BrokenResourceError, ValueError)
         with trio.move_on_after(REQUEST_TIMEOUT_S), no_response:
-            status, value, error = await _send_request(self._client_ports[member], method, options)
+            status, value, error = await _send_request(url, method, options)
         operation = Operation(
             kind, member, start, self.now(), status, value.split(), options, error
         )
@@ -200,26 +202,25 @@ class ProcessCluster:
     def isolate(self, member: str) -> None:
         """Cut a member off from its peers. Clients can still reach it."""
         _check_members(member)
-        self._network.isolated.add(member)
+        self._isolated.add(member)
+        self._network.isolate(member)
         self._record(member, "isolated")
 
     def heal(self) -> None:
         """End the partition."""
-        for member in self._network.isolated:
+        for member in self._isolated:
             self._record(member, "healed")
+        self._isolated.clear()
         self._network.heal()
 
     async def kill(self, *members: str) -> None:
         """End the members' processes at once, as `kill -9` does."""
         _check_members(*members)
-        killed = []
-        for member in members:
-            if process := self._processes.pop(member, None):
-                process.kill()
-                killed.append(process)
-                self._record(member, "killed")
-        for process in killed:
-            await process.wait()
+        killed = [member for member in dict.fromkeys(members) if member in self._running]
+        for member in killed:
+            self._record(member, "killed")
+        self._members.processes.kill(*killed)
+        await trio.lowlevel.checkpoint()
 
     def flip_bit(self, member: str) -> None:
         """Corrupt a member's WAL, unless it is already corrupt."""
@@ -227,7 +228,7 @@ class ProcessCluster:
         self._forget_overwritten_corruption(member)
         if member in self._corruptions:
             return
-        wal = self._data_dir / member / "tiny.wal"
+        wal = self._members.data / member / "tiny.wal"
         if not wal.exists() or not wal.stat().st_size:
             raise StallError(f"{member} has no record in {wal.name} to corrupt.")
         self._corruptions[member] = corrupt(wal), self._record(member, "corrupted")
@@ -247,66 +248,33 @@ class ProcessCluster:
     async def start(self, *members: str) -> None:
         """Start those that are down, and wait until each serves clients or has exited."""
         _check_members(*members)
-        for member in set(members) - self._processes.keys() - self._starting:
+        for member in set(members) - self._running.keys() - self._starting:
             self._forget_overwritten_corruption(member)
             self._starting.add(member)
-            self._nursery.start_soon(self._run_member, member)
+            self._members.start(member)
+            self._nursery.start_soon(self._follow, member, self._running[member])
         await until(lambda: not self._starting, f"{', '.join(members)} to start")
 
-    def _command(self, member: str) -> list[str]:
-        peers = (f"{peer}=http://{HOST}:{self._peer_ports[member, peer]}" for peer in MEMBERS)
-        return [
-            sys.executable,
-            "-P",
-            launcher.__file__,
-            str(self._program),
-            f"--name={member}",
-            f"--data-dir={self._data_dir / member}",
-            f"--initial-cluster={','.join(peers)}",
-            f"--listen-client-urls=http://{HOST}:{self._client_ports[member]}",
-        ]
+    async def _follow(self, member: str, process: Popen[bytes]) -> None:
+        """Record the changes that a member prints, and its exit."""
+        other_lines: deque[str] = deque(maxlen=KEPT_LINES)
 
-    @trio.lowlevel.enable_ki_protection  # or an interrupt could skip the `finally`
-    async def _run_member(self, member: str) -> None:
-        process = await trio.lowlevel.open_process(
-            self._command(member),
-            cwd=self._program.parent,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-        )
-        self._processes[member] = process
-        assert process.stdout is not None
-        try:
-            async with process.stdout:
-                last_lines = await self._follow_output(member, process.stdout)
-            status = await process.wait()
-        finally:
-            process.kill()
-            with trio.CancelScope(shield=True):
-                await process.wait()
-        if self._processes.get(member) is process:  # we did not kill it
-            del self._processes[member]
-            self._record_exit(member, status, last_lines)
+        def on_line(line: str) -> None:
+            if change := ROLE_CHANGE.search(line):
+                term, role = change.groups()
+                self._record(member, role, int(term))
+            elif "serves clients" in line:
+                self._starting.discard(member)
+                self._corruptions.pop(member, None)
+                self._record(member, "started")
+            else:
+                other_lines.append(line)
+
+        status = await follow_output(process, on_line)
+        if self._running.get(member) is process:  # we did not kill it
+            del self._running[member]
+            self._record_exit(member, status, "\n".join(other_lines))
             self._starting.discard(member)
-
-    async def _follow_output(self, member: str, output: trio.abc.ReceiveStream) -> str:
-        """Record the changes that a member prints, and return its last other lines."""
-        others: deque[str] = deque(maxlen=KEPT_LINES)
-        unfinished = ""
-        async for data in output:
-            *lines, unfinished = (unfinished + data.decode(errors="replace")).split("\n")
-            for line in lines:
-                if change := ROLE_CHANGE.search(line):
-                    term, role = change.groups()
-                    self._record(member, role, int(term))
-                elif "serves clients" in line:
-                    self._starting.discard(member)
-                    self._corruptions.pop(member, None)
-                    self._record(member, "started")
-                else:
-                    others.append(line)
-        return "\n".join(others)
 
     def _record_exit(self, member: str, status: int, output: str) -> None:
         """An exit is a crash, unless it has an outside cause or rejects a corrupt WAL."""
@@ -318,12 +286,13 @@ class ProcessCluster:
             self._record(member, "exited")
         else:
             self._record(member, "crashed")
-        for folder in self._data_dir, self._program.parent:
+        for folder in self._members.data, self._members.source.parent:
             output = output.replace(f"{folder}/", "")
         print(f"{member} has exited:\n{output or f'status {status}'}", flush=True)
 
-    def _record_snapshot(self, sender: str, receiver: str) -> None:
-        if sender in self._processes:  # otherwise, a partition has delayed it, and it is outdated
+    def _record_snapshot(self, sender: str, receiver: str, chunk: bytes) -> None:
+        # If its sender is down, a partition has delayed it, and it is outdated.
+        if b"InstallSnapshot" in chunk and sender in self._running:
             self._record(receiver, "snapshot")
 
     def _record(self, member: str, kind: str, term: int = 0) -> Change:
@@ -338,9 +307,9 @@ def _check_members(*members: str) -> None:
             raise UserError(f"Expected one of the members {', '.join(MEMBERS)}, got {member!r}.")
 
 
-async def _send_request(port: int, method: str, options: dict[str, object]) -> tuple[int, str, str]:
+async def _send_request(url: str, method: str, options: dict[str, object]) -> tuple[int, str, str]:
     """Return the response's status, value and error. Raise `ValueError` if it is cut short."""
-    async with await trio.open_tcp_stream(HOST, port) as stream:
+    async with await trio.open_tcp_stream(LOOPBACK, port_of(url)) as stream:
         # In HTTP/1.0, the response is everything up to the end of the connection.
         await stream.send_all(f"{method} {KEY}?{urlencode(options)} HTTP/1.0\r\n\r\n".encode())
         response = b"".join([data async for data in stream])

@@ -11,14 +11,14 @@ from trio.testing import wait_all_tasks_blocked
 from learnetcd.checks.fault_injection.faults import append_torn_record
 from learnetcd.checks.fault_injection.faulty_files import DiskFault, FaultyFiles
 from learnetcd.checks.fault_injection.members import MemberProcess
-from learnetcd.checks.fault_injection.network import RelayNetwork
 from learnetcd.etcd.member import bootstrap, identity
 from learnetcd.etcd.member.cluster import ClusterMember
 from learnetcd.etcd.server.local.local_member import LocalMember
+from learnetcd.etcd.server.local.network import RelayNetwork
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.storage import create, open_storage
 from learnetcd.etcd.wire.etcdserverpb import Metadata
-from tests.support.processes import free_ports
+from tests.support.processes import free_ports, url_of
 from tests.support.waiting import TIMEOUT_S
 
 URLS = {"m1": "http://127.0.0.1:1001", "m2": "http://127.0.0.1:1002"}
@@ -79,7 +79,7 @@ async def with_relay(scenario):
 
     async with trio.open_nursery() as nursery:
         await nursery.start(lambda task_status: serve(handler, ports[1], task_status))
-        nursery.start_soon(network.relay, "m2", *ports)
+        nursery.start_soon(network.relay, "m2", *map(url_of, ports))
         with trio.fail_after(TIMEOUT_S):
             await trio.testing.wait_all_tasks_blocked()  # the relay is listening
             await scenario(network, ports)

@@ -68,6 +68,16 @@ def localhost_url(port: int, scheme: str = "http") -> str:
     return f"{scheme}://{LOOPBACK}:{port}"
 
 
+def port_of(url: str) -> int:
+    """Reverse `localhost_url`."""
+    return int(url.rpartition(":")[2])
+
+
+def free_urls(count: int) -> list[str]:
+    """The URLs of `free_ports`."""
+    return [localhost_url(port) for port in free_ports(count)]
+
+
 def consecutive_addresses(first_port: int, count: int, scheme: str = "http") -> list[Address]:
     """Two ports in a row for each member: one for clients, one for other members."""
     starts = range(first_port, first_port + 2 * count, 2)
@@ -78,7 +88,7 @@ def consecutive_addresses(first_port: int, count: int, scheme: str = "http") -> 
 
 def free_addresses(count: int) -> list[Address]:
     """Like `consecutive_addresses`, but with arbitrary free ports."""
-    urls = [localhost_url(port) for port in free_ports(2 * count)]
+    urls = free_urls(2 * count)
     return [
         Address(client_url=urls[index], peer_url=urls[index + 1])
         for index in range(0, len(urls), 2)

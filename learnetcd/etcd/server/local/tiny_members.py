@@ -1,19 +1,16 @@
-"""Three members of the tiny edition, or of a copy, that serve the v3 API from their own processes.
-
-They print to this terminal, except for errors, which go to a file. Like the programs of a
-`ControlPlane`, they share a process group with a watchdog, so they end with this process.
-"""
+"""Three members of the tiny edition, or of a copy, each in its own process."""
 
 from __future__ import annotations
 
 import re
-import subprocess
 import sys
+from itertools import permutations
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.etcd.server.local.control_plane import HOST, WATCHDOG
-from learnetcd.etcd.server.stepped.held_folder import any_free_ports
+from learnetcd.etcd.server.local import tiny_launcher
+from learnetcd.etcd.server.local.local_member import free_urls
+from learnetcd.etcd.server.local.processes import Output, Processes
 from learnetcd.util.edits import FOLDER
 
 NAMES = ("m1", "m2", "m3")
@@ -23,58 +20,67 @@ TRACEBACK_LINE = re.compile(r'File "(?P<file>.+)", line (?P<number>\d+).*\n(?P<c
 class TinyMembers:
     """The processes, and their data directories."""
 
-    def __init__(self, source: Path, data: Path) -> None:
-        """Prepare to run the code in `source`. Call `start`, and at the end `stop`."""
+    def __init__(
+        self,
+        source: Path,
+        data: Path,
+        *,
+        v3: bool = False,
+        relayed: bool = False,
+        output: Output = "log",
+    ) -> None:
+        """Prepare to run the code in `source`. Call `start`, and at the end `close`."""
         self.source = source.resolve()
         self.data = data
-        _require_v3(self.source)
-        ports = iter(any_free_ports(2 * len(NAMES)))
-        self.urls = {name: f"http://{HOST}:{next(ports)}" for name in NAMES}
-        self._cluster = ",".join(f"{name}=http://{HOST}:{next(ports)}" for name in NAMES)
-        self.running: dict[str, subprocess.Popen[bytes]] = {}
-        self._watchdog = subprocess.Popen(WATCHDOG, stdin=subprocess.PIPE, process_group=0)
+        if v3:
+            _require_v3(self.source)
+        self._options = ["--v3"] if v3 else []
+        self._output = output
+        pairs = list(permutations(NAMES, 2))
+        urls = iter(free_urls(2 * len(NAMES) + len(pairs)))
+        self.urls = {name: next(urls) for name in NAMES}
+        self.peer_urls = {name: next(urls) for name in NAMES}
+        self.relay_urls = {pair: next(urls) for pair in pairs} if relayed else {}
+        """Where a sender looks for a receiver, if not at its peer URL."""
+        self.processes = Processes(data)
 
-    def start(self) -> None:
-        """Start each member that is not running, with whatever data it has."""
-        is_ours = FOLDER.resolve() == self.source
-        package = "learnetcd.tiny" if is_ours else self.source.name
-        for name in NAMES:
-            if name in self.running:
-                continue
-            flags = [
-                "--v3",
-                f"--name={name}",
-                f"--data-dir={self.data / name}",
-                f"--initial-cluster={self._cluster}",
-                f"--listen-client-urls={self.urls[name]}",
-            ]
-            with self._error_log(name).open("wb") as log:
-                self.running[name] = subprocess.Popen(
-                    [sys.executable, "-m", package, *flags],
-                    stdin=subprocess.DEVNULL,
-                    stderr=log,
-                    cwd=self.data if is_ours else self.source.parent,
-                    process_group=self._watchdog.pid,
-                )
+    def start(self, *names: str) -> None:
+        """Start these members, or all, with whatever data they have. Skip those that run."""
+        for name in names or NAMES:
+            if name not in self.processes.running:
+                self.processes.log_path(name).unlink(missing_ok=True)  # forget an earlier error
+                command = self._command(name)
+                self.processes.start(name, command, cwd=self.source.parent, output=self._output)
 
-    def stop(self) -> None:
+    def _command(self, name: str) -> list[str]:
+        peers = [
+            f"{peer}={self.relay_urls.get((name, peer), url)}"
+            for peer, url in self.peer_urls.items()
+        ]
+        return [
+            sys.executable,
+            "-P",
+            tiny_launcher.__file__,
+            str(self.source),
+            f"--name={name}",
+            f"--data-dir={self.data.absolute() / name}",
+            f"--initial-cluster={','.join(peers)}",
+            f"--listen-client-urls={self.urls[name]}",
+            *self._options,
+        ]
+
+    def close(self) -> None:
         """Kill the members."""
-        self._watchdog.communicate()
-        for process in self.running.values():
-            process.wait()
+        self.processes.close()
 
     def collect_exits(self) -> dict[str, str]:
         """Return the members that have newly exited, each with its error, or "" if it had none."""
-        exits = {}
-        for name, process in list(self.running.items()):
-            if process.poll() is not None:
-                del self.running[name]
-                exits[name] = self._describe_error(name) if process.returncode > 0 else ""
-        return exits
+        exits = self.processes.collect_exits()
+        return {name: self._describe_error(name) if status > 0 else "" for name, status in exits}
 
     def _describe_error(self, name: str) -> str:
         """Shorten a traceback to the exception, and the last line of the source that it passed."""
-        log = self._error_log(name).read_text("utf-8", "replace")
+        log = self.processes.log(name)
         lines = log.strip().splitlines()[-1:]
         for match in reversed(list(TRACEBACK_LINE.finditer(log))):
             file = Path(match["file"])
@@ -82,9 +88,6 @@ class TinyMembers:
                 place = f"{file.relative_to(self.source.parent)}, line {match['number']}:"
                 return "\n".join([place, match["code"], *lines])
         return "".join(lines)
-
-    def _error_log(self, name: str) -> Path:
-        return self.data / f"{name}.log"
 
 
 def _require_v3(source: Path) -> None:

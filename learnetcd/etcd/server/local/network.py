@@ -1,12 +1,12 @@
-"""The fault test's network: a relay in front of each member blocks, delays or drops traffic.
+"""A network with faults: a relay in front of each member blocks, delays or drops traffic.
 
     m1 --------->  relay of m2  --------->  m2          link m1 -> m2
        <---------               <---------              link m2 -> m1
 
 Each member advertises its relay's address, so all messages to it pass through the relay. The relay
 identifies the sender from a request header, which a real etcd omits from probes and version
-requests. Each pair of members has a link in each direction, and each link can be cut, slow or lossy
-independently.
+requests. The tiny edition has no such header, so there each sender gets a relay of its own. Each
+pair of members has a link in each direction, which can be cut, slow or lossy independently.
 
 **Cut**: nothing passes until the link is restored, and then all data is delivered, however old. TCP
 behaves the same way when a cable is unplugged and reconnected. **Loss**: the connection breaks, and
@@ -23,10 +23,8 @@ import trio
 from learnetcd.etcd.member import identity
 from learnetcd.etcd.member.cluster import format_id
 from learnetcd.etcd.peer.handshake import FROM
-from learnetcd.etcd.server.local.local_member import LOOPBACK
+from learnetcd.etcd.server.local.local_member import LOOPBACK, port_of
 
-CHUNK_BYTES = 1 << 16
-MAX_HEAD_BYTES = 1 << 14
 TOKEN = "etcd-cluster"
 """etcd's default cluster token. A member's ID is derived from it and the member's peer URL."""
 
@@ -38,6 +36,7 @@ class RelayLink:
         self.delay_s = 0.0
         self.loss = 0.0
         """The probability that a chunk of data breaks its connection."""
+        self.on_delivery: Callable[[bytes], None] = lambda _chunk: None
         self._rng = rng
         self._is_open = trio.Event()
         self._is_open.set()
@@ -56,7 +55,8 @@ class RelayLink:
         """Wait until a chunk may pass. Return False if it should break the connection."""
         if self.delay_s:
             await trio.sleep(self._rng.uniform(0.5, 1.5) * self.delay_s)
-        await self._is_open.wait()
+        while not self._is_open.is_set():  # it may have been healed, and cut again
+            await self._is_open.wait()
         return self._rng.random() >= self.loss
 
 
@@ -73,61 +73,50 @@ class RelayNetwork:
             (first, other): RelayLink(rng) for first in names for other in names if first != other
         }
 
-    def cut_between(self, first: str, other: str) -> None:
-        """Cut the links in both directions."""
-        self.links[first, other].cut()
-        self.links[other, first].cut()
+    def isolate(self, member: str) -> None:
+        """Cut the links between a member and the other members, in both directions."""
+        for ends, link in self.links.items():
+            if member in ends and "" not in ends:
+                link.cut()
 
     def heal(self) -> None:
         """Clear all faults."""
         for link in self.links.values():
             link.heal()
 
-    async def relay(self, receiver: str, port: int, target_port: int) -> None:
-        """Relay connections to a member, until cancelled."""
+    async def relay(self, receiver: str, url: str, target_url: str, sender: str = "") -> None:
+        """Relay connections to a member, until cancelled. Name the `sender` if it has only one."""
 
         async def handle_connection(stream: trio.SocketStream) -> None:
             try:
-                await self._relay_connection(receiver, target_port, stream)
+                async with await trio.open_tcp_stream(LOOPBACK, port_of(target_url)) as target:
+                    await self._relay_connection(sender, receiver, stream, target)
             except* (OSError, trio.BrokenResourceError, trio.ClosedResourceError):
                 pass  # one side is gone; the other one sees the end of its connection
 
-        await trio.serve_tcp(handle_connection, port, host=LOOPBACK)
+        await trio.serve_tcp(handle_connection, port_of(url), host=LOOPBACK)
 
     async def _relay_connection(
-        self, receiver: str, target_port: int, stream: trio.SocketStream
+        self, sender: str, receiver: str, near: trio.SocketStream, far: trio.SocketStream
     ) -> None:
-        async with stream:
-            head = await read_request_head(stream)
-            sender = ""
+        async def forward(source: trio.SocketStream, target: trio.SocketStream) -> None:
+            nonlocal sender
+            while chunk := bytes(await source.receive_some()):
+                if source is near:
+                    # A connection may start with an anonymous probe, and name its sender later.
+                    sender = sender or self._names.get(sender_of(chunk), "")
+                    link = self.links[sender, receiver]
+                else:
+                    link = self.links[receiver, sender]
+                if not await link.wait_until_passable():
+                    break
+                await target.send_all(chunk)
+                link.on_delivery(chunk)
+            nursery.cancel_scope.cancel()
 
-            def forward_link(chunk: bytes) -> RelayLink:
-                # A connection may start with an anonymous probe, and name its sender later.
-                nonlocal sender
-                sender = sender or self._names.get(sender_of(chunk), "")
-                return self.links[sender, receiver]
-
-            def return_link(_: bytes) -> RelayLink:
-                return self.links[receiver, sender]
-
-            async with (
-                await trio.open_tcp_stream(LOOPBACK, target_port) as target,
-                trio.open_nursery() as nursery,
-            ):
-                scope = nursery.cancel_scope
-                nursery.start_soon(forward, head, stream, target, forward_link, scope)
-                nursery.start_soon(forward, b"", target, stream, return_link, scope)
-
-
-async def read_request_head(stream: trio.SocketStream) -> bytes:
-    """Read at least the head of the first request."""
-    head = b""
-    while b"\r\n\r\n" not in head and len(head) < MAX_HEAD_BYTES:
-        chunk = bytes(await stream.receive_some(CHUNK_BYTES))
-        if not chunk:
-            break
-        head += chunk
-    return head
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(forward, near, far)
+            nursery.start_soon(forward, far, near)
 
 
 def sender_of(head: bytes) -> str:
@@ -137,18 +126,3 @@ def sender_of(head: bytes) -> str:
         if name.lower() == FROM.lower():
             return value.strip()
     return ""
-
-
-async def forward(
-    head: bytes,
-    source: trio.SocketStream,
-    target: trio.SocketStream,
-    link_for: Callable[[bytes], RelayLink],
-    connection: trio.CancelScope,
-) -> None:
-    """Forward the head, if any, and all that follows, until the connection closes or breaks."""
-    chunk = head or bytes(await source.receive_some())
-    while chunk and await link_for(chunk).wait_until_passable():
-        await target.send_all(chunk)
-        chunk = bytes(await source.receive_some())
-    connection.cancel()
