@@ -15,10 +15,7 @@ from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.client import ClientMethods
 from learnetcd.stepping.cluster.common.cluster import CommonCluster, Filter, Value
 from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest
-from learnetcd.stepping.cluster.guesses.errors import (
-    corrects_guesses,
-    with_advice,
-)
+from learnetcd.stepping.cluster.guesses.errors import corrects_guesses, with_advice
 from learnetcd.stepping.cluster.hooks import (
     ALL_EVENTS,
     EventTypes,

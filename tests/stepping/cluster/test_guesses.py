@@ -1,83 +1,52 @@
-"""A wrong guess gets the line to write, that line runs, and `act` takes the prompt's lines."""
+"""A wrong guess gets an example, that example runs, and `act` takes the prompt's lines."""
 
 import linecache
 
 import pytest
 
 from learnetcd import Cluster, RequestError, TinyCluster, UserError, events
+from learnetcd.stepping.cluster.guesses import examples
 
 BOTH_EDITIONS = {
-    "c.sleep(2)": "c.run(seconds=2)",
-    "c.sleep(n / 4)": "c.run(seconds=n / 4)",
-    "c.wait(500)": "c.run(ms=500)",
-    "c.run(0.1)": "c.run(seconds=0.1)",
-    "c.run('50 ms')": "c.run(ms=50)",
-    "c.run(secs=1)": "c.run(seconds=1)",
-    "c.time_out('S2')": 'c["S2"].campaign()',
-    "c['S3'].timeout()": "c['S3'].campaign()",
-    "c.crash(2, 3)": 'c["S2"].crash(); c["S3"].crash()',
-    "c.kill(c.leader)": "c.leader.crash()",
-    "c.crash(n)": 'c[f"S{n}"].crash()',
-    "c.partition('1|23')": 'c.partition(["S1"], ["S2", "S3"])',
-    "c.partition([1], [2, 3])": 'c.partition(["S1"], ["S2", "S3"])',
-    "c.partition(12, 3)": 'c.partition(["S1", "S2"], ["S3"])',
-    "c.partition([['S1'], ['S2']])": 'c.partition(["S1"], ["S2"])',
-    "c.partition(*['13', '2'])": 'c.partition(["S1", "S3"], ["S2"])',
-    "c.cut('2|13')": 'c.partition(["S2"], ["S1", "S3"])',
-    "c.disconnect('S2')": 'c.isolate("S2")',
-    "c.isolate(['S1', 'S2'])": 'c.isolate("S1"); c.isolate("S2")',
-    "c.leader.isolate()": "c.isolate(c.leader)",
-    "c.heal('1>3')": 'c.heal("S1", "S3")',
-    "c.put('x', 1)": 'c.put("x", "1")',
-    "c.put('x', n + 1)": 'c.put("x", str(n + 1))',
-    "c.set('x=a b')": 'c.put("x", "a b")',
-    "c.cas('x', None, 2)": 'c.compare_and_swap("x", None, "2")',
-    "c.watch('x', rev=n)": 'c.watch("x", revision=n)',
-    "c.act('isolate S2')": 'c.isolate("S2")',
-    "c.cut(1, 3)": 'c.cut("S1", "S3")',
-    "c.S2": 'c["S2"]',
-    "c.member(3)": 'c["S3"]',
+    "c.sleep(10)": "c.run(seconds=2)",
+    "c.run(secs=1)": "c.run(seconds=2)",
+    "c.time_out('S3')": 'c["S3"].campaign()',
+    "c['S3'].timeout()": 'c["S3"].campaign()',
+    "c.crash(2, 3)": 'c["S2"].crash()',
+    "c.partition('12|3')": 'c.partition(["S1"], ["S2", "S3"])',
+    "c.leader.isolate()": 'c.isolate("S1")',
+    "c.cut('1>3')": 'c.cut("S1", "S3")',
+    "c['S3'].set('x=a')": 'c["S3"].put("x", "1")',
+    "c.watch('x', rev=5)": 'c.watch("x", revision=2)',
+    "c.s3": 'c["S3"]',
     "c.log('S2')": 'c["S2"].log',
     "c.logs": "[member.log for member in c]",
-    "c['S2'].state": 'c["S2"].role',
-    "c.get('x', consistency='s', endpoints='S2')": 'c["S2"].get("x", serializable=True)',
-    "c.get('S2', 'x', linearizable=False)": 'c["S2"].get("x", serializable=True)',
+    "c['S3'].state": 'c["S3"].role',
+    "c.get('x', consistency='s')": 'c["S1"].get("x", serializable=True)',
 }
 FULL_EDITION = {
-    "c.cut('1>3')": 'c.cut("S1", "S3", one_way=True)',
     "c.pause('S2')": 'c["S2"].pause()',
-    "c.delay('S1>S3 50 80')": 'c.act("delay S1>S3 50 80")',
-    "c.delay(1, 3, ms=n)": 'c.act(f"delay S1>S3 {n}")',
-    "c.delay('S3', 50)": 'c["S3"].configure(latency_ms=50)',
-    "c.configure('S2', fsync=9)": 'c["S2"].configure(fsync_ms=9)',
-    "c.move_leader(3)": 'c.wait_for_leader().transfer_leadership("S3")',
-    "c.put('x', '{}', timeout=n)": """c.act(f"etcdctl put x '{{}}' --command-timeout={n}s")""",
-    "c.add_member('S4', learner=True)": "c.add_member(learner=True)",
-    "c.settle()": 'c.act("settle")',
-    "c.elect(2)": 'c.act("elect S2")',
-    "c.start('S2', 'empty')": 'c.act("lose disk S2"); c.act("start S2 empty")',
-    "c['S2'].restart(empty=True)": 'c.act("lose disk S2"); c.act("start S2 empty")',
-    "c.run('crash S2')": 'c.act("crash S2")',
-    "c.get('x', '--rev=1', '--prefix')": 'c.get("x", revision=1, prefix=True)',
-    "c.put('x', 'a b', timeout=3)": """c.act("etcdctl put x 'a b' --command-timeout=3s")""",
-    "c.compaction(rev=1)": "c.compact(revision=1)",
-    "c.lease_grant(ttl=5)": "c.grant_lease(ttl_s=5)",
-    "c.txn(compare=[], success=[])": "c.txn(when=[], then=[])",
-    "c.member_list()": 'c.act("etcdctl member list")',
-    "c.status()": 'c.act("etcdctl endpoint status --cluster")',
+    "c.delay(1, 3)": 'c.act("delay S1>S3 50")',
+    "c['S3'].restart(empty=True)": 'c.act("lose disk S3"); c.act("start S3 empty")',
+    "c.get('x', timeout=3)": 'c.act("etcdctl get x --command-timeout=3s")',
+}
+PREPARATIONS = {
+    "restart": "c['S2'].crash()",
+    "resume": "c['S2'].pause()",
+    "revoke_lease": "lease = c.grant_lease(5)",
 }
 
 
-def follow_advice(cluster, guess, *, has_source=True):
+def follow_advice(cluster, guess, preparation=""):
     """Make a guess, run the lines that its error suggests, and return them."""
     if cluster.wait_for_leader() != "S1":
         cluster.run(ms=100)
         cluster["S1"].campaign()
     cluster.run(ms=100)
-    variables = {"c": cluster, "cluster": cluster, "n": 2, "Cluster": Cluster}
-    filename = f"guess {guess} {has_source}"
-    if has_source:
-        linecache.cache[filename] = (len(guess), None, [guess], filename)
+    variables = {"c": cluster, "cluster": cluster, "Cluster": Cluster}
+    exec(preparation, variables)
+    filename = f"guess {guess}"
+    linecache.cache[filename] = (len(guess), None, [guess], filename)
     with pytest.raises((UserError, AttributeError)) as raised:
         exec(compile(guess, filename, "exec"), variables)
     lines = [line.strip() for line in str(raised.value).splitlines() if line.startswith("    ")]
@@ -97,19 +66,45 @@ def test_the_tiny_edition_names_cluster_only_for_what_it_lacks(guess, line):
     assert follow_advice(TinyCluster(), guess) == line
 
 
-def test_the_tiny_edition_translates_a_typed_line():
-    assert follow_advice(TinyCluster(), "c.act('time out S2')") == 'c["S2"].campaign()'
-    assert follow_advice(TinyCluster(), "c.etcdctl('put x 1')") == 'c.put("x", "1")'
+@pytest.mark.parametrize("names", examples.METHODS)
+def test_the_example_of_each_method_runs(names):
+    guess = f"c.{names.split()[-1]}('S2', nonsense=1)"
+    assert follow_advice(Cluster(3), guess, PREPARATIONS.get(names.split()[0], ""))
 
 
-def test_without_source_the_line_has_the_values_or_is_an_example():
-    assert follow_advice(Cluster(3), "c.put('x', n)", has_source=False) == 'c.put("x", "2")'
-    assert follow_advice(Cluster(3), "c.sleep(5)", has_source=False) == "c.run(seconds=1)"
+@pytest.mark.parametrize(
+    ("table", "guess"),
+    [
+        (examples.OPTIONS, "c.get('x', {}=1)"),
+        (examples.CLUSTER_ATTRIBUTES, "c.{}"),
+        (examples.MEMBER_ATTRIBUTES, "c['S2'].{}"),
+    ],
+)
+def test_the_example_of_each_option_and_attribute_runs(table, guess):
+    for names in table:
+        assert follow_advice(Cluster(3), guess.format(names.split()[0]))
+
+
+def test_wrong_arguments_get_the_signature():
+    with pytest.raises(TypeError, match="It takes sender, receiver and one_way="):
+        Cluster(3).cut("1>3")
+
+
+@pytest.mark.parametrize("duration", [0.1, "50 ms"])
+def test_an_ambiguous_duration_gets_both_units(duration):
+    with pytest.raises(UserError, match=r"ms=500.*seconds="):
+        Cluster(3).run(duration)
+
+
+def test_an_error_about_the_clusters_state_gets_no_example():
+    with pytest.raises(UserError) as raised:
+        Cluster(3).wait_for_leader().campaign()
+    assert "example" not in str(raised.value)
 
 
 def test_a_setting_of_the_whole_cluster_says_where_it_belongs():
     lines = follow_advice(Cluster(3), "c['S2'].configure(election_timeout_ms=(300, 400))")
-    assert lines == "c = Cluster(election_timeout_ms=(300, 400)); c['S2'].configure(clock_rate=2)"
+    assert lines.startswith("c = Cluster(election_timeout_ms=(300, 400))")
 
 
 def test_a_transaction_in_words_gets_the_import():

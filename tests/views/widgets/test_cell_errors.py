@@ -61,7 +61,7 @@ def test_a_mistake_in_the_program_keeps_its_traceback(run_failing, code):
     [
         ("cluster.sleep(2)", "cluster.run(seconds=2)"),
         ("cluster.cut('1-3')", 'cluster.cut("S1", "S3")'),
-        ("cluster.sleep(2)\ncluster.heal(1)", 'cluster.heal("S1")'),
+        ("cluster.heal(1)", "cluster.heal()"),
         ("cluster[2].role", 'cluster["S2"].role'),
         ("partition 1|23", 'cluster.act("partition 1|23")'),
         ("cluster.isolate(S1)", 'cluster.isolate("S1")'),

@@ -65,12 +65,16 @@ class CommonCluster(ABC, Generic[SomeMember]):
     @corrects_guesses
     def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
         """Run for exactly this long."""
-        if (ms is None) == (seconds is None):
-            raise UserError("run() needs one duration, as in run(ms=500) or run(seconds=2).")
+        is_ambiguous = isinstance(ms, str) or (isinstance(ms, float) and not ms.is_integer())
+        if (ms is None) == (seconds is None) or is_ambiguous:
+            raise UserError(
+                "run() needs one duration, as in run(ms=500) or run(seconds=0.5). "
+                "ms must be a whole number."
+            )
         if seconds is not None:
             ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
         ms = arguments.whole_number("ms", ms)
-        note_missing_unit(self, ms)
+        note_missing_unit(ms)
         self._run_for(ms)
 
     @overload

@@ -1,12 +1,11 @@
-"""Turns a wrong guess at the Python API into the line to write.
+"""Answers a wrong guess at the Python API with the right signature, and a line that works.
 
 Students learn the typed commands first, and guess the methods from them:
 
-    cluster.partition("12|34")   ->   cluster.partition(["S1", "S2"], ["S3", "S4"])
-    mine.sleep(10)               ->   mine.run(seconds=10)
+    cluster.partition("1|23")    ->   cluster.partition(["S1"], ["S2", "S3"])
+    mine.sleep(10)               ->   mine.run(seconds=2)
 
 A guess still fails, so that the API has one name for each thing. Only its error changes.
 
-Modules, in reading order: `errors`, `call`, `source`, `rewriting`, `faults`, `requests`,
-`attributes`, `python_errors`.
+Modules, in reading order: `examples`, `errors`, `python_errors`.
 """

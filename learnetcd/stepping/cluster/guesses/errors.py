@@ -1,37 +1,47 @@
-"""Adds the line to write to the error of a missing method, or of a method's wrong arguments."""
+"""Adds an example to the error of a missing attribute, or of a method's wrong arguments."""
 
 from __future__ import annotations
 
+import linecache
+import re
 import sys
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
 from functools import cache, wraps
 from inspect import signature
+from string import Template
+from textwrap import indent
 from types import FrameType
 from typing import Any, ParamSpec, TypeVar
 
 import learnetcd
 from learnetcd.errors import UserError
 from learnetcd.stepping.cluster import notebook
-from learnetcd.stepping.cluster.guesses.attributes import find_attribute
-from learnetcd.stepping.cluster.guesses.call import (
-    Call,
-    is_cluster,
-    is_member,
-    literal,
-)
-from learnetcd.stepping.cluster.guesses.faults import MAX_LIKELY_SECONDS
-from learnetcd.stepping.cluster.guesses.rewriting import rewrite, rewrite_typed_line
-from learnetcd.stepping.cluster.guesses.source import CallSite
+from learnetcd.stepping.cluster.guesses import examples
+from learnetcd.stepping.cluster.guesses.examples import find_example
 from learnetcd.stepping.cluster.settings import CONFIG_SETTINGS, MAIN_SETTINGS
 from learnetcd.util.text import join_with_and
 
 Arguments = ParamSpec("Arguments")
 Result = TypeVar("Result")
 
+MAX_LIKELY_SECONDS = 60
+"""A larger number without a unit probably counts milliseconds."""
+NETWORK_METHODS = ("partition", "isolate", "cut", "heal")
+"""These fail only because of their arguments, so an example helps with any error."""
+
 
 class WrongArgumentsError(UserError, TypeError):
     """A call does not fit its method's parameters."""
+
+
+def is_member(value: object) -> bool:
+    """Whether this is a member of either edition."""
+    return hasattr(type(value), "campaign")
+
+
+def is_cluster(value: object) -> bool:
+    """Whether this is a cluster of either edition."""
+    return hasattr(type(value), "wait_for_leader")
 
 
 def corrects_guesses(method: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
@@ -42,130 +52,130 @@ def corrects_guesses(method: Callable[Arguments, Result]) -> Callable[Arguments,
         try:
             return method(*arguments, **options)
         except (TypeError, UserError) as error:
-            owner, *values = arguments
+            owner = arguments[0]
             if not (is_cluster(owner) or is_member(owner)):
                 raise  # the exercises' client shares these methods
-            site = CallSite(sys._getframe(1), owner)
-            guess = _with_values(site, method.__name__, values, options)
-            advice = _advice(owner, site, guess)
-            if isinstance(error, UserError):
-                if advice:
-                    error.args = (f"{error}{advice}",)
+            problem = _signature_problem(method, arguments, options)
+            is_ours = isinstance(error, UserError)
+            if not (problem or (is_ours and method.__name__ in NETWORK_METHODS)):
+                raise  # from a hook, or about the cluster's state
+            advice = _advice(_call_example(method, options), owner, sys._getframe(1))
+            if is_ours:
+                error.args = (f"{error}{advice}",)
                 raise
-            problem = _signature_problem(method, guess)
-            if not problem:
-                raise  # from a hook
-            raise WrongArgumentsError(problem + (advice or _setting_advice(guess))) from None
+            raise WrongArgumentsError(problem + advice) from None
 
     return call
 
 
 def with_advice(error: AttributeError, owner: object, name: str) -> AttributeError:
     """Improve the error of a cluster's or a member's `__getattr__`, which must be the caller."""
-    if name.startswith("_"):
-        return error
-    site = CallSite(sys._getframe(2), owner)
-    guess = site.written_call(name) or site.bare_call(name)
-    _, member_class = _classes(owner)
-    if expression := find_attribute(guess, member_class):
-        advice = f" Write:\n    {expression}"
-    else:
-        advice = _advice(owner, site, guess)
-    if not advice:
+    example = "" if name.startswith("_") else _attribute_example(owner, name)
+    if not example:
         return error
     problem = f"{type(owner).__name__} has no attribute {name!r}."
-    counterpart = learnetcd.Member if guess.member else learnetcd.Cluster
-    if hasattr(counterpart, name):
+    if hasattr(learnetcd.Member if is_member(owner) else learnetcd.Cluster, name):
         problem = str(error)  # it names the tiny edition's nearest feature
-    return AttributeError(problem + advice, name="")
+    return AttributeError(problem + _advice(example, owner, sys._getframe(2)), name="")
 
 
-def note_missing_unit(cluster: object, ms: int) -> None:
+def note_missing_unit(ms: int) -> None:
     """In a notebook, say that `cluster.run(5)` is not `sleep 5`. Its caller must be `run`."""
     cell = notebook.running_cell()
-    if cell and 0 < ms <= MAX_LIKELY_SECONDS:
-        caller = sys._getframe(3)  # beyond `run` and its decorator
-        noted = _noted_lines(cell)
-        if _is_in_cell(caller) and caller.f_lineno not in noted:
-            noted.add(caller.f_lineno)
-            call = CallSite(caller, cluster).written_call("run")
-            if call and call.arguments and call.arguments[0].is_literal:
-                in_seconds = call.on_cluster("run", seconds=call.arguments[0])
-                print(f"{call} runs for {ms} ms. For seconds, write {in_seconds}.", file=sys.stderr)
+    if cell is None or not 0 < ms <= MAX_LIKELY_SECONDS:
+        return
+    caller = sys._getframe(3)  # beyond `run` and its decorator
+    noted = _noted_lines(cell)
+    if caller.f_globals.get("__name__") != "__main__" or caller.f_lineno in noted:
+        return
+    if call := re.search(rf"(\w+\.run)\({ms}\)", _source_line(caller)):
+        noted.add(caller.f_lineno)
+        advice = f"For seconds, write {call[1]}(seconds={ms})."
+        print(f"{call[0]} runs for {ms} ms. {advice}", file=sys.stderr)
 
 
 @cache
 def _noted_lines(cell: notebook.Cell) -> set[int]:
-    """The lines that this execution of a cell has examined, so that a loop gets only one note."""
+    """The lines that have a note in this execution of a cell, so that a loop gets only one."""
     return set()
 
 
-def _is_in_cell(frame: FrameType) -> bool:
-    return frame.f_globals.get("__name__") == "__main__"
+def _signature_problem(
+    method: Callable[..., object], arguments: Sequence[object], options: Mapping[str, object]
+) -> str:
+    try:
+        signature(method).bind(*arguments, **options)
+    except TypeError as error:
+        _, *parameters = signature(method).parameters.values()
+        names = [f"{one.name}=" if one.kind is one.KEYWORD_ONLY else one.name for one in parameters]
+        return f"{method.__name__}(): {error}. It takes {join_with_and(names or ['no arguments'])}."
+    return ""
 
 
-def _with_values(
-    site: CallSite, name: str, values: Sequence[object], options: Mapping[str, object]
-) -> Call:
-    """A call with the values that its method has received, in the source's words if possible."""
-    call = site.written_call(name)
-    if call is None or len(call.arguments) != len(values) or call.options.keys() != options.keys():
-        literals = {name: literal(value) for name, value in options.items()}
-        return replace(
-            site.bare_call(name), arguments=tuple(map(literal, values)), options=literals
-        )
-    pairs = zip(call.arguments, values, strict=True)
-    return replace(
-        call,
-        arguments=tuple(replace(argument, value=value) for argument, value in pairs),
-        options={name: replace(call.options[name], value=options[name]) for name in options},
+def _call_example(method: Callable[..., object], options: Mapping[str, object]) -> str:
+    unknown = options.keys() - signature(method).parameters.keys()
+    if method.__name__ == "configure" and unknown & {*MAIN_SETTINGS, *CONFIG_SETTINGS}:
+        settings = ", ".join(f"{name}={value!r}" for name, value in options.items())
+        return f"$cluster = Cluster({settings})  # only a new cluster takes this"
+    if unknown & signature(getattr(learnetcd.Cluster, method.__name__, method)).parameters.keys():
+        return ""  # only the tiny edition lacks the option, and its error names an alternative
+    example = find_example(examples.OPTIONS, *unknown)
+    return example or find_example(examples.METHODS, method.__name__)
+
+
+def _attribute_example(owner: object, name: str) -> str:
+    table = examples.MEMBER_ATTRIBUTES if is_member(owner) else examples.CLUSTER_ATTRIBUTES
+    example = find_example(table | examples.METHODS, name)
+    if example or is_member(owner):
+        return example
+    if re.fullmatch(r"[Ss][1-7]", name):
+        return f'$cluster["{name.upper()}"]'
+    _, member_class = _classes(owner)
+    if attribute := getattr(member_class, name, None):
+        return f"$member.{name}" + ("(...)" if callable(attribute) else "")
+    return ""
+
+
+def _advice(example: str, owner: object, caller: FrameType) -> str:
+    """The end of an error's message: an example, with the caller's name for the cluster."""
+    if not example:
+        return ""
+    cluster = _cluster_variable(owner, caller)
+    name = str(owner) if is_member(owner) else _named_member(caller)
+    member = f'{cluster}["{name}"]'
+    lines = Template(example).safe_substitute(
+        cluster=cluster, name=name, member=member, owner=member if is_member(owner) else cluster
     )
+    available = {attribute for one in _classes(owner) for attribute in dir(one)}
+    if available.issuperset(re.findall(r"\.(\w+)\(", example)):
+        return " For example:\n" + indent(lines, "    ")
+    lines = f"from learnetcd import Cluster\n{cluster} = Cluster(3)\n{lines}"
+    return "\nA Cluster can do this. For example:\n" + indent(lines, "    ")
 
 
-def _advice(owner: object, site: CallSite, guess: Call) -> str:
-    """The end of an error's message. In a notebook, it also corrects the rest of the cell."""
-    calls = _corrected(owner, guess)
-    if not calls:
-        return _full_edition_advice(owner, guess)
-    lines = [" Write:", *(f"    {call}" for call in calls)]
-    if notebook.running_cell():
-        for number, later in site.later_calls(guess.cluster):
-            if calls := _corrected(owner, later):
-                lines += [f"And in line {number}:", *(f"    {call}" for call in calls)]
-    return "\n".join(lines)
+def _named_member(caller: FrameType) -> str:
+    """The member that a first argument such as `2` or `"S2"` names, or else S1."""
+    named = re.search(r"""\(["']?[Ss]?([1-7])["',)]""", _source_line(caller))
+    return f"S{named[1]}" if named else "S1"
 
 
-def _corrected(owner: object, guess: Call) -> list[Call]:
-    """What to call in place of a guess. Empty if it is correct, or this cluster cannot do it."""
-    classes = _classes(owner)
-    if guess.name in ("act", "etcdctl") and not hasattr(classes[0], "act"):
-        calls = rewrite_typed_line(guess)
-    else:
-        calls = rewrite(guess)
-    is_unchanged = list(map(str, calls)) == [str(guess)]
-    return calls if _fits(calls, *classes) and not is_unchanged else []
+def _source_line(frame: FrameType) -> str:
+    return linecache.getline(frame.f_code.co_filename, frame.f_lineno)
 
 
-def _setting_advice(guess: Call) -> str:
-    """Explain a `configure` of something that only a new cluster takes."""
-    if guess.name != "configure" or not guess.options:
-        return ""
-    if not guess.options.keys() <= {*MAIN_SETTINGS, *CONFIG_SETTINGS}:
-        return ""
-    settings = ", ".join(f"{name}={option.text}" for name, option in guess.options.items())
-    advice = f"\nTo set this for all members, write:\n    {guess.cluster} = Cluster({settings})"
-    if guess.member and "election_timeout_ms" in guess.options:
-        advice += "\nTo make one member's timers run twice as fast, write:"
-        advice += f"\n    {guess.member}.configure(clock_rate=2)"
-    return advice
+def _cluster_variable(owner: object, caller: FrameType) -> str:
+    for name, value in {**caller.f_globals, **caller.f_locals}.items():
+        # A notebook keeps earlier results in variables such as `_3`.
+        if is_cluster(value) and not name.startswith("_") and _owns(value, owner):
+            return name
+    return "cluster"
 
 
-def _full_edition_advice(owner: object, guess: Call) -> str:
-    calls = rewrite(guess)
-    if _fits(calls, *_classes(owner)) or not _fits(calls, learnetcd.Cluster, learnetcd.Member):
-        return ""
-    lines = ["from learnetcd import Cluster", f"{guess.cluster} = Cluster(3)", *map(str, calls)]
-    return "\n    ".join(["\nA Cluster can do this. Write:", *lines])
+def _owns(cluster: object, owner: object) -> bool:
+    """Whether `owner` is this cluster or its member. In the full edition, they share a runner."""
+    if runner := getattr(owner, "_runner", None):
+        return runner is getattr(cluster, "_runner", None)
+    return cluster is getattr(owner, "_cluster", owner)
 
 
 def _classes(owner: Any) -> tuple[type, type]:  # noqa: ANN401 (a cluster or a member of either edition)
@@ -174,22 +184,3 @@ def _classes(owner: Any) -> tuple[type, type]:  # noqa: ANN401 (a cluster or a m
         return learnetcd.Cluster, learnetcd.Member
     cluster = getattr(owner, "_cluster", owner)
     return type(cluster), type(cluster.members[0])
-
-
-def _fits(calls: Sequence[Call], cluster_class: type, member_class: type) -> bool:
-    """Whether these classes have the methods, and the methods have the parameters."""
-    for call in calls:
-        method = getattr(member_class if call.member else cluster_class, call.name, None)
-        if method is None or _signature_problem(method, call):
-            return False
-    return True
-
-
-def _signature_problem(method: Callable[..., object], call: Call) -> str:
-    try:
-        signature(method).bind("self", *call.arguments, **call.options)
-    except TypeError as error:
-        _, *parameters = signature(method).parameters.values()
-        names = [f"{one.name}=" if one.kind is one.KEYWORD_ONLY else one.name for one in parameters]
-        return f"{call.name}(): {error}. It takes {join_with_and(names or ['no arguments'])}."
-    return ""
