@@ -99,24 +99,6 @@ def test_an_invalid_condition_is_reported():
     assert "nonsense" in KeyDriver("u nonsense").notice
 
 
-def test_stepping_stops_a_free_run():
-    controller = Controller(Session.open())
-    controller.do("run")
-    controller.pass_time(1.0)
-    assert controller.running
-    controller.do("step")
-    assert not controller.running
-
-
-def test_free_run_speed_is_independent_of_the_frame_rate():
-    controllers = [Controller(Session.open()), Controller(Session.open())]
-    for controller, frames in zip(controllers, (10, 400), strict=True):
-        controller.do("faster")
-        for _ in range(frames):
-            controller.pass_time(20 / frames)
-    assert [controller.session.view().now_ms for controller in controllers] == [2000, 2000]
-
-
 # --- breaking and mending ------------------------------------------------------------------------
 
 
@@ -258,16 +240,6 @@ def test_a_saved_run_is_opened_again(tmp_path: Path):
     assert "Cannot read" in KeyDriver(f"o {tmp_path}/nothing").notice
     assert "Cannot write" in KeyDriver(f"w {tmp_path}/no/folder").notice
     assert "File name too long" in KeyDriver(f"w {'long' * 100}").notice
-
-
-def test_a_free_run_stops_when_all_members_are_down():
-    controller = Controller(Session.open(members=1))
-    controller.do("crash")
-    controller.do("run")
-    assert controller.running
-    controller.pass_time(0.05)
-    assert not controller.running
-    assert "all members are down" in controller.notice
 
 
 def test_save_overwrites_an_existing_file_only_when_forced(tmp_path: Path):

@@ -287,14 +287,6 @@ def test_the_first_write_commits_while_the_third_acknowledgment_is_on_its_way(pr
     assert [one.sender for one in commit.after.messages if one.kind == "ack"] == [3]
 
 
-def test_running_begins_the_first_election_within_a_second_and_shows_it_slowly():
-    controller = Controller(Session.open())
-    controller.do("run")
-    frames = [controller.pass_time(0.05) or controller.session.view() for _ in range(60)]
-    assert next(number for number, view in enumerate(frames) if view.packets) <= 21
-    assert sum(1 for view in frames if view.packets) >= 10
-
-
 # --- leaving -------------------------------------------------------------------------------------
 
 

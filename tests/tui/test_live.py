@@ -118,15 +118,15 @@ def test_run_until_shows_live_progress_and_space_stops_it(folder):
 
         async def scenario(user):
             controller.do("until", "nonsense")
-            assert not controller.running
+            assert not controller.goal
             controller.do("until", "S1 applied q=1")
             await wait_for_text(user, "Running until S1 applied q=1. Press space to stop.")
             await user.type("space")
-            assert (controller.running, controller.goal) == (False, "")
+            assert not controller.goal
             controller.do("until", "S1 applied q=1")
             curl = Curl(f"{session.client_urls[0]}/v2/keys/q", "PUT", b"value=1")
             await wait_for_text(user, "S1 applied q=1: true at")
-            assert not controller.running
+            assert not controller.goal
             assert curl.outcome() == 201
             controller.do("until", "S1 applied q=1")
             assert "true at" in controller.notice, "it holds already"

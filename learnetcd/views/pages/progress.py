@@ -91,7 +91,7 @@ def build_settings(subject: Subject, page: Page) -> None:
         "API": cluster.api,
         "branch": str(cluster.branch),
         "step": f"{cluster.step} of {cluster.length}",
-        "watched": display.format_watch_expression(subject.controller),
+        "watched": subject.controller.watched,
         "rules off": ", ".join(cluster.broken_rules),
         "disks": "; ".join(cluster.faulty_disks),
         "your code": "; ".join(f"{one.name}: {', '.join(one.own_parts)}" for one in changed),

@@ -14,7 +14,7 @@ from learnetcd.stepping.stage.steps.step import RANKS
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.target import Target
-from learnetcd.views.controller.display import selected_source
+from learnetcd.views.controller.display import code_of_selected_sentence
 from learnetcd.views.pages.editions import add_code
 from learnetcd.views.pages.page import Page
 from learnetcd.views.pages.stages import code_of_selected_stage
@@ -37,9 +37,9 @@ def code_of(subject: Subject) -> CodeView:
     selected = subject.selected
     if controller and (subject.selected_index("event") or subject.cluster.is_part):
         # Attached servers have no beats to replay, but their events name the function.
-        source = selected_source(controller)
-        if source is not None:
-            return source.code()
+        code = code_of_selected_sentence(controller)
+        if code is not None:
+            return code
     if selected is None or not _asks_for_other_code(subject, selected):
         return subject.code
     if controller is None or not isinstance(controller.session, Session):

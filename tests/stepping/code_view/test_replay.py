@@ -12,6 +12,7 @@ from learnetcd.stepping.simulator.decisions import PassTime
 from learnetcd.stepping.stage import Stage
 from learnetcd.util import compiled
 from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.display import code_of_selected_sentence
 from learnetcd.views.widgets.stage_bridge import StageBridge
 
 pytestmark = pytest.mark.plain(reason="compiled code cannot be traced")
@@ -117,9 +118,9 @@ def test_the_compiled_core_is_listed_with_the_reason_why_nothing_is_marked(monke
 def test_inspect_shows_the_code_of_the_latest_sentence():
     stage = Stage.open("first-leader", api="scene")
     stage.seek(2)
-    state = Controller(stage.session).view_state()
-    latest = [sentence for sentence in state.narration if sentence.source][-1]
-    view = state.source.code()
+    narration = stage.session.narration(1, stage.session.view().step)
+    latest = [sentence for sentence in narration if sentence.source][-1]
+    view = code_of_selected_sentence(Controller(stage.session))
     assert view.member == f"S{latest.member}"
     assert latest.source.endswith(view.function)
     assert any(line.ran for line in view.lines)

@@ -24,7 +24,7 @@ def finish_loading(controller):
     """Its progress, until the recording was played."""
     progress = []
     while controller.is_loading:
-        progress.append(controller.view_state().loading_progress)
+        progress.append(controller.loading_progress)
         controller.continue_loading()
     return progress
 
@@ -36,7 +36,7 @@ def test_a_long_recording_opens_at_its_start_and_jumps_to_its_end_when_loaded(re
     assert len(progress) > 2
     assert progress == sorted(progress, key=lambda text: int(text.split("%")[0]))
     assert controller.session.view().step == len(recording.decisions)
-    assert controller.view_state().loading_progress == ""
+    assert controller.loading_progress == ""
     fully_loaded = Session.of(recording)
     assert controller.session.digest() == fully_loaded.digest()
     assert controller.session.landmarks() == fully_loaded.landmarks()

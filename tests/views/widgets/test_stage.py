@@ -145,9 +145,9 @@ def test_an_export_of_the_stage_rejects_impossible_options(form: str, options: l
 
 def test_the_next_beat_is_an_action_of_the_controller():
     controller = Controller(Stage.open("first-leader", api="scene").session)
-    controller.running = True
+    controller.goal = "term 9"
     controller.do("next_beat")
-    assert (controller.stage.view().number, controller.running) == (1, False)
+    assert (controller.stage.view().number, controller.goal) == (1, "")
     for member in controller.session.view().members:
         controller.do("choose_member", str(member.id))
         controller.do("crash")

@@ -19,7 +19,6 @@ from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd.views.controller.lists import LISTS, ListRow
 from learnetcd.views.controller.menu.cluster import QUOTA_ITEM
 from learnetcd.views.controller.menu.item import MenuItem, Place
-from learnetcd.views.controller.view_state import ViewState
 from learnetcd.views.pages.branches import compare_branches
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION
@@ -202,8 +201,7 @@ class Dialogs:
 
     def glossary(self) -> None:
         """Define each term. Enter goes to an example of it in this run, if there is one."""
-        session = self.controller.session
-        examples = find_examples(ViewState(session.view(), invariants=session.invariants()))
+        examples = find_examples(self.controller.session)
 
         def show_example(term: str) -> None:
             if term not in examples:

@@ -13,12 +13,13 @@ from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import NamedTuple
 
-from learnetcd.stepping.session.views import MemberView
+from learnetcd.stepping.session.real.read_only import ReadableSession
+from learnetcd.stepping.session.views import ClusterView, MemberView
 from learnetcd.stepping.stage.frames.messages import packet_target
+from learnetcd.util.text import member_name
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller.glossary import ALIASES, ENTRIES
 from learnetcd.views.controller.lists import ListRow
-from learnetcd.views.controller.view_state import ViewState
 
 
 class Example(NamedTuple):
@@ -47,18 +48,19 @@ def glossary_rows(examples: Mapping[str, Example]) -> list[ListRow]:
     return here + others
 
 
-def find_examples(state: ViewState) -> dict[str, Example]:
+def find_examples(session: ReadableSession) -> dict[str, Example]:
     """Find an example of each term that has one, by its headword."""
-    return {ALIASES.get(term, term): example for *terms, example in _terms(state) for term in terms}
+    found = _terms(session)
+    return {ALIASES.get(term, term): example for *terms, example in found for term in terms}
 
 
-def _terms(state: ViewState) -> Terms:
-    view = state.view
+def _terms(session: ReadableSession) -> Terms:
+    view = session.view()
     for member in view.members:
-        yield from _role_terms(state, member)
-        yield from _storage_terms(state, member)
+        yield from _role_terms(view, member)
+        yield from _storage_terms(view, member)
     for packet in view.packets:
-        link = "→".join(map(state.name_of, packet.link))
+        link = "→".join(_name(view, end) for end in packet.link)
         example = Example("messages", packet_target(packet), f"the message {link} in flight")
         yield packet.kind, example
         if packet.kind == "vote request":
@@ -71,23 +73,27 @@ def _terms(state: ViewState) -> Terms:
         yield "client", example
         if client.outcome == "watching":
             yield "watch", example
-    if state.invariants:
-        description = f"{len(state.invariants)} are checked after each step"
+    if invariants := session.invariants():
+        description = f"{len(invariants)} are checked after each step"
         yield "invariant", Example("safety", None, description)
     yield "cluster", Example("state", None, ", ".join(member.name for member in view.members))
+
+
+def _name(view: ClusterView, member: int) -> str:
+    return next((one.name for one in view.members if one.id == member), member_name(member))
 
 
 def _locate(member: MemberView, tab: str, kind: str, description: str, index: int = 0) -> Example:
     return Example(tab, Target(kind, member.id, index), f"{member.name}, {description}")
 
 
-def _role_terms(state: ViewState, member: MemberView) -> Terms:
+def _role_terms(view: ClusterView, member: MemberView) -> Terms:
     example = partial(_locate, member, "state")
     yield "member", example("member", "with its own log, disk and store")
     yield "term", example("term", f"term {member.term}", member.term)
     yield member.role, example("member", f"{member.role} of term {member.term}")
     if member.vote:
-        yield "vote", example("vote", f"voted for {state.name_of(member.vote)}")
+        yield "vote", example("vote", f"voted for {_name(view, member.vote)}")
     if timer := member.timer:
         term = "election timeout" if timer.kind == "election" else "heartbeat"
         text = f"its {timer.kind} timer fires in {timer.fires_in_ms} ms"
@@ -95,11 +101,11 @@ def _role_terms(state: ViewState, member: MemberView) -> Terms:
     if member.votes:
         yield "majority", "quorum", example("vote", f"needs {member.votes_needed} votes")
     for peer in member.peers:
-        text = f"for {state.name_of(peer.member)}: match {peer.match_index}, next {peer.next_index}"
+        text = f"for {_name(view, peer.member)}: match {peer.match_index}, next {peer.next_index}"
         yield "match index", "next index", "peer", example("member", text)
 
 
-def _storage_terms(state: ViewState, member: MemberView) -> Terms:
+def _storage_terms(view: ClusterView, member: MemberView) -> Terms:
     entry = partial(_locate, member, "state", "entry")
     store = partial(_locate, member, "store", "member")
     if last := member.last_index:
@@ -112,7 +118,7 @@ def _storage_terms(state: ViewState, member: MemberView) -> Terms:
     if index := member.applied_index:
         yield "apply", entry(f"applied up to entry {index}", index)
         yield "store", store("its keys")
-        if state.view.api == "v2":
+        if view.api == "v2":
             yield "etcd index", store("the first line of its v2 keys")
     if index := member.snapshot_index:
         yield "snapshot", _locate(member, "state", "member", f"a snapshot up to entry {index}")

@@ -27,7 +27,7 @@ from learnetcd.view_model.model import Beat, Member, StageView
 from learnetcd.view_model.pictures import MEMORY, RAFT, TITLES
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller import key_defaults, play
-from learnetcd.views.controller.acts import prediction
+from learnetcd.views.controller.acts import prediction, stepping
 from learnetcd.views.controller.controller import CLUSTER_ACTIONS, Controller
 from learnetcd.views.controller.default_members import default_member
 from learnetcd.views.controller.keys import Key
@@ -128,7 +128,6 @@ class SessionPlayer(Player):
             view = replace(view, beat=beat, number=number)
         state = replace(self._state_of(view), pictures=pictures if names_pictures else None)
         self._update_selection()
-        marks = (controller.cluster_mode.value, controller.loading_progress, controller.watched)
         offer = controller.boxes.offer
         hint = self.hints.hint(controller.session, state, is_guided=self.is_guided, offer=offer)
         aside = controller.boxes.aside
@@ -139,7 +138,7 @@ class SessionPlayer(Player):
             selected_member=0 if controller.follows_leader else controller.member,
             hides_future=is_asked,
             hides_answers=is_asked,
-            marks=marks,
+            marks=controller.marks,
             goals=self.stage.goals(),
             aside=aside or controller.boxes.remark,
             hint="" if aside else hint,
@@ -151,7 +150,7 @@ class SessionPlayer(Player):
     def _begin_beat(self, view: StageView, old: StageView | None) -> None:
         super()._begin_beat(view, old)
         self.hints.begin_beat(view, old)
-        if self.controller.running or not isinstance(self.controller.session, Session):
+        if self.controller.goal or not isinstance(self.controller.session, Session):
             self._is_animating = False
         if old is None:
             return
@@ -178,7 +177,7 @@ class SessionPlayer(Player):
     def needs_clock(self) -> bool:
         """Whether anything happens without a key, as it does with real members."""
         controller = self.controller
-        is_busy = controller.running or controller.is_loading or bool(self._replay)
+        is_busy = bool(controller.goal or controller.is_loading or self._replay)
         is_real = controller.session.is_live or not isinstance(controller.session, Session)
         return super().needs_clock or is_busy or is_real
 
@@ -190,8 +189,8 @@ class SessionPlayer(Player):
             while monotonic() < deadline and controller.is_loading:
                 controller.continue_loading()
             return True
-        if controller.running:
-            controller.pass_time(seconds)
+        if controller.goal:
+            stepping.run_toward_goal(controller)
             return True
         if self._replay:
             return self._continue_replay(seconds)
@@ -217,7 +216,7 @@ class SessionPlayer(Player):
 
     def toggle_play(self) -> None:
         """Play or pause. This also stops real members that run until a condition holds."""
-        if self.controller.running:
+        if self.controller.goal:
             self.controller.pause()
             return
         if self._race:

@@ -335,7 +335,7 @@ def test_no_tui_action_crashes_on_an_attached_session(server: Process, tmp_path:
         for args in ("", "x=1", "1|23", "skew 900", "hold synced", "open synced", "leader", "1"):
             for action in ACTIONS:
                 controller.do(action, args)
-                controller.view_state()
+                controller.stage.view()
                 controller.set_session(session)
         assert list(tmp_path.iterdir()) == []
 

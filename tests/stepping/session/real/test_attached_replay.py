@@ -108,6 +108,6 @@ def test_no_tui_action_crashes_on_a_replay(tmp_path, monkeypatch):
     for args in ("", "x=1", "1|23", "hold synced", "leader", "1"):
         for action in ACTIONS:
             controller.do(action, args)
-            controller.view_state()
+            controller.stage.view()
             controller.set_session(session)
     assert list(tmp_path.iterdir()) == []
