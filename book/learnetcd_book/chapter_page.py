@@ -250,7 +250,7 @@ def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
     """Return an exercise's task, the command that checks it, its work area and its hints."""
     id_ = chapter.id_of(exercise)
     work = work_area_block(id_, exercise)
-    heading = heading_html(title_with_note(exercise), exercise.name)
+    heading = heading_html(title_with_note(exercise), exercise.public_name)
     css_class = "in-terminal" if work else ""
     instructions = f"To check your answer, run <code>learnetcd lesson check {name_of(id_)}</code>."
     blocks = [

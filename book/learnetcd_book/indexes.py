@@ -27,7 +27,13 @@ from learnetcd_book.manual.pages import toctree
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content import claims, lesson, v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
-from learnetcd_lessons.content.course import LAB_CHAPTER, LAB_TIME, MAIN_ROUTE, PATHS, listed_routes
+from learnetcd_lessons.content.course import (
+    LAB_CHAPTER,
+    LAB_TIME,
+    MAIN_ROUTE,
+    SUGGESTED_PATHS,
+    listed_routes,
+)
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.raft_page import raft_page
 from learnetcd_lessons.content.unnumbered import UnnumberedPage
@@ -80,7 +86,7 @@ def _menu_entry(page: Chapter | UnnumberedPage) -> str:
 def path_list() -> str:
     """Each path with its readers, its time and its chapters."""
     lines = []
-    for path in PATHS.values():
+    for path in SUGGESTED_PATHS:
         if path.numbers == MAIN_ROUTE.numbers:
             continue  # the list of chapters begins with it
         if path.story_minutes:

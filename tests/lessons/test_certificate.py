@@ -64,7 +64,7 @@ def test_a_program_of_another_person_runs_only_if_allowed(
         (": 2.</p>", ": 9.</p>", "Expected: Exercises completed"),
         ("<li>", "<li>Not ", "Invalid: Not "),
         ("</ul>", "<li>3.9 All of Raft</li>\n</ul>", "3.9 All of Raft"),
-        (r"time out S2\ntime out S3", r"run 1 s", "Invalid: Cause a split vote [3.2]: "),
+        (r"time out S2\ntime out S3", r"run 1 s", "Invalid: Cause a split vote [split_vote]: "),
         ("<body>", "<body onload='alert()'>", "Invalid: "),
     ],
 )

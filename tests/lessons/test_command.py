@@ -44,7 +44,7 @@ def test_without_a_folder_the_list_suggests_lesson_start(
     monkeypatch.chdir(tmp_path)
     assert main(["lesson"]) == 0
     out = capsys.readouterr().out
-    assert f"3  {chapter_by_number(3).title}" in out
+    assert f"3 {chapter_by_number(3).title}" in out
     assert out.count(chapter_by_number(3).title) == 1
     assert "learnetcd lesson start DIR" in out
     assert main(["lesson", "check"]) == 2
@@ -55,7 +55,7 @@ def test_checking_a_chapter_ends_with_what_is_still_required(current_folder, cap
     assert main(["lesson", "check", "1"]) == 1
     summary = capsys.readouterr().out.split("\n\n")[-1]
     assert "Required, and not passed yet:" in summary
-    assert "\n  Predict the outcome [1.b]\n" in summary
+    assert "\n  Predict the outcome [how_much_failure]\n" in summary
     assert "check how_much_failure" in summary
 
 
@@ -103,7 +103,7 @@ def test_progress_records_a_success_with_the_fewest_commands(
     path.write_text(path.read_text().replace(SOLVED, f"\ntimer S1 5{SOLVED}"))
     assert main(["lesson", "check", "3.2"]) == 0
     capsys.readouterr()
-    assert main(["lesson"]) == 0
+    assert main(["lesson", "list", "3"]) == 0
     assert "x Cause a split vote " in capsys.readouterr().out
     assert Progress.read(current_folder).for_exercise("3.2").acts == 3
 
@@ -168,8 +168,8 @@ def test_skip_moves_on_and_reset_restores_the_stub(
     assert main(["lesson", "reset"]) == 2
     assert main(["lesson", "reset", "--all"]) == 0
     capsys.readouterr()
-    main(["lesson"])
-    assert "x 3" not in capsys.readouterr().out
+    main(["lesson", "list"])
+    assert "    x " not in capsys.readouterr().out
 
 
 def test_an_unknown_exercise_or_chapter_is_rejected(
@@ -299,7 +299,9 @@ def test_a_learning_path_decides_the_next_exercise(
     assert max(map(len, out.split("\n"))) <= 80
     assert len(out.split("\n")) <= 24
     assert main(["lesson", "path", "interview"]) == 0
-    assert "Next: Predict the leader [3.1], in 03_leader_election" in capsys.readouterr().out
+    assert (
+        "Next: Predict the leader [next_leader], in 03_leader_election" in capsys.readouterr().out
+    )
     progress = Progress.read(current_folder)
     for id_ in progress.ids():
         progress.for_exercise(id_).skipped = id_.partition(".")[0] in ("3", "4", "5", "8", "9")

@@ -12,14 +12,17 @@ from learnetcd_lessons.content.chapter import (
     all_ids,
     chapter_by_number,
     chapters,
+    find_id,
     label_of,
     name_of,
     parse_id,
 )
+from learnetcd_lessons.content.chapter.programs import method_exercises
 from learnetcd_lessons.grading import folder, folder_merge
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter.prose import exercise_heading
 from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES
-from learnetcd_lessons.terminal.messages import format_overview
+from learnetcd_lessons.terminal.overview import format_contents
 from tests.support.paths import ROOT
 
 FIRST = chapter_by_number(1)
@@ -48,12 +51,35 @@ def test_every_name_and_label_leads_back_to_its_exercise():
         assert parse_id(name_of(id_)) == parse_id(label_of(id_)) == id_
 
 
+def test_no_two_exercises_have_the_same_name():
+    names = [exercise.public_name for chapter in chapters() for exercise in chapter.exercises]
+    assert len(names) == len(set(names))
+
+
+def test_the_name_in_each_heading_and_in_each_file_is_accepted():
+    for chapter in chapters():
+        for exercise in chapter.exercises:
+            (name,) = re.findall(r"\(exercise (\S+)\)", exercise_heading(exercise))
+            in_file = chapter.full_name_of(exercise)
+            assert parse_id(name) == parse_id(in_file) == chapter.id_of(exercise)
+
+
+def test_a_methods_own_name_never_checks_another_exercise():
+    methods = method_exercises()
+    for method in methods:
+        same = [
+            each.id_of(other)
+            for other, each in methods.items()
+            if other.function == method.function
+        ]
+        assert find_id(method.function) in (None, *same)
+
+
 @pytest.mark.parametrize(
     ("typed", "advice"),
     [
-        ("two_leaders", "3.two_leaders .* or 14.two_leaders"),
-        ("recover", "6.recover .* or 19.recover"),
-        ("repair", "7.repair .* or 13.repair"),
+        ("compact", "log_compact .* or full_compact"),
+        ("advance_commit", "commit .* or safe_commit .* or full_commit"),
         ("append_", "Did you mean 'append'"),
         ("quiz", "3.quiz"),
     ],
@@ -69,13 +95,26 @@ def test_an_assignment_accepts_names(tmp_path: Path):
     assert read_assignment(path).points == {"7.5": 1, "3.6": 2, "12.6": 3}
 
 
-def test_the_overview_lists_titles_names_and_labels_in_reading_order():
-    rows = re.findall(r"^    \. (.+?) +(\S+) +(7\.\d)$", format_overview(None), re.M)
+def test_an_assignment_keeps_the_meaning_of_a_released_name(tmp_path: Path):
+    path = tmp_path / "hw.toml"
+    path.write_text("[points]\ncompact = 1\nadvance_commit = 2\n19.recover = 3\nrepair_log = 4\n")
+    assert read_assignment(path).points == {"12.2": 1, "8.3": 2, "19.5": 3, "7.2": 4}
+
+
+def test_the_list_has_titles_and_names_in_reading_order():
+    rows = re.findall(r"^    \. (.+?) +(\S+)$", format_contents(None).partition(" 7  Log")[2], re.M)
     assert rows[:3] == [
-        ("Make the longer log lose", "longer_log", "7.3"),
-        ("Write the follower", "append", "7.5"),
-        ("Count the rejections (optional)", "how_many_probes", "7.1"),
+        ("Make the longer log lose", "longer_log"),
+        ("Write the follower", "append"),
+        ("Count the rejections (optional)", "how_many_probes"),
     ]
+
+
+def test_the_list_has_each_exercise_once_and_those_on_v2_under_their_appendix():
+    text = format_contents(None)
+    names = re.findall(r"^    \. (?!On call).* (\S+)$", text, re.M)
+    assert sorted(names) == sorted(map(name_of, all_ids()))
+    assert "(v2)" not in text.partition("\nv2  ")[0]
 
 
 def test_a_released_sheet_that_was_since_reworded_is_untouched_until_it_is_edited(tmp_path: Path):
@@ -138,7 +177,7 @@ def test_a_name_a_label_and_a_released_number_check_the_same_exercise(
     monkeypatch.chdir(new_folder(tmp_path, progress))
     folder.write(folder.chapter_dir(tmp_path, FIRST) / file, SOLUTION)
     assert main(["lesson", "check", typed]) == 0
-    assert "Done: Survive a leader crash (optional) [1.a]" in capsys.readouterr().out
+    assert "Done: Survive a leader crash (optional) [first_failover]" in capsys.readouterr().out
     assert Progress.read(tmp_path).for_exercise("1.5").done
 
 

@@ -8,7 +8,7 @@ from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.folder_merge import merge_progress
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.contents import checklist
-from learnetcd_lessons.terminal.messages import format_overview
+from learnetcd_lessons.terminal.overview import format_contents
 from learnetcd_lessons.terminal.pages import WorkSaver
 
 CHAPTER = chapter_by_number(19)
@@ -51,7 +51,7 @@ def test_a_solved_incident_gets_a_tick_and_changes_nothing_else(lessons_dir):
     assert (after.by_id, after.next_id()) == ({}, before.next_id())
     old, new = (checklist(CHAPTER, progress).split("\n") for progress in (before, after))
     assert [row.strip() for row in new if row not in old] == ["✓ On call: Missing keys (optional)"]
-    assert "x On call: Missing keys (optional) " in format_overview(after)
+    assert "x On call: Missing keys (optional) " in format_contents(after)
 
 
 def test_an_import_keeps_the_ticks_of_both_folders(lessons_dir):

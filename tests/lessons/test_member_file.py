@@ -30,7 +30,7 @@ def test_solved_parts_are_assembled_and_missing_parts_name_their_exercise(lesson
         gather(lesson_folder, progress)
     solve(lesson_folder, progress, "3.3", "5.3")
     output = gather(lesson_folder, progress)
-    assert "append_entries  yours; 7.repair extends it" in output
+    assert "append_entries  yours; repair_log extends it" in output
     assert (
         "wal             reference, until you solve wal: 06_the_write_ahead_log/3_wal.py" in output
     )

@@ -12,7 +12,7 @@ from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.offers import offer_after
 from learnetcd_lessons.content.unnumbered import FAULT_TEST, PAGES
 from learnetcd_lessons.jupyter import contents, notebook
-from learnetcd_lessons.terminal import menu, messages
+from learnetcd_lessons.terminal import menu, messages, overview
 
 OFFERS = {
     "12a": [13, 17, 22],
@@ -22,7 +22,7 @@ OFFERS = {
     "24": [13, 17, 19],
 }
 LISTS = {
-    "terminal": lambda: messages.format_overview(None),
+    "terminal": lambda: overview.format_contents(None),
     "menu": lambda: "\n".join(f"{lesson.part}: {lesson.title}" for lesson in menu.lessons()),
     "notebook": lambda: contents.course_contents(None),
     "site": indexes.chapter_list,
@@ -46,7 +46,7 @@ def test_the_sidebar_has_each_part_with_its_pages_in_order():
 
 def test_a_new_chapter_is_listed_before_it_has_a_part(monkeypatch):
     monkeypatch.setattr(course, "ROUTES", course.ROUTES[:-1])
-    assert re.search("Other chapters.*24  Who waits", messages.format_overview(None), re.S)
+    assert re.search("Other chapters.*24  Who waits", overview.format_contents(None), re.S)
 
 
 def test_only_the_last_page_of_a_part_makes_an_offer():
@@ -64,7 +64,7 @@ def test_the_terminal_and_the_notebook_offer_the_same_parts(label):
 
 
 def test_the_overview_fits_a_small_terminal():
-    assert max(map(len, messages.format_overview(None).split("\n"))) <= 80
+    assert max(map(len, overview.format_contents(None).split("\n"))) <= 80
 
 
 def test_the_incidents_are_numbered_in_reading_order():

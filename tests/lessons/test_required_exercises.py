@@ -13,7 +13,7 @@ from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.grading.grader import grade_exercise
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.messages import format_course_path
+from learnetcd_lessons.terminal.overview import format_course_path
 
 REQUIRED = [
     pytest.param(chapter, exercise, id=f"{chapter.number}-{exercise.name}")

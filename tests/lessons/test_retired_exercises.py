@@ -27,7 +27,7 @@ def test_a_solved_one_keeps_its_tick_and_its_file(tmp_path: Path, monkeypatch, c
     folder.write(answer, "# mine")
     monkeypatch.chdir(tmp_path)
     assert main(["lesson", "hint", "read_answer"]) == 0  # rewrites the progress file
-    assert main(["lesson"]) == 0
+    assert main(["lesson", "list"]) == 0
     listing = capsys.readouterr().out
     assert "x Compute a member ID" in listing
     assert RETIRED_EXERCISES["1.2"].title not in listing

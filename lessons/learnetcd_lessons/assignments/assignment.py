@@ -30,9 +30,9 @@ from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.roster import Roster, is_valid_name, read_roster
 from learnetcd_lessons.content.chapter import (
     label_of,
-    parse_id,
     title_of,
 )
+from learnetcd_lessons.content.chapter.ids import id_in_assignment
 
 SETTINGS = ("title", "seed", "install", "students", "partial_credit")
 TEMPLATE = """\
@@ -185,7 +185,7 @@ def parse_points(table: object, prefix: str = "") -> Iterator[tuple[str, float]]
         elif id_ in TOPICS:
             yield id_, value
         else:
-            yield parse_id(id_, TOPICS), value
+            yield id_in_assignment(id_, TOPICS), value
 
 
 def parse_students(names: object) -> tuple[str, ...]:

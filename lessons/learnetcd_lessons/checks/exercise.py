@@ -78,6 +78,8 @@ class Exercise:
     """
     letter: str = field(default="", kw_only=True)
     """In a lettered chapter: its letter, if that must not follow from its place in the text."""
+    known_as: str = field(default="", kw_only=True)
+    """The name that readers see and type, if a released `name` also means something else."""
     optional: bool = field(default=False, kw_only=True)
     """Whether the chapter is complete without it."""
     required_on: str = field(default="", kw_only=True)
@@ -86,6 +88,11 @@ class Exercise:
     """For a required exercise: a path that does without it, such as `operator`."""
     shown_in: str = field(default="", kw_only=True)
     """The chapter or tutorial that presents it, such as `17` or `wal`, if its own does not."""
+
+    @property
+    def public_name(self) -> str:
+        """The name that readers see and type. No other exercise has it."""
+        return self.known_as or self.name
 
     def is_optional_on(self, route: str) -> bool:
         """Whether a learner on this path can complete the chapter without it."""

@@ -40,7 +40,7 @@ from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.grader_process import without_breakpoint_note
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal import file_watch, messages
+from learnetcd_lessons.terminal import file_watch, messages, overview
 from learnetcd_lessons.terminal.wrap import wrap_feedback
 
 
@@ -70,6 +70,9 @@ def run_check(args: argparse.Namespace) -> int:
             debug_in_terminal(lessons_dir, assigned[0])
         run_checks = watch_assignment if args.watch else check_assignment
         return run_checks(lessons_dir, progress, assigned)
+    if args.id is None and not args.all and progress.next_ending():
+        print(messages.next_step_text(progress))
+        return 0
     if args.watch:
         return watch(lessons_dir, progress, args.id)
     if args.all:
@@ -84,6 +87,8 @@ def run_check(args: argparse.Namespace) -> int:
     if len(ids) > 1:  # an optional exercise affects the exit code only when it is checked alone
         failed = [id_ for id_ in failed if id_ in progress.required_ids(chapter_by_id(id_))]
         print(f"\n{wrap_feedback(summarize_checks(failed))}")
+    if not failed:
+        print(f"\n{messages.next_step_text(progress, after=ids[-1])}")
     return 1 if failed else 0
 
 
@@ -116,6 +121,7 @@ def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = T
     print(f"\n{messages.format_result(id_, verdict)}")
     if verdict.passed and id_ in my_etcd.methods():
         print(wrap_feedback(my_etcd.add_file(lessons_dir, id_)))
+        print(overview.describe_my_etcd(progress))
         print(f"To step through your etcd: learnetcd tui --tiny {OWN_FOLDER}")
     if is_best and (tip := messages.solution_tip(id_)):
         print(tip)
@@ -144,6 +150,9 @@ def watch(lessons_dir: Path, progress: Progress, requested_id: str | None) -> in
                 print_hint(progress, id_)
             case "n":
                 id_ = next_exercise_id(progress, id_)
+            case "" if done and progress.next_ending():
+                print(f"\n{messages.next_step_text(progress)}")
+                return 0
             case "" if done:  # a success remains visible until a key is pressed
                 id_ = progress.next_id(after=id_)
     print("\nThere are no more exercises.")
@@ -173,16 +182,18 @@ def print_hint(progress: Progress, id_: str) -> None:
 
 
 def run_skip(args: argparse.Namespace) -> int:
-    """Leave an exercise for later."""
+    """Leave an exercise or an ending for later."""
     progress = Progress.read(folder.find(Path()))
-    id_ = resolve_id(args.id, progress)
+    id_ = ""
     with progress.updating():
-        progress.for_exercise(id_).skipped = True
-    next_id = progress.next_id(after=id_)
-    following = f"Next: {heading_of(next_id)}." if next_id else "There are no more exercises."
-    if next_id and (page := progress.tutorial_before(next_id)):
-        following = f"Next: the notebook {page.file_name}, and {heading_of(next_id)}."
-    print(wrap_feedback(f"Skipped: {heading_of(id_)}.\n{following}"))
+        if args.id is None and (ending := progress.next_ending()):
+            progress.skipped_endings.add(ending.name)
+            title = ending.title
+        else:
+            id_ = resolve_id(args.id, progress)
+            progress.for_exercise(id_).skipped = True
+            title = heading_of(id_)
+    print(f"Skipped: {title}.\n{messages.next_step_text(progress, after=id_)}")
     return 0
 
 
@@ -239,6 +250,8 @@ def run_reset(args: argparse.Namespace) -> int:
         print(reset_files(lessons_dir, id_))
         with progress.updating():
             progress.by_id.pop(id_, None)
+            if args.all:
+                progress.skipped_endings.clear()
     return 0
 
 

@@ -34,7 +34,7 @@ start here:
 
 SECTIONS = {
     "exercises": ("check", "hint", "solution"),
-    "find your way": ("search", "path", "placement"),
+    "find your way": ("list", "search", "path", "placement"),
     "for teachers": ("assign", "results"),
     "your folder": ("film", "skip", "reset", "assemble", "start"),
     "tests and certificates": ("test", "report", "certificate", "verify"),
@@ -154,8 +154,11 @@ def _add_reading_commands(command: _AddCommand) -> None:
     add("words", nargs="+", metavar="WORDS", help="everyday words, or an error message from etcd")
     add("--all", action="store_true", help="list all results, not only the best")
 
+    add = command("list", "list the exercises by name, with your progress", reading.run_list)
+    add("number", nargs="?", metavar="N", type=int, help="a chapter (default: all)")
+
     add = command("path", "list the paths through the course, or select one", reading.run_path)
-    add("path", nargs="?", choices=PATHS, help="the path to follow")
+    add("path", nargs="?", choices=PATHS, metavar="NAME", help="evening, main or operator")
 
     add = command("placement", "take a quiz to find your first chapter", reading.run_placement_quiz)
     add("answers", nargs="?", metavar="ABC", help="your answers (default: ask)")

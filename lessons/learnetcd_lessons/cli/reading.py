@@ -11,17 +11,30 @@ from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal import menu, messages, placement, sections
+from learnetcd_lessons.terminal import menu, messages, overview, placement, sections
 
 
 def show_overview() -> int:
-    """List all chapters and exercises."""
-    lessons_dir = folder.find_current()
-    progress = Progress.read(lessons_dir) if lessons_dir else None
-    print(messages.format_overview(progress))
-    print(f"\n{messages.format_totals_and_paths(progress)}\n")
-    print(describe_assignment(lessons_dir) or messages.next_step_text(progress))
+    """Show the chapters and the next step, on one screen."""
+    progress = _current_progress()
+    print(f"{overview.format_overview(progress)}\n")
+    print(describe_assignment(folder.find_current()) or messages.next_step_text(progress))
     return 0
+
+
+def run_list(args: argparse.Namespace) -> int:
+    """List the exercises of one chapter, or of the whole course."""
+    progress = _current_progress()
+    if args.number is None:
+        print(overview.format_contents(progress))
+    else:
+        print("\n".join(overview.format_entry(chapter_by_number(args.number), progress)))
+    return 0
+
+
+def _current_progress() -> Progress | None:
+    lessons_dir = folder.find_current()
+    return Progress.read(lessons_dir) if lessons_dir else None
 
 
 def show_chapter(name: str, args: argparse.Namespace) -> int:
@@ -35,8 +48,7 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
         unnumbered.V2,
     )
     if args.text or has_no_scenes or not all(stream.isatty() for stream in streams):
-        progress = None if lessons_dir is None else Progress.read(lessons_dir)
-        text = messages.chapter_text(chapter, progress)
+        text = messages.chapter_text(chapter, _current_progress())
         if heading:
             text = sections.section_text(text, heading)
         print(text)
@@ -49,18 +61,15 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
 
 def run_path(args: argparse.Namespace) -> int:
     """Show the paths, or choose one of them."""
-    lessons_dir = folder.find_current()
-    progress = Progress.read(lessons_dir) if lessons_dir else None
     if args.path is None:
-        print(
-            f"{messages.format_compact_overview(progress)}\n\n{messages.next_step_text(progress)}"
-        )
+        print(overview.format_paths())
         return 0
     path = PATHS[args.path]
+    progress = _current_progress()
     if progress:
         with progress.updating():
             progress.path = path.name
-    print(messages.format_course_path(path, progress))
+    print(overview.format_course_path(path, progress))
     first_chapter = path.chapters()[0]
     print(f"\n{messages.next_step_text(progress, first_chapter.number)}")
     return 0

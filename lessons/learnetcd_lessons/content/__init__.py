@@ -2,6 +2,6 @@
 
 Modules, in reading order: `glossary`, `merge_sources`, `chapter`, `lesson`, `definitions`,
 `markup`, `tables`, `transcripts`, `claims`, `syntax`, `source_file`, `adaptation`, `answer`,
-`splice`, `worked`, `walk`, `editor`, `course`, `unnumbered`, `raft_page`, `offers`, `v2_appendix`,
-`briefing`.
+`splice`, `worked`, `walk`, `editor`, `course`, `unnumbered`, `endings`, `raft_page`, `offers`,
+`v2_appendix`, `briefing`.
 """

@@ -85,7 +85,7 @@ CLUSTER_ROUTE = Route(
     "Running a cluster",
     (13, 14, 15, 16),
     "This part is for those who will set up a cluster, or write programs that rely on one. "
-    "It needs chapters 1 to 12.",
+    "It needs chapters 1, 3 to 6 and 10 to 12.",
 )
 RAFT_ROUTE = Route(
     "Writing Raft",
@@ -97,7 +97,7 @@ PRODUCTION_ROUTE = Route(
     "etcd in production",
     (19, 20, 21),
     "This part is for those who are on call for etcd or Kubernetes, or must decide whether to use "
-    "etcd. It needs chapters 1 to 16, but not 17 or 18.",
+    "etcd. It needs chapters 1, 3 to 6 and 10 to 14, and in places 9 and 15.",
 )
 INSIDE_ROUTE = Route(
     "Inside etcd",
@@ -150,6 +150,10 @@ class CoursePath:
         selected = ((chapter_by_number(number), name) for number, name in self.exercises)
         return [chapter.id_of(chapter.exercise(name)) for chapter, name in selected]
 
+    def pages(self) -> list[Chapter | UnnumberedPage]:
+        """Return its chapters, with the tutorials if it has them."""
+        return [*with_tutorials(self.chapters())] if self.has_tutorials else [*self.chapters()]
+
     def minutes(self, chapter: Chapter | UnnumberedPage) -> int:
         """Return the time that the path spends in a chapter."""
         return estimate_minutes(chapter, self.has_exercises, self.name)
@@ -157,8 +161,7 @@ class CoursePath:
     @property
     def time(self) -> str:
         """How long it takes: `50 min`, `5.5 h`."""
-        pages = with_tutorials(self.chapters()) if self.has_tutorials else self.chapters()
-        return format_minutes(self.story_minutes or sum(map(self.minutes, pages)))
+        return format_minutes(self.story_minutes or sum(map(self.minutes, self.pages())))
 
 
 EVENING = CoursePath(
@@ -175,6 +178,7 @@ EVENING = CoursePath(
         (20, "which_write"),
     ),
     story_minutes=90,
+    recommended=(20,),
 )
 """The story is in `learnetcd_book.evening`, and has one part for each of these chapters."""
 
@@ -199,6 +203,8 @@ PATHS = {
         CoursePath("interview", (3, 4, 5, 8, 9), "for the week before an interview"),
     )
 }
+SUGGESTED_PATHS = (EVENING, PATHS["main"], PATHS["operator"])
+"""The others are not listed, but learners' folders may have selected them."""
 
 
 def listed_routes() -> tuple[Route, ...]:
@@ -227,10 +233,14 @@ def estimate_minutes(
     if not with_exercises:
         return reading
     shown = (each for each in chapter.exercises if not each.shown_in)
-    required = (type(each) for each in shown if not each.is_optional_on(route))
-    exercises = sum(MINUTES.get(kind, OTHER_EXERCISE_MINUTES) for kind in required)
+    exercises = sum(exercise_minutes(each) for each in shown if not each.is_optional_on(route))
     quizzes = sum(not quiz.optional for quiz in chapter.quizzes)
     return STUDY_FACTOR * reading + exercises + QUIZ_MINUTES * quizzes
+
+
+def exercise_minutes(exercise: Exercise) -> int:
+    """Estimate how long an exercise takes."""
+    return MINUTES.get(type(exercise), OTHER_EXERCISE_MINUTES)
 
 
 def format_minutes(minutes: int) -> str:

@@ -78,6 +78,7 @@ def merge_progress(imported: Progress, progress: Progress) -> None:
         progress.gathered = imported.gathered or progress.gathered
         progress.cells |= imported.cells
         progress.incidents |= imported.incidents
+        progress.skipped_endings |= imported.skipped_endings
         if folder.EDITION not in imported.later:  # its completed chapters stay complete
             progress.later.pop(folder.EDITION, None)
         imported.later.pop(folder.TITLED_FOLDERS, None)  # this folder keeps its names

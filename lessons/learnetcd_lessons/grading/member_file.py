@@ -1,7 +1,7 @@
 """Gather the learner's solutions for all parts into the module `raft.py`.
 
       grant_vote      yours
-      append_entries  yours; 7.repair extends it
+      append_entries  yours; repair_log extends it
       wal             reference, until you solve wal: 06_the_write_ahead_log/3_wal.py
       start_change    reference: yours does not pass `learnetcd lesson check start_change`
 

@@ -12,6 +12,7 @@ import json
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field, fields
+from math import inf
 from pathlib import Path
 from types import NoneType
 
@@ -34,8 +35,11 @@ from learnetcd_lessons.content.chapter import (
     name_of,
 )
 from learnetcd_lessons.content.chapter.ids import predecessor_of
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, PATHS
+from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, Ending
 from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
+from learnetcd_lessons.fault_test import PASSED_FILE
 from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, require_unmoved, write
 from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES
 
@@ -78,6 +82,8 @@ class Progress:
     """By exercise: the checksum of the code that a notebook saved last, and whether it passed."""
     incidents: set[str] = field(default_factory=set)
     """The names of the solved incidents. They get a tick, but count toward nothing."""
+    skipped_endings: set[str] = field(default_factory=set)
+    """The names of the endings that are no longer the next step."""
     later: dict[str, object] = field(default_factory=dict)
     """The other top-level fields, which are preserved: the edition, or those of a later version."""
 
@@ -97,6 +103,7 @@ class Progress:
             cells = stored.pop("cells", {}).items()
             self.cells = {id_: (str(code), bool(passed)) for id_, (code, passed) in cells}
             self.incidents = set(map(str, stored.pop("incidents", ())))
+            self.skipped_endings = set(map(str, stored.pop("skipped_endings", ())))
             # Keys that start with a digit are exercise IDs, and only those remain in `stored`.
             self.later = {name: stored.pop(name) for name in [*stored] if not name[:1].isdigit()}
             self.path = str(self.later.pop("path", ""))
@@ -125,6 +132,7 @@ class Progress:
             "gathered": self.gathered,
             "cells": self.cells,
             "incidents": sorted(self.incidents),
+            "skipped_endings": sorted(self.skipped_endings),
         }
         given = {name: value for name, value in optional.items() if value}
         text = json.dumps(plain | given | self.later, indent=1)
@@ -173,9 +181,33 @@ class Progress:
     def chapters(self) -> list[Chapter]:
         """Return the chapters to complete. The optional part counts once it has been begun."""
         optional = INSIDE_ROUTE.chapters()
-        ids = [id_ for chapter in optional for id_ in ids_of(chapter)]
-        has_begun = any(self.by_id.get(id_) not in (None, ExerciseProgress()) for id_ in ids)
+        has_begun = any(map(self._has_begun, optional))
         return [chapter for chapter in chapters() if has_begun or chapter not in optional]
+
+    def _has_begun(self, chapter: Chapter) -> bool:
+        return any(self.by_id.get(id_) not in (None, ExerciseProgress()) for id_ in ids_of(chapter))
+
+    def next_ending(self) -> Ending | None:
+        """Return the ending that comes before the next exercise, if there is one."""
+        return next((each for each in ENDINGS if self._is_due(each)), None)
+
+    def _is_due(self, ending: Ending) -> bool:
+        """An ending is due after its chapter, or sooner for one who writes only the methods."""
+        has_passed = ending is ETCDCTL and (self.folder / OWN_FOLDER / PASSED_FILE).exists()
+        has_moved_on = self._has_begun(chapter_by_number(ending.chapter + 1))
+        if has_passed or has_moved_on or ending.name in self.skipped_endings:
+            return False
+        next_id = self.next_id()
+        position = chapter_by_id(next_id).number if next_id else inf
+        if position > ending.chapter and self._has_tutorials():
+            return True
+        ids = [id_ for id_ in ending.method_ids() if can_run_here(exercise_or_none(id_))]
+        is_on_the_way = chapter_by_id(ids[-1]).number <= position <= ending.chapter
+        has_methods = all(self.by_id.get(id_, ExerciseProgress()).done for id_ in ids)
+        return has_methods and not is_on_the_way
+
+    def _has_tutorials(self) -> bool:
+        return self.path not in PATHS or PATHS[self.path].has_tutorials
 
     def next_id(self, after: str = "") -> str | None:
         """The next open exercise: after the given one, or else from the start."""
@@ -227,11 +259,9 @@ class Progress:
             return PAGES[exercise.shown_in]
         chapter = chapter_by_id(id_)
         page = tutorial_after(chapter.number - 1)
-        is_off_path = self.path in PATHS and not PATHS[self.path].has_tutorials
-        if page is None or page.has_exercise or is_off_path:
+        if page is None or page.has_exercise or page is ETCDCTL.page:
             return None
-        states = [self.by_id.get(each, ExerciseProgress()) for each in ids_of(chapter)]
-        return page if all(state == ExerciseProgress() for state in states) else None
+        return page if self._has_tutorials() and not self._has_begun(chapter) else None
 
     def solved_retired_ids(self) -> list[str]:
         """Return the solved exercises that the course no longer has."""

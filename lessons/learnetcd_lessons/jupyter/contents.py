@@ -69,14 +69,15 @@ def course_contents(progress: Progress | None) -> str:
 
 
 def _next_step(progress: Progress) -> str:
+    if ending := progress.next_ending():
+        link = f"[{ending.page.title}]({ending.page.slug}.ipynb)"
+        return f"**Next: {ending.title}.** See {link}. After that, choose a chapter below."
     id_ = progress.next_id()
     if id_ is None:
         return "**You have completed the course.**"
     link = _chapter_link(chapter_by_id(id_))
     if page := progress.tutorial_before(id_):
         detail = _name_of(id_) if page.has_exercise else f"Then chapter {link}"
-        if page is unnumbered.FAULT_TEST:
-            detail = "It ends the first part. After it, choose one of the other parts below"
         return f"**Next, build it: {page.link()}.** {detail}."
     return f"**Next: chapter {link}.** {_name_of(id_)}."
 
@@ -163,7 +164,11 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
     for incident in chapter.incidents():
         tick = "✓" if incident.name in progress.incidents else "○"
         rows.append(f"{tick} On call: {incident.title} (optional)")
-    return f"**{headline}**\n\n{LINE_BREAK.join(rows)}"
+    text = f"**{headline}**\n\n{LINE_BREAK.join(rows)}"
+    ending = progress.next_ending() if lessons_dir else None
+    if ending and chapter.number <= ending.chapter:
+        text += f"\n\n**Next: {ending.title},** in “{ending.page.title}”."
+    return text
 
 
 def _name_of(id_: str) -> str:

@@ -35,7 +35,7 @@ def for_notebook(text: str) -> str:
 
 def exercise_heading(exercise: Exercise) -> str:
     """Return the text of the heading above an exercise's task, from which its anchor is made."""
-    return f"{messages.title_with_note(exercise)} (exercise {exercise.name})"
+    return f"{messages.title_with_note(exercise)} (exercise {exercise.public_name})"
 
 
 def section_link(text: str, heading: str) -> str:

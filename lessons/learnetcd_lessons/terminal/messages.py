@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import difflib
-from itertools import zip_longest
-from math import ceil
 from pathlib import Path
 from string import ascii_uppercase
 from textwrap import fill, wrap
@@ -13,7 +11,8 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.simulator.language import conditions, scene_commands
 from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd.stepping.simulator.language.reader_text import reader_text
-from learnetcd.util.text import count, read_text, shorten
+from learnetcd.util import platforms
+from learnetcd.util.text import read_text
 from learnetcd_lessons.assignments.handout import read_handout
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
@@ -29,19 +28,16 @@ from learnetcd_lessons.content import claims, editor, lesson, unnumbered, walk, 
 from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_id,
-    chapter_by_number,
     chapters,
     exercise_by_id,
     exercise_or_none,
     heading_of,
-    ids_of,
     is_scene_exercise,
-    label_of,
     name_of,
     suffix,
-    title_of,
 )
-from learnetcd_lessons.content.course import INSIDE_ROUTE, PATHS, CoursePath, listed_routes
+from learnetcd_lessons.content.course import INSIDE_ROUTE, PATHS
+from learnetcd_lessons.content.endings import Ending
 from learnetcd_lessons.content.offers import AS_COMMAND, offer_after
 from learnetcd_lessons.grading.answer_sheet import shuffled_options
 from learnetcd_lessons.grading.folder import (
@@ -52,14 +48,12 @@ from learnetcd_lessons.grading.folder import (
     strip_task_comment,
     subfolder_name,
 )
-from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
+from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.output import Output, answer_with_output, outputs
 from learnetcd_lessons.terminal.wrap import WIDTH, wrap_feedback, wrap_prose
 
 COLUMN = 28
 """The column at which the meaning of a command starts."""
-TITLE_WIDTH = 47
-"""What a row of the overview has left, after the longest name and label."""
 READER_COMMANDS = {
     "Clients": [
         ("etcdctl put x 1", "any etcdctl command; --endpoints=S2 chooses the member"),
@@ -77,98 +71,7 @@ OUTPUT_UNAVAILABLE = (
 """Shown in place of a cell's output if the cell needs the `lab` extra and it is missing."""
 
 
-def format_overview(progress: Progress | None) -> str:
-    """All parts and their chapters, with the learner's progress in each exercise."""
-    lines = [line for page in unnumbered.OPENING_PAGES for line in format_entry(page.name, page)]
-    lines.append("")
-    for route in listed_routes():
-        lines += [route.heading, "=" * len(route.heading), *wrap(route.advice, WIDTH), ""]
-        for page in route.pages():
-            if isinstance(page, Chapter):
-                lines += format_entry(f"{page.number:>2}", page) + format_exercises(page, progress)
-            else:
-                lines += format_entry(page.name, page)
-        lines.append("")
-    for page in unnumbered.REFERENCES:
-        lines += format_entry(page.name, page)
-    return "\n".join(lines)
-
-
-def format_entry(name: str, page: Chapter | unnumbered.UnnumberedPage) -> list[str]:
-    """A page's lines in the overview. They begin with the number or the name that opens it."""
-    return [f"{name}  {page.title}", format_aside(page.summary)]
-
-
-def format_exercises(chapter: Chapter, progress: Progress | None) -> list[str]:
-    """List a chapter's exercises and incidents: each title, then its name and its label."""
-    lessons_dir = progress.folder if progress else None
-    progress = progress or Progress(Path())  # without a folder, nothing is done yet
-    lines = []
-    for id_ in ids_of(chapter):
-        state = progress.for_exercise(id_)
-        notes = optional_note(id_, lessons_dir) + progress_note(state)
-        name, label = name_of(id_), label_of(id_)
-        names = label if name == label else f"{name:<21} {label}"
-        lines += format_row(progress_symbol(state), title_of(id_), notes, names)
-    for id_ in progress.solved_retired_ids():
-        if chapter_by_id(id_) is chapter:
-            lines += format_row("x", title_of(id_), " (no longer in the course)", label_of(id_))
-    for incident in chapter.incidents():
-        symbol = "x" if incident.name in progress.incidents else "."
-        name = incident.name.removeprefix("on-call-")
-        lines += format_row(symbol, f"On call: {incident.title}", " (optional)", name)
-    return lines
-
-
-def format_row(symbol: str, title: str, notes: str, names: str) -> list[str]:
-    """Format an exercise's row. Notes that do not fit beside the title go below it."""
-    if len(title + notes) <= TITLE_WIDTH:
-        return [f"    {symbol} {title + notes:<{TITLE_WIDTH}} {names}"]
-    return [f"    {symbol} {title:<{TITLE_WIDTH}} {names}", f"        {notes.strip()}"]
-
-
-def format_compact_overview(progress: Progress | None) -> str:
-    """The whole course on a small screen: progress in each chapter, and the paths."""
-    cells = []
-    for chapter in chapters():
-        title = shorten(chapter.title, 27)
-        cells.append(f"{chapter.number:>2} {title:<27} {progress_symbols(chapter, progress):<8}")
-    half = ceil(len(cells) / 2)
-    rows = zip_longest(cells[:half], cells[half:], fillvalue="")
-    lines = [f"{left} {right}".rstrip() for left, right in rows]
-    return "\n".join([*lines, format_totals_and_paths(progress)])
-
-
-def format_totals_and_paths(progress: Progress | None) -> str:
-    """What follows a list of the chapters: the meaning of its symbols, and the paths."""
-    counted = (progress or Progress(Path())).chapters()
-    symbols = "".join(progress_symbols(chapter, progress) for chapter in counted)
-    lines = [f"x done ({symbols.count('x')} of {len(symbols)})   - skipped   . to do"]
-    for path in PATHS.values():
-        numbers = format_ranges([chapter.number for chapter in path.chapters()])
-        lines.append(f"{path.name:<10} {numbers:<22} {path.time:<7} {path.audience}")
-    return "\n".join(lines)
-
-
-def format_ranges(numbers: list[int]) -> str:
-    """Format ascending numbers compactly: `1 4 10-14`."""
-    runs: list[list[int]] = []
-    for number in numbers:
-        if runs and number == runs[-1][-1] + 1:
-            runs[-1].append(number)
-        else:
-            runs.append([number])
-    return " ".join(map(format_consecutive, runs))
-
-
-def format_consecutive(numbers: list[int]) -> str:
-    """Format consecutive numbers, as a range if there are more than two."""
-    if len(numbers) > 2:
-        return f"{numbers[0]}-{numbers[-1]}"
-    return " ".join(map(str, numbers))
-
-
-def next_step_text(progress: Progress | None, first: int = 1) -> str:
+def next_step_text(progress: Progress | None, first: int = 1, after: str = "") -> str:
     """The next thing to do, with the commands for it; without a folder, the first chapter."""
     if progress is None:
         return (
@@ -176,36 +79,43 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
             f"To start reading:     learnetcd lesson {first}\n"
             "To do the exercises:  learnetcd lesson start DIR"
         )
-    next_id = progress.next_id()
+    if ending := progress.next_ending():
+        return _ending_step(ending)
+    next_id = progress.next_id(after)
     if next_id is None:
         return f"You have completed the course.{optional_route_note(progress)}"
     path = PATHS.get(progress.path)
-    number = chapter_by_id(next_id).number
-    is_over = path is not None and next_id not in path.ids()
+    is_over = path is not None and progress.next_id() not in path.ids()
     done = f"You have completed the {progress.path} path.\n" if is_over else ""
     if page := progress.tutorial_before(next_id):
-        if page is unnumbered.FAULT_TEST:
-            lead = f"Next: the notebook {page.file_name}, which ends the first part"
-        else:
-            relation = "with" if page.has_exercise else "and then"
-            lead = f"Next: the notebook {page.file_name}, {relation} {heading_of(next_id)}"
-        return (
-            f"{done}{wrap_lead(lead)}\n"
-            f"  learnetcd {'lab':<22} run it\n"
-            f"  learnetcd lesson {page.name:<15} read it"
-        )
+        relation = "with" if page.has_exercise else "and then"
+        lead = f"the notebook {page.file_name}, {relation} {heading_of(next_id)}"
+        commands = {"learnetcd lab": "run it", f"learnetcd lesson {page.name}": "read it"}
+        return done + _format_step(lead, commands)
     file = path_of(progress.folder, next_id).relative_to(progress.folder)
-    lead = f"Next: {heading_of(next_id)}, in {file}"
-    return (
-        f"{done}{wrap_lead(lead)}\n"
-        f"  learnetcd lesson {number:<15} read the chapter\n"
-        "  learnetcd lesson check --watch   check it whenever you save the file"
+    commands = {
+        f"learnetcd lesson {chapter_by_id(next_id).number}": "read the chapter",
+        f"learnetcd lesson check {name_of(next_id)} --watch": "check it on every save",
+    }
+    return done + _format_step(f"{heading_of(next_id)}, in {file}", commands)
+
+
+def _ending_step(ending: Ending) -> str:
+    commands = {ending.run_command: "run it"} if platforms.IS_UNIX else {}
+    commands[ending.read_command] = "read about it"
+    commands["learnetcd lesson skip"] = "go on with the course"
+    notebook = f" (notebook {ending.tutorial.file_name})" if ending.tutorial else ""
+    return _format_step(ending.title + notebook, commands)
+
+
+def _format_step(lead: str, commands: dict[str, str]) -> str:
+    """Format the next step, and below it each command with its purpose."""
+    width = max(map(len, commands))
+    rows = [f"  {command:<{width}}   {purpose}" for command, purpose in commands.items()]
+    lead = fill(
+        f"Next: {lead}", WIDTH, subsequent_indent=" " * len("Next: "), break_long_words=False
     )
-
-
-def wrap_lead(text: str) -> str:
-    """Wrap a sentence that begins with `Next: `, with a hanging indent."""
-    return fill(text, WIDTH, subsequent_indent=" " * len("Next: "), break_long_words=False)
+    return "\n".join([lead, *rows])
 
 
 def optional_route_note(progress: Progress) -> str:
@@ -214,57 +124,6 @@ def optional_route_note(progress: Progress) -> str:
     if not left:
         return ""
     return f"\n  learnetcd lesson {left[0].number:<15} optional: {INSIDE_ROUTE.title}"
-
-
-def format_course_path(path: CoursePath, progress: Progress | None) -> str:
-    """The chapters of a path, with the progress in each."""
-    lines = [f"The {path.name} path, {path.audience}, takes about {path.time}.", ""]
-    if path.story_minutes:
-        lines += [
-            "It is one night on call, which you play in a browser: run `learnetcd site DIR`,",
-            "and open evening.html. Here in the terminal, the path has a few exercises on",
-            "the same topics, and these chapters go deeper:",
-            "",
-        ]
-    for chapter in path.chapters():
-        time = f"{path.minutes(chapter)} min"
-        symbols = progress_symbols(chapter, progress)
-        lines.append(f"{chapter.number:>2}  {chapter.title:<44} {symbols:<10} {time:>7}")
-        if path.has_tutorials and (page := unnumbered.tutorial_after(chapter.number)):
-            title = f"Build it: {page.title} ({page.name})"
-            lines.append(f"    {title:<55} {path.minutes(page):>3} min")
-    if path.recommended:
-        lines += ["", "Recommended, but not required:"]
-        for chapter in map(chapter_by_number, path.recommended):
-            lines.append(f"{chapter.number:>2}  {chapter.title:<55} {path.minutes(chapter):>3} min")
-    if 8 in path.numbers:
-        lines += ["", "To write all of Raft yourself, go to chapter 18 directly after chapter 8."]
-    return "\n".join(lines)
-
-
-def progress_symbols(chapter: Chapter, progress: Progress | None) -> str:
-    """Return a progress symbol for each exercise and quiz in a chapter: `xx.-.`."""
-    progress = progress or Progress(Path())
-    return "".join(
-        progress_symbol(progress.for_exercise(id_)) for id_ in progress.required_ids(chapter)
-    )
-
-
-def progress_symbol(state: ExerciseProgress) -> str:
-    """Return the symbol for an exercise that is done, skipped or open."""
-    if state.done:
-        return "x"
-    return "-" if state.skipped else "."
-
-
-def progress_note(state: ExerciseProgress) -> str:
-    """Summarize the first score and the hints used."""
-    notes = []
-    if state.first_score:
-        notes.append(f"first try: {state.first_score}")
-    if state.hints:
-        notes.append(count(state.hints, "hint"))
-    return f" ({', '.join(notes)})" if notes else ""
 
 
 def format_result(id_: str, verdict: ExerciseResult, lessons_dir: Path | None = None) -> str:

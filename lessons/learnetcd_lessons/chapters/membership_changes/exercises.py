@@ -110,6 +110,7 @@ changes described, one after the other. A client then sends a write to S1. What 
 
 TWO_LEADERS = BreakIt(
     name="two_leaders",
+    known_as="two_leaders_again",
     optional_on="operator",
     title="Two leaders in one term",
     task="""

@@ -143,6 +143,7 @@ certificates. The check's feedback shows what your commands print.
 
 RECOVER = Commands(
     name="recover",
+    known_as="recover_cluster",
     number=5,
     title="Restore without confusing the watchers",
     task="""

@@ -220,6 +220,7 @@ it out. On screen, you can click a member to time it out or to write to it. Thes
 
 ADVANCE_COMMIT = Code(
     name="advance_commit",
+    known_as="full_commit",
     optional=True,
     shown_in="17",
     title="Implement the commit rule",

@@ -184,6 +184,7 @@ contain.
 
 COMPACT = Code(
     name="compact",
+    known_as="full_compact",
     letter="b",
     optional=True,
     shown_in="17",

@@ -94,8 +94,9 @@ def label_of(id_: str) -> str:
 
 
 def heading_of(id_: str, note: str = "") -> str:
-    """Return how lists and messages refer to an exercise or quiz: `Cause a split vote [3.2]`."""
-    return f"{title_of(id_)}{note} [{label_of(id_)}]"
+    """Return how lists and messages refer to an exercise or quiz: `Write the voter [vote]`."""
+    name = label_of(id_) if id_ in RETIRED_EXERCISES else name_of(id_)
+    return f"{title_of(id_)}{note} [{name}]"
 
 
 def name_of(id_: str) -> str:
@@ -122,22 +123,40 @@ def parse_id(typed: str, other_names: Iterable[str] = ()) -> str:
         raise UserError(f"Each chapter has a quiz. Add its number, as in 3.{QUIZ}.")
     if matches := _matching_ids(typed):
         choices = " or ".join(f"{name_of(id_)} ({title_of(id_)})" for id_ in matches)
-        raise UserError(f"Several exercises are named {typed!r}. Use {choices}.")
+        raise UserError(f"{typed!r} could mean several exercises. Use {choices}.")
     known = [spelling for id_ in all_ids() for spelling in _spellings(id_)]
     suggestion = did_you_mean(typed, [*known, *other_names])
     problem = f"There is no exercise {typed!r}. {suggestion}".rstrip()
-    raise UserError(f"{problem} `learnetcd lesson` lists them all.")
+    raise UserError(f"{problem} `learnetcd lesson list` lists them all.")
+
+
+def id_in_assignment(typed: str, other_names: Iterable[str] = ()) -> str:
+    """Like `parse_id`, but a name that only one exercise was released with keeps that meaning."""
+    ids = [
+        id_ for id_ in all_ids() if (each := exercise_or_none(id_)) and each.name == typed.lower()
+    ]
+    return ids[0] if len(ids) == 1 else parse_id(typed, other_names)
 
 
 def _matching_ids(typed: str) -> list[str]:
-    return [id_ for id_ in all_ids() if typed.lower() in _spellings(id_)]
+    exact = [id_ for id_ in all_ids() if typed.lower() in _spellings(id_)]
+    return exact or [id_ for id_ in all_ids() if typed.lower() in _nicknames(id_)]
 
 
 def _spellings(id_: str) -> tuple[str, ...]:
     if id_.endswith(QUIZ):
         return (id_,)
     chapter, exercise = exercise_by_id(id_)
-    return exercise.name, chapter.full_name_of(exercise), chapter.label_of(exercise), id_
+    with_number = f"{chapter.number}.{exercise.public_name}"
+    return name_of(id_), with_number, chapter.full_name_of(exercise), label_of(id_), id_
+
+
+def _nicknames(id_: str) -> tuple[str, ...]:
+    """Return what a reader may also call an exercise: the name of its file, or of its method."""
+    exercise = exercise_or_none(id_)
+    if isinstance(exercise, Method):
+        return exercise.name, exercise.function, exercise.qualified_name.lower()
+    return (exercise.name,) if exercise else ()
 
 
 def all_ids() -> list[str]:

@@ -1,0 +1,55 @@
+"""The two points at which the learner's etcd does a real job, for `etcdctl` and for `kubectl`."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER, method_exercises
+from learnetcd_lessons.content.unnumbered import FAULT_TEST, UnnumberedPage
+
+
+@dataclass(frozen=True, slots=True)
+class Ending:
+    """What to do with `my_etcd`, once it has the methods up to some chapter."""
+
+    name: str
+    """What the progress file calls it."""
+    title: str
+    chapter: int
+    """The chapter that it closes."""
+    run_command: str
+    read_command: str
+    tutorial: UnnumberedPage | None = None
+    """The page that describes it, unless its chapter does."""
+
+    @property
+    def page(self) -> Chapter | UnnumberedPage:
+        """The page that describes it."""
+        return self.tutorial or chapter_by_number(self.chapter)
+
+    def method_ids(self) -> list[str]:
+        """Return the exercises whose methods it runs, in the order of the course."""
+        return [
+            chapter.id_of(exercise)
+            for exercise, chapter in method_exercises().items()
+            if exercise.is_final and chapter.number <= self.chapter
+        ]
+
+
+ETCDCTL = Ending(
+    "etcdctl",
+    "Run etcdctl on your etcd, and attack it",
+    chapter=12,
+    run_command="learnetcd lesson attack",
+    read_command=f"learnetcd lesson {FAULT_TEST.name}",
+    tutorial=FAULT_TEST,
+)
+KUBECTL = Ending(
+    "kubectl",
+    "Run kubectl on your etcd",
+    chapter=20,
+    run_command=f"learnetcd kubernetes --tiny {OWN_FOLDER}",
+    read_command='learnetcd lesson 20 --section "your etcd"',
+)
+ENDINGS = (ETCDCTL, KUBECTL)
