@@ -102,10 +102,10 @@ def next_step_text(progress: Progress | None, first: int = 1, after: str = "") -
 
 def _ending_step(ending: Ending) -> str:
     commands = {ending.run_command: "run it"} if platforms.IS_UNIX else {}
-    commands[ending.read_command] = "read about it"
+    notebook = f", or open {ending.tutorial.file_name}" if ending.tutorial else ""
+    commands[ending.read_command] = f"read about it{notebook}"
     commands["learnetcd lesson skip"] = "go on with the course"
-    notebook = f" (notebook {ending.tutorial.file_name})" if ending.tutorial else ""
-    return _format_step(ending.title + notebook, commands)
+    return _format_step(ending.title, commands)
 
 
 def _format_step(lead: str, commands: dict[str, str]) -> str:
