@@ -19,14 +19,9 @@ from types import FunctionType, ModuleType
 
 from learnetcd.errors import UserError
 from learnetcd.student_code.feedback import CallResult
-from learnetcd.student_code.guarded_call import (
-    StepLimitExceeded,
-    call,
-    count_steps,
-    error_text,
-    line_of,
-)
+from learnetcd.student_code.guarded_call import call, count_steps
 from learnetcd.student_code.parts import FUNCTIONS, PARTS
+from learnetcd.util.blame import EndlessLoop, error_text, last_line
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import join_with_and, read_text
 
@@ -84,7 +79,7 @@ def _execute(path: Path, text: str) -> dict[str, object]:
     try:
         with count_steps(str(path), line=1) as steps:
             exec(compile(text, str(path), "exec"), vars(module))
-    except StepLimitExceeded as error:
+    except EndlessLoop as error:
         raise UserError(f"{path}, line {steps.last}: {error}, while loading the file.") from None
     except SyntaxError as error:
         where = f"{path}, line {error.lineno}" if error.lineno else str(path)
@@ -92,7 +87,7 @@ def _execute(path: Path, text: str) -> dict[str, object]:
     except KeyboardInterrupt:
         raise
     except BaseException as error:  # including SystemExit
-        line = line_of(error.__traceback__, str(path))
+        line = last_line(error, str(path))
         where = f"{path}, line {line}" if line else str(path)
         raise UserError(f"{where}: {error_text(error)}, while loading the file.") from None
     return vars(module)

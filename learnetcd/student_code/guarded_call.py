@@ -19,10 +19,10 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from traceback import walk_tb
-from types import FrameType, TracebackType
+from types import FrameType
 from typing import Any
 
+from learnetcd.util.blame import EndlessLoop, error_text, last_line
 from learnetcd.util.debuggers import find_console, find_editor
 from learnetcd.util.trace_function import set_trace
 
@@ -32,10 +32,6 @@ MAX_STEPS = 500_000
 
 class StudentCodeError(AssertionError):
     """One of your functions failed to return a usable result."""
-
-
-class StepLimitExceeded(BaseException):
-    """Aborts a call. It isn't an `Exception`, so `except Exception` in your code won't catch it."""
 
 
 def call(
@@ -49,7 +45,7 @@ def call(
     with count_steps(code.co_filename, code.co_firstlineno) as steps:
         try:
             result = function(*args)
-        except StepLimitExceeded as error:
+        except EndlessLoop as error:
             raise StudentCodeError(format_error(function, steps.last, str(error))) from None
         except RecursionError:
             problem = "infinite recursion"
@@ -57,7 +53,7 @@ def call(
         except KeyboardInterrupt:
             raise
         except BaseException as error:  # including SystemExit, which must not end the program
-            line = line_of(error.__traceback__, code.co_filename)
+            line = last_line(error, code.co_filename)
             raise StudentCodeError(format_error(function, line, error_text(error))) from None
     if problem := validate(result):
         raise StudentCodeError(format_error(function, steps.last, problem))
@@ -68,7 +64,7 @@ def call(
 def count_steps(file: str, line: int) -> Iterator[StepCounter]:
     """Count the instructions that `file` executes in this block.
 
-    Raise `StepLimitExceeded` at the limit.
+    Raise `EndlessLoop` at the limit.
     """
     steps = StepCounter(file, line)
     outer = sys.gettrace()
@@ -104,24 +100,12 @@ class StepCounter:
         elif event == "opcode":
             self.count += 1
             if self.count > MAX_STEPS:
-                raise StepLimitExceeded(f"it did not finish within {MAX_STEPS:,} steps")
+                raise EndlessLoop(f"it did not finish within {MAX_STEPS:,} steps")
         return self.trace
-
-
-def error_text(error: BaseException) -> str:
-    """Summarize an exception in one line."""
-    message = " ".join(str(error).split())
-    return f"{type(error).__name__}: {message}" if message else type(error).__name__
-
-
-def line_of(traceback: TracebackType | None, file: str) -> int:
-    """Return the innermost line of `file` in a traceback, or 0 if it doesn't appear."""
-    lines = [line for frame, line in walk_tb(traceback) if frame.f_code.co_filename == file]
-    return lines[-1] if lines else 0
 
 
 def format_error(function: Callable[..., object], line: int, what: str) -> str:
     """Format an error and its location as a sentence without a final period."""
     code = function.__code__
     where = f"line {line or code.co_firstlineno} of {Path(code.co_filename).name}"
-    return f"{function.__name__}, {where}: {what.rstrip('.')}"
+    return f"{function.__name__}, {where}: {' '.join(what.split()).rstrip('.')}"

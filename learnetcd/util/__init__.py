@@ -1,6 +1,6 @@
 """Small modules that every package may import.
 
-Modules, in reading order: `compiled`, `debuggers`, `edits`, `extras`, `fast_dataclass`,
+Modules, in reading order: `blame`, `compiled`, `debuggers`, `edits`, `extras`, `fast_dataclass`,
 `garbage_collection`, `graphemes`, `input_limits`, `platforms`, `private_files`, `progress`,
 `resource_limits`, `search`, `seeded_random`, `source_lookup`, `text`, `trace_function`, `versions`,
 `yaml_files`.

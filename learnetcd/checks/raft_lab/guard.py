@@ -22,6 +22,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.errors import UserError
+from learnetcd.util.blame import EndlessLoop, error_text, outermost_loop, own_locations
 from learnetcd.util.debuggers import is_in_debugger
 from learnetcd.util.platforms import cpu_alarms, wall_clock_alarms
 from learnetcd.util.text import read_text
@@ -49,10 +50,6 @@ Result = TypeVar("Result")
 _module_numbers = count()
 
 
-class Interrupt(BaseException):
-    """Ends an endless loop. It is not an `Exception`, which the loop might catch."""
-
-
 class Blocked(BaseException):
     """Ends a call that waits, for example for a lock."""
 
@@ -62,13 +59,6 @@ class _Wait(NamedTuple):
 
     call: int
     line: int
-
-
-class _Location(NamedTuple):
-    """A place in the student's file."""
-
-    line: int
-    function: str
 
 
 class Program:
@@ -141,7 +131,7 @@ class Program:
                 return function(*arguments)
         except PropertyError:
             raise
-        except Interrupt as error:
+        except EndlessLoop as error:
             raise PropertyError(ENDLESS_LOOP, self._describe_loop(error)) from None
         except Blocked as error:
             raise PropertyError(DEADLOCK, self._describe_wait(error)) from None
@@ -223,7 +213,7 @@ class Program:
     def _on_cpu_alarm(self, _: int, frame: FrameType | None) -> None:
         """Interrupt a call that was already running at the previous alarm."""
         if self._is_running and self._calls == self._calls_at_alarm and not is_in_debugger(frame):
-            raise Interrupt
+            raise EndlessLoop
         self._calls_at_alarm = self._calls
 
     def _count_line(self, frame: FrameType, *_: object) -> Any:  # noqa: ANN401 (itself, or None)
@@ -231,7 +221,7 @@ class Program:
             return None
         self._lines += 1
         if self._lines > MAX_LINES:
-            raise Interrupt
+            raise EndlessLoop
         return self._count_line
 
     def _limit_loops(self, tree: ast.Module) -> None:
@@ -246,17 +236,9 @@ class Program:
     def _count_iteration(self) -> None:
         self._iterations += 1
         if self._iterations > MAX_ITERATIONS:
-            raise Interrupt
+            raise EndlessLoop
 
     # -- describing a failure ------------------------------------------------------------------
-
-    def _own_frames(self, error: BaseException) -> list[_Location]:
-        """The line and the function of each of the student's frames, outermost first."""
-        return [
-            _Location(line, frame.f_code.co_name)
-            for frame, line in traceback.walk_tb(error.__traceback__)
-            if line and frame.f_code.co_filename == str(self.path)
-        ]
 
     def _source_line(self, line: int) -> str:
         return self.source.split("\n")[line - 1]
@@ -266,36 +248,30 @@ class Program:
         return f"{self.path.name}, line {line}, in {function}: {problem}\n    {text}"
 
     def _describe_exception(self, error: BaseException) -> str:
-        problem = f"{type(error).__name__}: {error}".removesuffix(": ")
-        frames = self._own_frames(error)
-        if not frames:
+        problem = error_text(error)
+        callers = own_locations(error, [str(self.path)])
+        if not callers:
             return f"{problem}. Keep the attributes and the signatures of the stub."
         if isinstance(error, NotImplementedError):
             problem = "this is not written yet."
-        line, function = frames.pop()
-        report = [self._quote(line, function, problem)]
-        for line, function in reversed(frames[-MAX_CALLERS:]):
-            report.append(f"called from line {line}, in {function}")
+        last = callers.pop()
+        report = [self._quote(last.line, last.function, problem)]
+        for caller in reversed(callers[-MAX_CALLERS:]):
+            report.append(f"called from line {caller.line}, in {caller.function}")
         return "\n    ".join(report)
 
     def _describe_wait(self, error: Blocked) -> str:
         advice = "A member's methods are called one at a time, so it needs no lock and no sleep."
-        line, function = self._own_frames(error)[-1]
-        return self._quote(line, function, "this blocks.") + f"\n{advice}"
+        last = own_locations(error, [str(self.path)])[-1]
+        return self._quote(last.line, last.function, "this blocks.") + f"\n{advice}"
 
-    def _describe_loop(self, error: Interrupt) -> str:
-        """Blame the outermost running loop, preferring `while` to `for`."""
-        frames = self._own_frames(error)
-        if not frames:
+    def _describe_loop(self, error: EndlessLoop) -> str:
+        locations = own_locations(error, [str(self.path)])
+        if not locations:
             return "a call never returns."
-        nodes = list(ast.walk(ast.parse(self.source)))
-        for kind in (ast.While, ast.For):
-            for line, function in frames:
-                for node in nodes:
-                    if isinstance(node, kind) and node.lineno <= line <= (node.end_lineno or 0):
-                        return self._quote(node.lineno, function, "this loop never ends.")
-        line, function = frames[-1]
-        return self._quote(line, function, "this never returns.")
+        if loop := outermost_loop(locations, {str(self.path): self.source}):
+            return self._quote(loop.line, loop.function, "this loop never ends.")
+        return self._quote(locations[-1].line, locations[-1].function, "this never returns.")
 
 
 def _clock_lines(node: ast.AST) -> Iterator[int]:

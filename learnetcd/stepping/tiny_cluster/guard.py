@@ -12,12 +12,9 @@ from __future__ import annotations
 
 import ast
 import re
-import traceback
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from inspect import CO_COROUTINE
-from statistics import mode
 from types import FrameType
 from typing import Any, NamedTuple
 
@@ -28,6 +25,7 @@ from learnetcd.stepping.tiny_cluster.outside.debugging import Debugging
 from learnetcd.stepping.tiny_cluster.sources import Sources, file_name
 from learnetcd.stepping.tiny_cluster.system.threads import Blocked
 from learnetcd.stepping.tiny_cluster.system.unsupported import Unsupported
+from learnetcd.util.blame import EndlessLoop, error_text, outermost_loop, own_locations
 from learnetcd.util.debuggers import NoPrompt, is_from_debugger
 from learnetcd.util.trace_function import set_trace
 from learnetcd.view_model.code.tracer import TraceFunction, parse_source
@@ -37,10 +35,6 @@ MAX_LINES = 50_000
 SLEEPS = ("time.sleep", "sleep")
 """These block only in a class that was given, since the folder's modules get a simulated clock."""
 NO_VERDICT = "Your code may be correct: run it as real processes, with `python -m FOLDER`."
-
-
-class EndlessLoop(BaseException):
-    """Ends a loop. It is not an `Exception`, which the loop might catch."""
 
 
 class InterfaceError(Exception):
@@ -163,11 +157,7 @@ class Guard:
         error = unwrap_exception_group(error)
         if is_from_debugger(error):
             self.debugging.exit = error
-        frames = [
-            (frame, line)
-            for frame, line in traceback.walk_tb(error.__traceback__)
-            if line and frame.f_code.co_filename in self._sources.texts
-        ]
+        frames = own_locations(error, self._sources.texts)
         if not frames and isinstance(error, AttributeError) and self._is_unassigned(error):
             return Failure(_problem(error))
         if not frames and isinstance(error, AttributeError | TypeError):
@@ -176,36 +166,19 @@ class Guard:
             return Failure(problem, is_limitation=True)
         if not frames:
             return Failure(_problem(error), is_limitation=_is_limitation(error, ""))
-        frame, line = frames[-1]
+        blamed = frames[-1]
         if isinstance(error, EndlessLoop):
-            frame, line = self._outermost_loop(frames) or frames[-1]
-        elif isinstance(error, RecursionError):  # the last line is only where the stack ran out
-            lines = [line for _, line in frames]
-            frame, line = frames[lines.index(mode(lines))]
-        path = frame.f_code.co_filename
+            blamed = outermost_loop(frames, self._sources.texts) or blamed
+        path, line, function, _ = blamed
         location = f"{file_name(path)}, line {line}"
         text = self._sources.line(path, line)
-        is_limitation = _is_limitation(error, text)
-        return Failure(_problem(error), location, frame.f_code.co_name, line, text, is_limitation)
+        return Failure(_problem(error), location, function, line, text, _is_limitation(error, text))
 
     def _is_unassigned(self, error: AttributeError) -> bool:
         """Whether a class's own file still uses a missing attribute, which was thus not renamed."""
         definition = re.compile(rf"^class {type(error.obj).__name__}\b", re.MULTILINE)
         texts = filter(definition.search, self._sources.texts.values())
         return any(re.search(rf"\bself\.{error.name}\b", text) for text in texts)
-
-    def _outermost_loop(self, frames: list[tuple[FrameType, int]]) -> tuple[FrameType, int] | None:
-        """Prefer `while` to `for`, and a plain function to a task, which may loop by design."""
-        plain = [
-            (frame, line) for frame, line in frames if not frame.f_code.co_flags & CO_COROUTINE
-        ]
-        for kind, candidates in (ast.While, plain), (ast.For, plain), (ast.While, frames[::-1]):
-            for frame, line in candidates:
-                source = parse_source(self._sources.texts[frame.f_code.co_filename])
-                for _, node in sorted(source.statements.items()):
-                    if isinstance(node, kind) and node.lineno <= line <= (node.end_lineno or 0):
-                        return frame, node.lineno
-        return None
 
 
 def _problem(error: BaseException) -> str:
@@ -223,7 +196,7 @@ def _problem(error: BaseException) -> str:
         case InterfaceError() | NoPrompt():
             return str(error)
         case _:
-            return f"{type(error).__name__}: {error}".removesuffix(": ")
+            return error_text(error)
 
 
 def _is_limitation(error: BaseException, line: str) -> bool:

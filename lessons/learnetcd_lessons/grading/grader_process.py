@@ -17,7 +17,6 @@ import os
 import re
 import sys
 import tempfile
-import traceback
 from dataclasses import replace
 from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
@@ -32,6 +31,7 @@ from learnetcd.student_code.subprocess_run import (
     run_isolated,
     set_resource_limits,
 )
+from learnetcd.util.blame import error_text, last_line
 from learnetcd.util.platforms import CPU_LIMIT_EXIT_CODE, shell_command
 from learnetcd_lessons.checks.breakpoints import Breakpoints, handling
 from learnetcd_lessons.checks.client_programs.check import (
@@ -274,12 +274,10 @@ def load_module(path: Path) -> ModuleType:
 
 def describe_exception(error: BaseException, path: Path) -> str:
     """Describe an exception in the learner's code, including its line number."""
-    description = f"{type(error).__name__}: {error}".removesuffix(": ")
     if isinstance(error, SyntaxError) and error.lineno:
         return f"Syntax error on line {error.lineno}: {error.msg}."
-    frames = traceback.extract_tb(error.__traceback__)
-    lines = [frame.lineno for frame in frames if frame.filename == str(path)]
-    sentence = f"Line {lines[-1]}: {description}." if lines else f"{description}."
+    line = last_line(error, str(path))
+    sentence = f"Line {line}: {error_text(error)}." if line else f"{error_text(error)}."
     return "\n".join([sentence, *getattr(error, "__notes__", ())])
 
 

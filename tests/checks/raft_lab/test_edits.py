@@ -48,6 +48,7 @@ def test_a_harmless_edit_passes_every_round():
     [
         (VOTE, "granted = can_vote and", "invalid syntax"),
         (VOTE, "granted = can_vot", "NameError"),
+        (VOTE, "self.handle_vote_request(candidate, request)", "RecursionError"),
         (VOTE, "while True: pass", "this loop never ends"),
         (VOTE, "for peer in self.peers: self.peers.append(peer)", "this loop never ends"),
         ("MAX_ENTRIES = 64", "while True: pass", "this loop never ends"),

@@ -6,7 +6,6 @@ import inspect
 import re
 import threading
 import time
-import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
@@ -15,6 +14,7 @@ from typing import Any, TypeAlias
 
 from learnetcd.client.v3 import TxnResult
 from learnetcd.errors import RequestError, UserError
+from learnetcd.util.blame import last_line
 from learnetcd_lessons.checks.client_programs.faults import RandomFaults, Schedule, shrink
 from learnetcd_lessons.checks.client_programs.requests import ME
 from learnetcd_lessons.checks.client_programs.watchdog import (
@@ -131,12 +131,12 @@ def _call(program: Program, connection: Client, client: Etcd | Client) -> tuple[
     except StopProgram as error:
         return None, f"{error} {watchdog.repeated_error()}".rstrip()
     except UserError as error:
-        line = _line_of(error, path)
+        line = last_line(error, path)
         return None, f"{error} The call is on line {line}." if line else str(error)
     except (NotImplementedError, MemoryError):
         raise  # a run would not explain these
     except Exception as error:  # a learner's code may raise anything
-        return None, f"your program ended with {describe_error(error, _line_of(error, path))}"
+        return None, f"your program ended with {describe_error(error, last_line(error, path))}"
     if isinstance(result, TxnResult):  # it reads as True or False
         return result.succeeded, ""
     return result, ""
@@ -160,9 +160,3 @@ def _simulated_sleep(program: Program, connection: Client) -> Iterator[None]:
     finally:
         for names in users:
             names["sleep"] = real_sleep
-
-
-def _line_of(error: Exception, path: str) -> int | None:
-    """Return the last line of the program's file in a traceback."""
-    frames = traceback.extract_tb(error.__traceback__)
-    return next((frame.lineno for frame in reversed(frames) if frame.filename == path), None)

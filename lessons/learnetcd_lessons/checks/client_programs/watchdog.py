@@ -40,7 +40,7 @@ def tracing(function: TraceFunction | None) -> Iterator[None]:
         sys.settrace(previous)
 
 
-def describe_error(error: BaseException, line: int | None) -> str:
+def describe_error(error: BaseException, line: int) -> str:
     """Return an exception's type, line and message, with a sentence's final punctuation."""
     where = f" on line {line}" if line else ""
     text = f"{type(error).__name__}{where}: {error}".rstrip(".: ")
