@@ -31,6 +31,7 @@ from learnetcd_lessons.terminal.output import code_cells
 pytestmark = pytest.mark.usefixtures("warm_graders")
 
 PASSED = ExerciseResult(True, "")
+FILMED = {id_: each for id_, each in my_etcd.methods().items() if not each.is_v3}
 WITH_HELPERS = """\
 from heapq import nlargest
 from learnetcd.tiny.raft import Raft
@@ -80,7 +81,7 @@ def test_an_exercise_is_shown_where_it_says_and_names_only_existing_tests():
             assert f"{{exercise}} {exercise.name}\n" in host.full_text()
 
 
-@pytest.mark.parametrize("id_", ["5.7", *my_etcd.methods()])
+@pytest.mark.parametrize("id_", ["5.7", *FILMED])
 def test_a_stubs_film_opens_on_the_lines_of_the_students_editor(id_, lesson_folder):
     cell = folder.code_stub(*exercise_by_id(id_))
     result = with_editor_lines(check(lesson_folder, id_), folder.path_of(lesson_folder, id_), cell)
@@ -152,7 +153,7 @@ def test_an_answer_replaces_its_method_and_nothing_else(text):
 
 
 def test_the_member_notebook_runs_the_students_five_methods_in_real_processes(lesson_folder):
-    methods = my_etcd.methods()
+    methods = dict(FILMED)
     del methods["12.6"]  # it comes after this notebook
     for id_, exercise in methods.items():
         trace = f"    open({str(lesson_folder / exercise.function)!r}, 'w').close()\n"

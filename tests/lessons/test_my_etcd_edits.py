@@ -53,7 +53,7 @@ def written(shape, id_, value):
 
 def load(path):
     module = ModuleType(__name__)
-    module.__package__ = "learnetcd.tiny"
+    module.__package__ = "learnetcd.tiny.v3" if path.parent.name == "v3" else "learnetcd.tiny"
     exec(compile(path.read_bytes(), path.name, "exec"), vars(module))
     return module
 
@@ -309,7 +309,7 @@ def test_imports_mean_what_they_meant_in_the_cell(raft, tmp_path):
 def test_a_stub_can_be_pasted_into_its_class(id_, raft):
     chapter, exercise = exercise_by_id(id_)
     method = ast.unparse(ast.parse(folder.code_stub(chapter, exercise)).body[-1])
-    path = raft.with_stem(exercise.module)
+    path = raft.parent / f"{exercise.module}.py"
     heading = f"class {exercise.class_name}:\n"
     edit(path, heading, f"{heading}{indent(method, '    ')}\n")
     assert hasattr(load(path), exercise.class_name)

@@ -72,8 +72,8 @@ def test_a_prediction_cannot_be_guessed(chapter: Chapter, exercise: Predict):
 @pytest.mark.parametrize("route", ["", "main", "builder", "operator"])
 def test_backups_are_required_only_for_operators(route: str):
     required = Progress(Path(), path=route).required_ids(chapter_by_number(12))
-    backups_or_method = ["12.4", "12.5"] if route == "operator" else ["12.6"]
-    assert required == ["12.1", *backups_or_method, "12.quiz"]
+    backups_or_method = ["12.1", "12.4", "12.5"] if route == "operator" else ["12.6", "12.7"]
+    assert required == [*backups_or_method, "12.quiz"]
 
 
 @pytest.mark.parametrize("route", PATHS)
@@ -84,8 +84,10 @@ def test_only_the_operators_route_leaves_out_required_exercises(route: str):
         for exercise in chapter.exercises
         if exercise.is_optional_on(route) and not exercise.optional
     ]
-    five = ["3.vote", "5.commit", "6.recover", "12.log_compact", "14.two_leaders"]
-    assert left_out == (five if route == "operator" else [])
+    expected = "3.vote 5.commit 6.recover 10.range 10.txn 11.poll 12.log_compact 12.store_compact"
+    assert left_out == (
+        [*expected.split(), "14.two_leaders", "15.revoke"] if route == "operator" else []
+    )
 
 
 def test_the_operators_route_recommends_reads_and_leases_without_requiring_them():

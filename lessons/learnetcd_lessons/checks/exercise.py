@@ -138,8 +138,14 @@ class Method(Code):
 
     @property
     def module(self) -> str:
-        """The module of the tiny edition that has the method."""
-        return "raft" if self.class_name == "Log" else self.class_name.lower()
+        """The module of the tiny edition that has the method, as a path without `.py`."""
+        modules = {"Log": "raft", "Store": "v3/store", "Watcher": "v3/watch"}
+        return modules.get(self.class_name, self.class_name.lower())
+
+    @property
+    def is_v3(self) -> bool:
+        """Whether it belongs to the v3 API, which only real members run."""
+        return self.module.startswith("v3/")
 
     @property
     def qualified_name(self) -> str:

@@ -61,7 +61,10 @@ def _film_method(exercise: Method, path: Path) -> Mistake | None:
     with muted():
         mistake = find_mistake(exercise, path)
     if mistake and not mistake.beats:
-        raise UserError(f"This failure has no run to show. {mistake.text}")
+        raise UserError(
+            "This failure has no film. To step through it, add `breakpoint()` to your method, and "
+            f"check it again.\n{mistake.text}"
+        )
     return mistake
 
 

@@ -86,8 +86,11 @@ def _redirect_tiny_imports(tree: ast.Module, module: SourceFile) -> Edits:
 def _redirected(statement: ast.ImportFrom, module: SourceFile) -> Iterator[str]:
     """Yield the statements that provide an import's names, where the module does not."""
     source = str(statement.module)
-    # raft.py imports none of its siblings, and is tested without them.
-    if any(isinstance(each, ast.ImportFrom) and each.level for each in module.tree.body):
+    imports = [each for each in module.tree.body if isinstance(each, ast.ImportFrom)]
+    siblings = {each.module for each in imports if each.level}
+    if "api" in siblings:  # the module is in `v3/`
+        source = "." + source.removeprefix(f"{TINY_PACKAGE}v3").removeprefix(".")
+    elif siblings:  # raft.py imports none, and is tested without them
         source = "." + source.removeprefix(TINY_PACKAGE)
     for alias in statement.names:
         if alias.name not in module.globals:

@@ -178,6 +178,8 @@ def _used_globals(user: Definition, theirs: SourceFile, ours: SourceFile) -> Ite
     )
     used = used_names(user.node)
     for name, statement in statements.items():
+        if name in ours.members and hasattr(builtins, name):
+            continue  # in the class, the method `range` does not hide Python's
         if name.partition(".")[0] in used:
             yield _definition(name, statement, theirs)
 

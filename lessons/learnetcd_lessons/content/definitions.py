@@ -23,13 +23,17 @@ DIRECTIVE = re.compile(r"^# \{source\} (\w+) (.+)$", re.M)
 
 
 def module_text(module: str) -> str:
-    """Return one of the tiny edition's modules, such as `raft`."""
-    return read_original(find_module_file(f"learnetcd.tiny.{module}"))
+    """Return one of the tiny edition's modules, such as `raft` or `v3/store`."""
+    return read_original(find_module_file(_import_name(module)))
+
+
+def _import_name(module: str) -> str:
+    return "learnetcd.tiny." + module.replace("/", ".")
 
 
 def source_text(module: str, name: str) -> str:
     """Return a definition without its indentation."""
-    _, _, lines = source_of(f"learnetcd.tiny.{module}:{name}")
+    _, _, lines = source_of(f"{_import_name(module)}:{name}")
     return dedent("\n".join(lines))
 
 
@@ -72,7 +76,7 @@ def expand(code: str) -> str:
 
 
 def _listing(module: str, names: list[str]) -> str:
-    definitions = (_definition(f"learnetcd.tiny.{module}", name) for name in names)
+    definitions = (_definition(_import_name(module), name) for name in names)
     return f"# learnetcd/tiny/{module}.py\n" + "\n\n".join(definitions)
 
 

@@ -91,7 +91,7 @@ def decorated_methods(exercise: Method, namespace: Namespace) -> dict[str, objec
 def make_method_standalone(exercise: Method, cell: str, namespace: Namespace) -> tuple[str, str]:
     """Return the file for a cell, and a remark. It takes from other cells what our module lacks."""
     ours = SourceFile(module_text(exercise.module), exercise.class_name)
-    provided = {*ours.globals, "method_of"}
+    provided = {*ours.globals, "method_of", "range"}  # the last may be an unchecked method
     everything = {**namespace, **decorated_methods(exercise, namespace)}
     own = {name: value for name, value in everything.items() if name not in provided}
     functions = {name for name, value in own.items() if inspect.isfunction(value)}

@@ -28,6 +28,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     MakeIt,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -43,6 +44,8 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 ASKED_FIRST = MakeIt(
     name="asked_first",
+    optional=True,
+    required_on="operator",
     letter="b",
     title="First to ask, second in the log",
     task="""
@@ -307,6 +310,8 @@ def interference_scenarios(name: str, change: str) -> tuple[ClientScenario, ...]
 
 TRANSFER = ClientProgram(
     name="transfer",
+    optional=True,
+    required_on="operator",
     number=6,
     letter="c",
     title="An atomic transfer",
@@ -411,6 +416,72 @@ case the request may or may not have taken effect, and the next one goes to anot
         first_request_lost_scenario(START),
     ),
     check_run=check_no_lost_update,
+)
+
+# --- your etcd ------------------------------------------------------------------------------------
+
+RANGE = Method(
+    name="range",
+    optional_on="operator",
+    number=7,
+    letter="g",
+    title="Write the read",
+    task="""
+This `range` knows only the present. Check it as it is, and then fix one failure at a time, until it
+returns what etcd does: the keys in `request.keys` that existed at `request.revision`, by name.
+
+    self.history         every change, oldest first; each has a `kv`
+    kv                   key, value, mod_revision, and version (0 in a tombstone)
+    request.revision     0 means the whole history, which a running transaction
+                         may have extended beyond `self.revision`
+    request.limit        how many keys to return; 0 means all
+    Result(kvs, count)   `count` ignores the limit
+
+Raise `RequestError(FUTURE_REVISION)` for a revision after `self.revision`, and
+`RequestError(COMPACTED)` for one before `self.compact_revision`.
+""",
+    hints=Hints(
+        question="Which one change to a key decides what a read at some revision sees of it?",
+        rule="etcd's data model: a read sees each key's last change at or before its revision. If "
+        "that change is a tombstone, the key does not exist.",
+        near_solution="Reject the two kinds of bad revision, of which 0 is neither. Go through the "
+        "history up to the revision, and keep each key's last `kv` in a dict. Only then drop the "
+        "tombstones. Sort the rest, count them, and apply the limit last.",
+    ),
+    class_name="Store",
+    function="range",
+    succeeds="asked_first",
+)
+
+TXN = Method(
+    name="txn",
+    optional_on="operator",
+    number=8,
+    letter="h",
+    title="Write the transaction",
+    task="""
+This `txn` ignores its conditions, so Bob still overwrites Ann. Check it, and then make it perform
+`request.success` if all of `request.compares` hold, and `request.failure` otherwise. A plain get,
+put or delete also comes here, as a transaction without conditions.
+
+    self.holds(compare)       tests one condition
+    self.perform(operation)   returns its result, and appends any changes to
+                              `self.history`, with the revision `self.revision + 1`
+
+Increase `self.revision` only if a key has changed. If an operation raises `RequestError`, the
+client must get that error, and the store must be as it was before the transaction.
+""",
+    hints=Hints(
+        question="How can you tell that a branch has changed something, and how can you undo that?",
+        rule="etcd's v3 API: a transaction is atomic. It increases the revision once if it "
+        "modifies the store, however many keys it writes, and otherwise not at all.",
+        near_solution="Choose the branch, and note the length of the history. If an operation "
+        "raises, cut the history back to that length, and raise again. If the history has grown "
+        "in the end, count one revision.",
+    ),
+    class_name="Store",
+    function="txn",
+    succeeds="transfer",
 )
 
 # --- quizzes --------------------------------------------------------------------------------------
@@ -536,7 +607,7 @@ CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
     summary="Use revisions and transactions to update keys without losing other clients' changes.",
-    exercises=(ASKED_FIRST, APPLY, ADD_SERVER, WHICH_INDEX, WHICH_REVISION, TRANSFER),
+    exercises=(ASKED_FIRST, APPLY, ADD_SERVER, WHICH_INDEX, WHICH_REVISION, TRANSFER, RANGE, TXN),
     quizzes=(WHO_COMPARES, THE_NEXT_NAME, WHOSE_CLOCK, ATOMIC_REVISION),
     statements=(
         Statement("An unconditional read-modify-write can lose an update.", "lost-server"),

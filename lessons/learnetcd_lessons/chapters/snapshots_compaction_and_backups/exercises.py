@@ -40,6 +40,8 @@ def catch_up_options(member: str) -> tuple[Option, Option]:
 
 ENTRIES_OR_SNAPSHOT = Predict(
     name="entries_or_snapshot",
+    optional=True,
+    required_on="operator",
     letter="a",
     title="Entries or a snapshot?",
     task="""
@@ -237,6 +239,35 @@ whose log is longer than this one, or conflicts with it.
     function="compact",
     succeeds="compact",
     check=check_compact,
+)
+
+STORE_COMPACT = Method(
+    name="store_compact",
+    optional_on="operator",
+    number=7,
+    letter="g",
+    title="Write the history compaction",
+    task="""
+This `compact` drops every change before `revision`. Check it, and see which key it loses. Then keep
+exactly what a read or a watch at `revision` or later can see.
+
+    self.history                              a list of `Event`, oldest first
+    event.kv                                  key, mod_revision, and version (0 in a tombstone)
+    self.range(Range(Keys(), revision)).kvs   the `kv` of each key that existed then
+
+Raise `RequestError(COMPACTED)` unless `revision` is after `self.compact_revision`, and
+`RequestError(FUTURE_REVISION)` if it is after `self.revision`. Either must change nothing.
+""",
+    hints=Hints(
+        question="What does a read at `revision` return? What else does a watch from there need?",
+        rule="etcd's data model: a compaction removes the versions that were replaced or deleted "
+        "by that revision. A watch may still start at the revision itself.",
+        near_solution="Check for the errors first. Keep each event from `revision` on, and an "
+        "earlier one only if a read at `revision` returns its `kv`.",
+    ),
+    class_name="Store",
+    function="compact",
+    succeeds="entries_or_snapshot",
 )
 
 # --- real servers ---------------------------------------------------------------------------------
@@ -474,7 +505,15 @@ CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
     summary="Explain what etcd may discard, how a follower catches up, and why you need backups.",
-    exercises=(ENTRIES_OR_SNAPSHOT, COMPACT, RESTORE, IN_THE_FILE, RESTORE_CLUSTER, LOG_COMPACT),
+    exercises=(
+        ENTRIES_OR_SNAPSHOT,
+        COMPACT,
+        RESTORE,
+        IN_THE_FILE,
+        RESTORE_CLUSTER,
+        LOG_COMPACT,
+        STORE_COMPACT,
+    ),
     quizzes=(MAY_IT_FORGET, DELETED_BY_MISTAKE, UNDER_THE_OLD_ID),
     statements=(
         Statement("A member may discard the entries that its snapshot covers.", "shrinking-log"),

@@ -25,6 +25,7 @@ from learnetcd_lessons.checks.exercise import (
     ClientScenario,
     Hints,
     MakeIt,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -163,6 +164,8 @@ OTHER_WRITES = "v3 put S1 y=1; v3 put S1 y=2; settle"
 
 MIRROR = ClientProgram(
     name="mirror",
+    optional=True,
+    required_on="operator",
     number=6,
     letter="c",
     title="List, then watch",
@@ -251,6 +254,42 @@ then stay silent. Each new watch, and each request after a timeout, goes to anot
 )
 
 
+# --- your etcd ------------------------------------------------------------------------------------
+
+POLL = Method(
+    name="poll",
+    optional_on="operator",
+    number=7,
+    letter="g",
+    title="Write the watcher",
+    task="""
+This `poll` reports only a change that has just happened. Check it, and see what a client misses.
+Then return every change to the watcher's keys exactly once, oldest first, however seldom it is
+polled.
+
+    self.next_revision       the first revision that the client has not seen
+    self.store.history       every change, as an `Event`, oldest first
+    self.store.revision      the latest revision that this member has applied
+    event.kv.mod_revision    the revision of a change
+    event.kv.key in self.request.keys
+
+The client may come from a member that was ahead of this one. If it needs a revision before
+`self.store.compact_revision`, raise `RequestError(COMPACTED)`.
+""",
+    hints=Hints(
+        question="After a poll, up to which revision does the client know everything? Can that be "
+        "less than it knew before?",
+        rule="etcd's API guarantees: a watch's events are ordered by revision, none appears twice, "
+        "and none is skipped. A watch that needs a compacted revision is canceled.",
+        near_solution="First check for a compaction. Select the events of your keys from "
+        "`next_revision` on. Then move `next_revision` just past the store's revision, even if "
+        "you found nothing, unless it is already further.",
+    ),
+    class_name="Watcher",
+    function="poll",
+    succeeds="mirror",
+)
+
 # --- quizzes --------------------------------------------------------------------------------------
 
 
@@ -291,7 +330,7 @@ CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
     summary="Follow changes without missing any, and recover when a watch falls behind.",
-    exercises=(SILENCE, WHICH_EVENTS, MIRROR),
+    exercises=(SILENCE, WHICH_EVENTS, MIRROR, POLL),
     quizzes=(NO_NEWS,),
     statements=(
         Statement("A watch that resumes from a revision misses nothing.", "v3-watch-resumes"),

@@ -67,10 +67,9 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
         spliced = splice(ours, exercise.class_name, exercise.function, answer)
     except SyntaxError as error:
         return Mistake(f"Syntax error on line {error.lineno or 1}: {error.msg}.")
-    module_file = f"{exercise.module}.py"
     with TemporaryDirectory(prefix="learnetcd-method-") as directory:
         write_released(Path(directory))
-        copy = Path(directory, module_file).resolve()
+        copy = Path(directory, f"{exercise.module}.py").resolve()
         copy.write_text(spliced.text, encoding="utf-8")
         with warnings.catch_warnings(record=True) as caught:
             warnings.simplefilter("always", RuntimeWarning)  # such as a missing `await`
@@ -78,10 +77,10 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
     if mistake is None:
         return None
     mistake = _without_later_chapters(mistake, exercise, spliced)
-    numbering = _Numbering(spliced, module_file, path.name)
+    numbering = _Numbering(spliced, copy.name, path.name)
     beats = [numbering.in_beat(beat) for beat in mistake.beats]
     own_warnings = {
-        f"{module_file}, line {warning.lineno}: {warning.message}."
+        f"{copy.name}, line {warning.lineno}: {warning.message}."
         for warning in caught
         if warning.filename == str(copy)
     }
@@ -92,7 +91,7 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
 def _without_later_chapters(mistake: Mistake, exercise: Method, spliced: Spliced) -> Mistake:
     """Fold the methods that the student writes later, and avoid the terms that they learn later."""
     numbers = {each: chapter.number for each, chapter in method_exercises().items()}
-    if exercise not in numbers:  # its chapter is not a part of the course
+    if exercise.is_v3 or exercise not in numbers:  # it has no film, or is not in the course
         return mistake
     if numbers[exercise] < SAFETY_CHAPTER:
         mistake = mistake.in_plain_words()
@@ -106,7 +105,8 @@ def _without_later_chapters(mistake: Mistake, exercise: Method, spliced: Spliced
 
 
 def _run_tests(exercise: Method, copy: Path, own_lines: Container[int]) -> Mistake | None:
-    tests = import_module(f"{__package__}.{exercise.module}")  # only Raft's can load without trio
+    name = "store" if exercise.is_v3 else exercise.module
+    tests = import_module(f"{__package__}.{name}")  # those of `wal` and `member` need trio
     try:
         mistake: Mistake | None = tests.find_mistake(exercise, copy)
     except UserError as error:

@@ -25,7 +25,7 @@ class Mistake:
     text: str
     title: str = ""
     beats: Sequence[Beat] = ()
-    """Empty if the text describes a single call."""
+    """Empty if the text describes a single call, or a run of the store alone."""
 
     def in_plain_words(self) -> "Mistake":
         """Name the harm instead of the violated property."""

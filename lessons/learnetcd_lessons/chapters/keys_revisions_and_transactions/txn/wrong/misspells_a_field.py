@@ -1,0 +1,13 @@
+# gets: in txn: AttributeError: 'Txn' object has no attribute 'conditions'
+def txn(self, request: Txn) -> Response:
+    succeeded = all(self.holds(compare) for compare in request.conditions)
+    branch = request.success if succeeded else request.failure
+    start = len(self.history)
+    try:
+        results = [self.perform(operation) for operation in branch]
+    except RequestError:
+        del self.history[start:]
+        raise
+    if len(self.history) > start:
+        self.revision += 1
+    return Response(self.revision, succeeded, results)

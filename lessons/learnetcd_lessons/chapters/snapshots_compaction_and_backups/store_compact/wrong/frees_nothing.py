@@ -1,0 +1,8 @@
+# gets: A version that was replaced
+def compact(self, revision: int) -> None:
+    if revision <= self.compact_revision:
+        raise RequestError(api.COMPACTED)
+    older = [event for event in self.history if event.kv.mod_revision < revision]
+    newer = [event for event in self.history if event.kv.mod_revision >= revision]
+    self.history = sorted(older, key=lambda event: event.kv.mod_revision) + newer
+    self.compact_revision = revision

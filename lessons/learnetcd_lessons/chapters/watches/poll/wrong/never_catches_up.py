@@ -1,0 +1,8 @@
+# gets: in poll: this loop never ends
+def poll(self) -> list[Event]:
+    since, keys = self.next_revision, self.request.keys
+    if since < self.store.compact_revision:
+        raise RequestError(COMPACTED)
+    while since <= self.store.revision:
+        self.next_revision += 1
+    return [e for e in self.store.history if e.kv.mod_revision >= since and e.kv.key in keys]

@@ -1,0 +1,141 @@
+"""The five methods of the v3 store: their feedback, and their way into `my_etcd`.
+
+The lint grades their samples in `right/` and `wrong/`.
+"""
+
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from learnetcd.checks.tiny.v3_store import find_difference
+from learnetcd.cli import main
+from learnetcd.stepping.tiny_cluster.sources import read_sources
+from learnetcd.util.edits import write_released
+from learnetcd_lessons.checks.breakpoints import Breakpoints, handling
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
+from learnetcd_lessons.grading import folder, my_etcd
+from learnetcd_lessons.grading.grader_process import run_tests
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter import contents
+from learnetcd_lessons.jupyter.cells import Lesson
+from tests.lessons.notebook_runs import run_generated_cell
+from tests.lessons.test_my_etcd import answer, check
+
+pytestmark = pytest.mark.usefixtures("warm_graders")
+
+METHODS = {each.name: id_ for id_, each in my_etcd.methods().items() if each.is_v3}
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "etcd", "yours"),
+    [
+        ("range", "get a --rev 1", "[] of 0", "[a=1@2] of 1"),
+        ("txn", "if [version(a) = 1]", "FAILURE [ok]", "SUCCESS [ok]"),
+        ("poll", "poll", "[PUT a@2]", "[]"),
+        ("store_compact", "get a", "[a=1@2] of 1", "[] of 0"),
+        ("revoke", "get a", "[a=2@4] of 1", "[] of 0"),
+    ],
+)
+def test_a_stub_fails_in_a_short_run_beside_etcd(name, step, etcd, yours, lesson_folder):
+    _, run, rule = check(lesson_folder, METHODS[name]).sentence.split("\n\n")
+    *earlier, last, expected, actual = map(str.strip, run.split("\n"))
+    assert len(earlier) <= 5
+    assert last.startswith(step)
+    assert expected.endswith(etcd)
+    assert actual.endswith(yours)
+    assert rule.endswith(".")
+
+
+@pytest.mark.parametrize("name", METHODS)
+@pytest.mark.parametrize(
+    ("body", "expected"),
+    [
+        ("while True: pass", "line 2, in {}: this loop never ends"),
+        ("self.missing", "line 2, in {}: AttributeError"),
+        ("raise SystemExit", "line 2, in {}: SystemExit"),
+        ("self.history = None", "Wrong type"),
+    ],
+)
+def test_broken_code_is_reported_with_its_run(name, body, expected, lesson_folder):
+    function = exercise_by_id(METHODS[name])[1].function
+    result = check(lesson_folder, METHODS[name], f"def {function}(self, request=None):\n {body}")
+    assert expected.format(function) in result.sentence
+    assert "yours: " in result.sentence
+
+
+def test_a_mistake_that_no_rule_tests_is_found_and_shrunk(lesson_folder):
+    text = answer(METHODS["range"]).replace("kv.version == 0", "kv.version in (0, 3)")
+    _, run, _ = check(lesson_folder, METHODS["range"], text).sentence.split("\n\n")
+    assert run.count("put ") >= 3
+    assert len(run.split("\n")) <= 6
+
+
+def test_only_the_reported_run_prints_and_stops(lesson_folder, capsys):
+    path = folder.path_of(lesson_folder, METHODS["revoke"])
+    path.write_text(path.read_text() + "    print('revoked')\n    breakpoint()\n")
+    with handling(Breakpoints()) as breakpoints:
+        run_tests(exercise_by_id(METHODS["revoke"])[1], path)
+    assert capsys.readouterr().out == "revoked\n"
+    assert breakpoints.reached
+
+
+def test_film_shows_the_run_as_text(lesson_folder, monkeypatch, capsys):
+    monkeypatch.chdir(lesson_folder)
+    assert main(["lesson", "film", "poll"])
+    assert "etcd:  [PUT a@2]" in capsys.readouterr().err
+
+
+def test_the_method_range_gives_a_notebook_back_pythons(lesson_folder):
+    names = {"lesson": Lesson(10, lesson_folder)}
+    run_generated_cell(answer(METHODS["range"]), "<range>", names)
+    for _ in "first", "again":
+        output = run_generated_cell('lesson.check("range", range)', "<check>", names)
+        assert "now a part of your etcd" in output.text
+        assert eval("list(range(2))", names) == [0, 1]
+
+
+def test_the_checks_need_no_trio(tmp_path):
+    write_released(tmp_path)
+    program = f"""\
+import sys; sys.modules.update(trio=None, h11=None)
+from pathlib import Path
+from learnetcd_lessons.checks.exercise import Method
+from learnetcd_lessons.grading.methods import store
+store.RUNS = 3
+exercise = Method("", "", "", None, class_name="Watcher", function="poll", succeeds="")
+print(store.find_mistake(exercise, Path({str(tmp_path / "v3/watch.py")!r})))
+"""
+    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "None\n"
+
+
+def test_five_answers_make_one_store_in_a_copy_from_before_v3(tmp_path):
+    my_etcd.build(tmp_path, {})
+    program = tmp_path / "my_etcd"
+    shutil.rmtree(program / "v3")
+    edited = (program / "raft.py").read_text("utf-8") + "\nMINE = 1\n"
+    (program / "raft.py").write_text(edited, "utf-8")
+    for id_ in METHODS.values():
+        chapter, exercise = exercise_by_id(id_)
+        (sample,) = (each for each in chapter.attempts(exercise) if "/right/" in each.path)
+        assert "now a part of your etcd, in my_etcd/v3/" in my_etcd.add(tmp_path, id_, sample.text)
+    assert {my_etcd.statuses(program)[id_] for id_ in METHODS.values()} == {"answered"}
+    assert (program / "raft.py").read_text("utf-8") == edited
+    assert find_difference(program) is None
+
+
+def test_unsolved_store_methods_leave_rafts_folds_in_place(tmp_path):
+    my_etcd.build(tmp_path, {})
+    assert len(read_sources(tmp_path / "my_etcd").folds) == 6
+
+
+@pytest.mark.parametrize(
+    ("number", "required"), [(10, "1 5 6"), (11, "2 5 6"), (12, "1 6"), (15, "3 5 6 7")]
+)
+def test_a_chapter_that_was_finished_with_0_17_stays_finished(number, required, lesson_folder):
+    progress = Progress.read(lesson_folder)
+    for suffix in [*required.split(), "quiz"]:
+        progress.add_result(f"{number}.{suffix}", ExerciseResult(True, ""))
+    assert "is complete" in contents.checklist(chapter_by_number(number), progress)
