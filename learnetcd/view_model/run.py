@@ -61,6 +61,12 @@ class Action:
         return f"{self.text}: type {self.question}, or just Enter for {self.default}"
 
 
+def perform_all(actions: Sequence[Action], answer: str = "") -> None:
+    """Perform several actions, such as the crash of each member."""
+    for action in actions:
+        action.perform(answer)
+
+
 class Bookmark(NamedTuple):
     """A place in a run, to which it can return even after an action has replaced its beats."""
 
@@ -118,6 +124,14 @@ class Run(Beats, Protocol):
     def return_to(self, bookmark: Bookmark) -> None:
         """Go to a place, with the beats that were ahead of it."""
         self.seek(bookmark.number)
+
+
+def nearest_mark(view: StageView, direction: int) -> int | None:
+    """The number of the next (1) or previous (-1) beat with a label, or else of the start."""
+    numbers = range(view.number + direction, len(view.stops) if direction > 0 else 0, direction)
+    reaches_start = direction < 0 and view.stops[0].step == 0 and view.number > 0
+    start = 0 if reaches_start else None
+    return next((number for number in numbers if view.stops[number].label), start)
 
 
 class Film(Run):

@@ -10,7 +10,7 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.views.controller.controller import ACTIONS, NEW_BRANCH, Controller
 from learnetcd.views.controller.keys import KEYS
 from learnetcd.views.controller.lists import LISTS
-from learnetcd_tui.app.commands import TABS, Commands
+from learnetcd_tui.app.commands import Commands
 from learnetcd_tui.app.stage_app import COMMON_KEYS
 from learnetcd_tui.players.session_player import SessionPlayer
 from tests.stepping.stage.beat_lookup import latest_beat
@@ -28,8 +28,19 @@ def test_every_key_has_exactly_one_action():
     names = [name for key in KEYS for name in key.keys.split(",")]
     assert len(names) == len(set(names))
     for key in KEYS:
-        is_handled = set(key.keys.split(",")) <= {*COMMON_KEYS, *TABS}
+        is_handled = set(key.keys.split(",")) <= set(COMMON_KEYS) or key.action == "show"
         assert is_handled or key.action in {*ACTIONS, *LISTS, *methods}, key
+
+
+def test_the_brackets_go_to_the_marks_of_the_timeline():
+    async def scenario(user):
+        stage = user.app.controller.stage
+        marks = [number for number, stop in enumerate(stage.view().stops) if number and stop.label]
+        for key, number in ("]", marks[0]), ("]", marks[1]), ("[", marks[0]):
+            await user.type(key)
+            assert stage.view().number == number
+
+    use(scene_app("cut-leader"), scenario)
 
 
 def test_a_burst_of_keys_is_neither_lost_nor_misrouted():

@@ -119,8 +119,8 @@ def execute_key(controller: Controller, key: Key, args: str, emit: Callable[[str
                 emit(str(row))
             return
         controller.do(selection_list.action, args)
-    elif key.action in ("show", "safety"):
-        print_page(controller, key, emit)
+    elif key.action == "show":
+        print_page(controller, key.argument, emit)
     elif key.action == "run":
         controller.session.advance(RUN_MS)
     elif key.action in ACTIONS:
@@ -188,12 +188,11 @@ def print_keys(emit: Callable[[str], None]) -> None:
                 emit(f"  {key.label}: {key.help}{prompt}")
 
 
-def print_page(controller: Controller, key: Key, emit: Callable[[str], None]) -> None:
-    """Print a key's page of the TUI's tabs, without its alignment and rules."""
+def print_page(controller: Controller, name: str, emit: Callable[[str], None]) -> None:
+    """Print a page of the TUI's tabs, without its alignment and rules."""
     from learnetcd.views.pages import Subject, catalog  # a slow import that is rarely needed
     from learnetcd_tui.tabs.layout import lay_out
 
-    name = next(name for name, section in catalog.SECTIONS.items() if section.key == key.label)
     selected = controller.selected or Target("member", controller.member)
     page = catalog.build(name, replace(Subject.of(controller), selected=selected, has_keys=True))
     lines = lay_out(page, PAGE_WIDTH).lines

@@ -7,7 +7,7 @@ from functools import partial
 
 from learnetcd.util.progress import checkpoint
 from learnetcd.view_model.model import Frame
-from learnetcd.view_model.run import Run
+from learnetcd.view_model.run import Run, nearest_mark
 
 MAX_SEARCHED_BEATS = 100
 
@@ -25,8 +25,7 @@ def go_to_mark(run: Run, direction: int) -> None:
     """Go to the next (1) or previous (-1) mark on the timeline, or else to that end."""
     view = run.view()
     end = len(view.stops) - 1 if direction > 0 else 0
-    numbers = range(view.number + direction, end, direction)
-    run.seek(next((number for number in numbers if view.stops[number].label), end))
+    run.seek(nearest_mark(view, direction) or end)
 
 
 def run_to_change(run: Run, summarize: Callable[[Frame], object]) -> None:

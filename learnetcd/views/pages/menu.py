@@ -15,7 +15,7 @@ from learnetcd.views.controller.arguments import is_scene_command
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import QUESTION
 from learnetcd.views.controller.keys import KEYS_BY_NAME
-from learnetcd.views.controller.menu.common import ALL, LIST_ALL, common_items
+from learnetcd.views.controller.menu.common import ALL, LIST_ALL, common_items, term_places
 from learnetcd.views.controller.menu.item import Group, MenuItem, Place
 from learnetcd.views.controller.menu.obstacles import (
     describe_unknown_member,
@@ -32,7 +32,7 @@ from learnetcd.views.controller.menu.search import (
 )
 from learnetcd.views.controller.menu.session_items import FILTERS, menu_items
 from learnetcd.views.pages.catalog import SECTIONS
-from learnetcd.views.pages.places import library_places, term_places, view_places
+from learnetcd.views.pages.places import library_places, view_places
 
 MAX_MATCHES = 60
 MAX_LIBRARY_RESULTS = 8

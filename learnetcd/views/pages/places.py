@@ -1,11 +1,10 @@
-"""The menu's items that lead somewhere: tabs, pictures, scenes, exports, profiles and terms."""
+"""The menu's items that lead somewhere: tabs, pictures, scenes, exports and profiles."""
 
 from __future__ import annotations
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.view_model.pictures import TITLES
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.controller.glossary import entries_of
 from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows, scene_rows
 from learnetcd.views.controller.menu.item import Group, Kind, Place
 from learnetcd.views.pages.attached import is_offered
@@ -86,12 +85,6 @@ def library_places(controller: Controller) -> list[Place]:
         if row.group == "profiles" and not (row.status or controller.session.is_live):
             places.append(_unlisted("profile", "switch to the profile", row))
     return places + [_unlisted("scene", "open the scene", row) for row in scene_rows(controller)]
-
-
-def term_places(term: str) -> list[Place]:
-    """The glossary's definitions of a term, which may be a plural or a synonym."""
-    rows = (ListRow(entry.name, "", entry.meaning) for entry in entries_of(term))
-    return [_unlisted("glossary", "define", row) for row in rows]
 
 
 def _unlisted(kind: Kind, verb: str, row: ListRow) -> Place:

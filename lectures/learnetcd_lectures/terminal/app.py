@@ -23,7 +23,6 @@ from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
 from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.terminal.view import LectureView
 from learnetcd_tui.app.application import Application
-from learnetcd_tui.app.commands import TABS
 from learnetcd_tui.app.layout import Parts
 from learnetcd_tui.painters.state import StageState
 
@@ -126,11 +125,10 @@ class LectureApp(Application):
 
     def _show_effect_of_key(self, key: Key) -> None:
         """Open what a key in the lecture's file would open."""
-        name, *_ = key.keys.split(",")
         if key.action in ("why", "compare_reads"):
             self.show_explanation()
-        elif name in TABS:
-            self.open_tab(TABS[name])
+        elif key.action == "show":
+            self.open_tab(key.argument)
 
     # --- keys -----------------------------------------------------------------------------------
 

@@ -83,8 +83,7 @@ class Dialogs:
         elif item.key is not None:
             if not item.concerns(self.controller.member):
                 self.host.select(Target("member", member=item.member))
-            name, *_ = item.key.keys.split(",")
-            self.host.press(name)
+            self.host.press(item.key.name)
         elif item.command == membership.TWO_AT_ONCE:
             self.host.perform("change_members", item.command)
             if self.controller.session.view().scene == membership.SCENE:

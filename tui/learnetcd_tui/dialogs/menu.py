@@ -20,7 +20,7 @@ from textual.widgets import OptionList, Static
 from learnetcd.util.text import printable
 from learnetcd.views.controller.menu.common import LIST_ALL
 from learnetcd.views.controller.menu.item import MenuItem, Place
-from learnetcd.views.controller.run_menu import Definition, RunMenu
+from learnetcd.views.controller.run_menu import RunMenu
 from learnetcd_tui.canvas import fit, width_of
 from learnetcd_tui.dialogs.picker import DialogChoice, PickerDialog
 
@@ -43,14 +43,13 @@ class MenuDialog(PickerDialog[MenuItem]):
     empty_message = "None of these actions is possible now. Type to search all."
 
     def __init__(self, title: str, menu: Menu | RunMenu) -> None:
-        placeholder = "type to search" if menu.filter_name else PLACEHOLDER
-        if not isinstance(menu, RunMenu) and menu.controller.session.view().is_part:
-            placeholder = "type to search"  # the examples need a whole cluster to act on
         hints = "↑↓ move   Enter do it"
-        if isinstance(menu, RunMenu):  # it takes no commands
-            placeholder = "type to search"
-        else:
+        placeholder = "type to search"
+        if not isinstance(menu, RunMenu):  # which takes no commands
             hints += "   Tab edit"
+            # The examples need a whole cluster to act on.
+            if not (menu.filter_name or menu.controller.session.view().is_part):
+                placeholder = PLACEHOLDER
         super().__init__(title, hints, placeholder)
         self.menu = menu
         self.detail = Static(id="detail")
@@ -103,5 +102,5 @@ class MenuDialog(PickerDialog[MenuItem]):
         if item is LIST_ALL:
             self.field.set_text(item.command)
             self.fill()  # a key that was typed ahead must find the new list
-        elif item.command or isinstance(item, Place | Definition):
+        elif item.command or isinstance(item, Place):
             self.dismiss(item)

@@ -44,7 +44,7 @@ class RunPlayer(Player):
         return ""
 
     def _view(self) -> StageView:
-        return self.controller.walk.view()
+        return self.controller.view()
 
     def _begin_beat(self, view: StageView, old: StageView | None) -> None:
         super()._begin_beat(view, old)
@@ -64,7 +64,7 @@ class RunPlayer(Player):
         return idle_time.pause_notice(view.stops, is_tiny=True)
 
     def _next_beat(self) -> None:
-        self.move(lambda: idle_time.step_forward(self.run))
+        self.attempt(self.controller.next)
 
     def perform(self, action: Action, answer: str = "") -> None:
         """Perform an action, after the end of any race. Play goes on."""
@@ -80,8 +80,8 @@ class RunPlayer(Player):
         return False
 
     def back(self) -> None:
-        """Go to the previous call, or else to the previous beat."""
-        self.attempt(self.controller.walk.back)
+        """Go to the previous call, or else to the previous beat or round."""
+        self.attempt(self.controller.back)
 
     def move(self, action: Callable[[], object]) -> bool:
         """Pause, and make a move that can be undone."""

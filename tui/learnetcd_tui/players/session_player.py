@@ -479,9 +479,7 @@ class SessionPlayer(Player):
         controller = self.controller
         if controller.selected_packet and not self.has_selected_message:
             controller.selected = None
-        key_defaults.aim(controller, key.action, self._members())
-        return key_defaults.with_default(key, controller, self._members())
+        return key_defaults.prepare(controller, key, self._members())
 
     def _members(self) -> tuple[Member, ...]:
-        frame = (self._last_view or self.stage.view()).beat.after
-        return tuple(member for member in frame.members if member.has_started)
+        return key_defaults.started_members((self._last_view or self.stage.view()).beat.after)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.glossary import entries_of
+from learnetcd.views.controller.menu.item import Group, MenuItem, Place
 
 COMMON = (
     # The selected message
@@ -76,6 +77,14 @@ def common_items(items: Iterable[MenuItem]) -> list[MenuItem]:
     """Those of the items that are common, in their order."""
     items = list(items)
     return [item for start in COMMON for item in items if _begins_with(item, start)]
+
+
+def term_places(term: str) -> list[Place]:
+    """The glossary's definitions of a term, which may be a plural or a synonym."""
+    return [
+        Place(Group.VIEWS, "", f"define {one.name}: {one.meaning}", kind="glossary", name=one.name)
+        for one in entries_of(term)
+    ]
 
 
 def _begins_with(item: MenuItem, start: str) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from learnetcd.errors import UserError
-from learnetcd.view_model.run import Action, Verb
+from learnetcd.view_model.run import Action, Verb, perform_all
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.run_controller import RunController
 
@@ -42,17 +42,12 @@ def perform_click(controller: RunController, command: object) -> None:
             timeouts = []
             for member in members.split():
                 timeouts += _actions_on(controller, f"member {member}", "time_out")
-            controller.move(partial(_perform_all, timeouts), is_action=True)
+            controller.move(partial(perform_all, timeouts), is_action=True)
 
 
 def _perform(controller: RunController, action: Action, answer: str) -> None:
     """A menu's field shows its default, so an empty one does not stand for that."""
     controller.move(partial(action.perform, answer), is_action=True)
-
-
-def _perform_all(actions: list[Action]) -> None:
-    for action in actions:
-        action.perform(action.default)
 
 
 def _actions_on(controller: RunController, target: str, verb: Verb) -> list[Action]:

@@ -7,13 +7,15 @@ from functools import partial
 
 from learnetcd.errors import UserError
 from learnetcd.view_model.run import Action, Topic
+from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.menu.common import LIST_ALL
+from learnetcd.views.controller.menu.item import MenuItem, Place
 from learnetcd.views.controller.run_controller import RunController
-from learnetcd.views.controller.run_menu import Definition, RunMenu
-from learnetcd.views.widgets.controls.keyboard import BROWSER_KEYS, PICKER_KEYS
+from learnetcd.views.controller.run_menu import RunMenu
+from learnetcd.views.widgets.controls.keyboard import BROWSER_KEYS, PICKER_KEYS, menu_choices
 from learnetcd.views.widgets.controls.pane import DIAGRAM, Pane
-from learnetcd.views.widgets.controls.picker import Choice, Picker
+from learnetcd.views.widgets.controls.picker import Picker
 from learnetcd.views.widgets.controls.run_clicks import IMPOSSIBLE
 
 
@@ -45,9 +47,6 @@ class RunKeyboard:
         else:
             self._show(self._controller.press(key))
 
-    def _begin(self, action: Action) -> None:
-        self._show(self._controller.begin(action))
-
     def _show(self, result: Action | Topic | None) -> None:
         if isinstance(result, Action):
             self.picker = self.search(result.id, "")
@@ -57,7 +56,9 @@ class RunKeyboard:
     def search(self, name: str, typed: str) -> Picker:
         """The picker of a key, or of an action that was chosen in the menu."""
         if name == "/":
-            return Picker(name, typed, "Actions", self._menu_choices(typed))
+            menu = RunMenu(self._controller)
+            choices = menu_choices(menu, typed, partial(self._perform_item, menu))
+            return Picker(name, typed, "Actions", choices)
         if name in self.picker_keys():
             action = self._controller.action_of(BROWSER_KEYS[name])
         else:
@@ -65,29 +66,17 @@ class RunKeyboard:
         submit = partial(self._controller.perform, action, typed)
         return Picker(name, typed, action.prompt, (), submit)
 
-    def _menu_choices(self, typed: str) -> list[Choice]:
-        menu = RunMenu(self._controller)
-        perform: Callable[[], object]
-        choices = []
-        for item in menu.find(typed):
-            if isinstance(item, Definition):
-                perform = partial(self._notify, f"{item.entry.name}: {item.entry.meaning}")
-            elif item is LIST_ALL:
-                perform = self._list_all
-            elif item.obstacle:
-                perform = partial(self._notify, item.obstacle)
-            elif item.key is None:
-                perform = partial(self._begin, menu.actions[item])
-            elif item.key in BROWSER_KEYS.values():
-                perform = partial(self._press, item.key)
-            else:
-                continue
-            heading = item.group.value if menu.has_headings(typed) else ""
-            choices.append(Choice(item.text, perform, item.command, heading))
-        return choices
-
-    def _list_all(self) -> None:
-        self.picker = self.search("/", LIST_ALL.command)
+    def _perform_item(self, menu: RunMenu, item: MenuItem) -> None:
+        if item is LIST_ALL:
+            self.picker = self.search("/", item.command)
+        elif isinstance(item, Place):
+            self._notify(f"{item.name}: {GLOSSARY[item.name]}")
+        elif item.obstacle:
+            self._notify(item.obstacle)
+        elif item.key:
+            self._press(item.key)
+        else:
+            self._show(self._controller.begin(menu.actions[item]))
 
     def picker_keys(self) -> list[str]:
         """The keys that ask for text."""
