@@ -239,16 +239,6 @@ def split_to_width(text: str, width: int) -> list[str]:
     return pieces
 
 
-def visible_lines(lines: list[Line], skip: int, height: int) -> list[Line]:
-    """Return the visible lines after scrolling; the last one says how many more follow."""
-    skip = min(skip, max(0, len(lines) - height))
-    visible = lines[skip : skip + height]
-    below = len(lines) - skip - height
-    if below > 0 and visible:
-        visible[-1] = Line(f" ↓ {below + 1} more lines", "key")
-    return visible
-
-
 def fill(lines: list[Line], height: int) -> list[Line]:
     """Pad or truncate to exactly `height` lines."""
     return lines[:height] + [Line()] * (height - len(lines))

@@ -101,11 +101,6 @@ def has_only_tour(session: Session) -> bool:
     return _count_actions(session) <= TOUR_ACTIONS and len(session.branches()) == 1
 
 
-def has_only_steps(session: Session) -> bool:
-    """Whether the user has added no request or fault to a run."""
-    return not _count_actions(session) and len(session.branches()) == 1
-
-
 def _count_actions(session: Session) -> Counter[type]:
     kinds = map(type, session.history.timeline.decisions())
     return Counter(kind for kind in kinds if kind not in ROUTINE)
