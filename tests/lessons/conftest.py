@@ -52,10 +52,13 @@ def lesson_folder(template_folder: Path, tmp_path: Path) -> Path:
 def warm_servers(monkeypatch: pytest.MonkeyPatch) -> None:
     """Start the servers of exercises warm. `test_servers.py` starts them as a learner does."""
 
-    def start(args: list[str], directory: Path, log_path: Path, api: int = 2) -> WarmProcess:
-        return WarmProcess(args, log_path, servers.environment(api), folder=directory)
+    def start(self, name: str, args: list[str], api: int = 2) -> WarmProcess:
+        log_path = self._processes.log_path(name)
+        process = WarmProcess(args, log_path, servers.environment(api), folder=self.folder)
+        self._processes._started.append(process)
+        return process
 
-    monkeypatch.setattr(servers, "start_learnetcd", start)
+    monkeypatch.setattr(servers.Servers, "_start_learnetcd", start)
 
 
 @pytest.fixture(scope="session")

@@ -110,9 +110,9 @@ def test_a_cell_that_runs_early_or_again_starts_from_the_earlier_blocks(open_les
 def test_even_a_frozen_member_ends_with_a_kernel_that_cannot_clean_up(shell):
     list(shell.run("m1$ learnetcd serve\nm1$ ^Z"))
     members = shell.members
-    members._watchdog.stdin.close()  # as the death of this process would
-    assert members.processes["m1"].wait(TIMEOUT_S) < 0
-    members._watchdog.wait(TIMEOUT_S)
+    members.processes.watchdog.stdin.close()  # as the death of this process would
+    assert members.processes.running["m1"].wait(TIMEOUT_S) < 0
+    members.processes.watchdog.wait(TIMEOUT_S)
     assert not members.keep_alive()
     members.close()
     assert not members.folder.exists()
@@ -234,7 +234,7 @@ def test_a_background_job_ends_with_the_shell(shell, ending):
         elif ending == "close":
             shell.members.close()
         else:
-            shell.members._watchdog.stdin.close()
+            shell.members.processes.watchdog.stdin.close()
         assert select.select([job_output], [], [], TIMEOUT_S)[0]
 
 
@@ -381,7 +381,7 @@ def test_only_whole_ports_are_replaced(shell, print_last):
 def test_asking_for_the_version_starts_no_member(shell, prompt):
     _, output = shell.run(f"{prompt} etcd --version")
     assert output.startswith("learnetcd ")
-    assert not shell.members.processes
+    assert not shell.members.processes.running
 
 
 def test_ctrl_c_ends_a_command_once_it_has_printed(shell):

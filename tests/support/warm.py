@@ -24,7 +24,7 @@ from pathlib import Path
 from types import ModuleType, SimpleNamespace
 
 from learnetcd.etcd.server import clock
-from tests.support.waiting import wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 
 _context = get_context("forkserver")
 _context.set_forkserver_preload(["learnetcd.cli", "learnetcd.cli.serve", __name__])
@@ -58,6 +58,13 @@ class WarmProcess:
                 sys.modules["__main__"] = main
         assert self._process.pid is not None
         self.pid = self._process.pid
+
+    def __enter__(self) -> None:
+        """Do nothing, as `Popen` does."""
+
+    def __exit__(self, *_: object) -> None:
+        """Wait for it to end."""
+        self.wait(TIMEOUT_S)
 
     def poll(self) -> int | None:
         """What it ended with, or None while it lives."""

@@ -10,17 +10,14 @@ the other is measured. Clients write to the leader or, after it is killed, to th
 
 from __future__ import annotations
 
-import json
 import signal
 import time
 from argparse import Namespace
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from functools import partial
-from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from statistics import median
-from typing import Any
 
 from learnetcd.checks.bench.failover import WriteProber
 from learnetcd.checks.bench.figure import Figure, Part, at_most, measure_in_folder
@@ -32,9 +29,15 @@ from learnetcd.checks.bench.servers import (
     compare_throughput,
     measure_rate,
     require_linux_and_etcd,
-    start_process,
 )
-from learnetcd.etcd.server.local.local_member import LocalMember, free_addresses, local_members
+from learnetcd.etcd.server.local.local_member import (
+    LocalMember,
+    free_addresses,
+    local_members,
+    port_of,
+)
+from learnetcd.etcd.server.local.member_requests import is_leader, try_v2
+from learnetcd.etcd.server.local.processes import Processes, attempts
 
 SIZE = 3
 CONNECTIONS = 64
@@ -72,47 +75,46 @@ def parts(folder: Path, kills: int) -> Iterator[Part]:
 class Cluster:
     """A running three-member cluster."""
 
-    def __init__(self, name: str, folder: Path, members: Sequence[LocalMember]) -> None:
+    def __init__(self, name: str, processes: Processes, members: Sequence[LocalMember]) -> None:
         self.name = name
-        self._folder = folder
+        self._processes = processes
         self._members = members
         self.servers = [self._start(member) for member in members]
 
     def _start(self, member: LocalMember) -> Server:
-        process = start_process(member.command, self._folder / f"{member.name}.txt")
-        _, _, port = member.client_url.rpartition(":")
-        return Server(self.name, int(port), process, startup_seconds=0.0)  # not measured here
+        process = self._processes.start(member.name, member.command)
+        port = port_of(member.client_url)
+        return Server(self.name, port, process, startup_seconds=0.0)  # not measured here
 
     def leader(self) -> int:
         """Wait until a member believes it is the leader, and return its position in `servers`."""
-        deadline = time.monotonic() + TIMEOUT_S
-        while time.monotonic() < deadline:
-            for position, server in enumerate(self.servers):
-                stats = request_json(server.port, "/v2/stats/self")
-                if stats is not None and stats["state"] == "StateLeader":
+        for _ in attempts(TIMEOUT_S, pause_s=0.05):
+            for position, member in enumerate(self._members):
+                if is_leader(member.client_url):
                     return position
-            time.sleep(0.05)
         raise AssertionError("there is no leader")
 
     def kill(self, position: int) -> None:
         """Kill a member with SIGKILL."""
-        self.servers[position].process.kill()
-        self.servers[position].process.wait()
+        self._processes.kill(self._members[position].name)
 
     def restart(self, position: int) -> None:
         """Restart a member on its data directory."""
         self.servers[position] = self._start(self._members[position])
 
+    def put(self, key: str) -> None:
+        """Write a key through the leader."""
+        url = f"{self._members[self.leader()].client_url}/v2/keys{key}"
+        response = try_v2(url, "1", TIMEOUT_S)
+        assert response, "a write was not answered"
+
     def wait_for(self, position: int, key: str) -> None:
         """Wait until a member has a key in its own store."""
-        deadline = time.monotonic() + TIMEOUT_S
-        while not self._has_key(position, key):
-            assert time.monotonic() < deadline, "it does not get there"
-            time.sleep(0.01)
-
-    def _has_key(self, position: int, key: str) -> bool:
-        response = request_json(self.servers[position].port, f"/v2/keys{key}")
-        return response is not None and "node" in response
+        url = f"{self._members[position].client_url}/v2/keys{key}"
+        for _ in attempts(TIMEOUT_S, pause_s=0.01):
+            if "node" in try_v2(url):
+                return
+        raise AssertionError("it does not get there")
 
     @property
     def cpu_seconds(self) -> float:
@@ -125,36 +127,13 @@ def running_cluster(name: str, folder: Path) -> Iterator[Cluster]:
     """Run three members of `learnetcd` or of `etcd`, until the block ends."""
     inner = folder / name
     inner.mkdir()
-    cluster = Cluster(name, inner, local_members(inner, free_addresses(SIZE), PROGRAMS[name]))
-    try:
-        put(cluster.servers[cluster.leader()].port, "/begun")
+    members = local_members(inner, free_addresses(SIZE), PROGRAMS[name])
+    with closing(Processes(inner)) as processes:
+        cluster = Cluster(name, processes, members)
+        cluster.put("/begun")
         for position in range(SIZE):
             cluster.wait_for(position, "/begun")
         yield cluster
-    finally:
-        for position in range(SIZE):
-            cluster.kill(position)
-
-
-def request_json(
-    port: int, path: str, method: str = "GET", body: str = ""
-) -> dict[str, Any] | None:
-    """Return a response's JSON, or None if there is no response."""
-    connection = HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_S)
-    headers = {"Content-Type": "application/x-www-form-urlencoded"} if body else {}
-    try:
-        connection.request(method, path, body, headers)
-        return dict(json.load(connection.getresponse()))
-    except (OSError, HTTPException, ValueError):
-        return None
-    finally:
-        connection.close()
-
-
-def put(port: int, key: str) -> None:
-    """Write a key."""
-    response = request_json(port, f"/v2/keys{key}", "PUT", "value=1")
-    assert response is not None, "a write was not answered"
 
 
 # -- the figures ---------------------------------------------------------------------------------
@@ -225,7 +204,7 @@ def seconds_to_catch_up(cluster: Cluster) -> float:
     while written < MISSED_WRITES:
         throughput = measure_rate(cluster.servers[leader], "PUT", ROUND_S, CONNECTIONS)
         written += ROUND_S * throughput.per_second
-    put(cluster.servers[leader].port, "/last")
+    cluster.put("/last")
     began = time.monotonic()
     cluster.restart(lagging)
     cluster.wait_for(lagging, "/last")
@@ -256,7 +235,7 @@ def measure_failover(cluster: Cluster, key: str) -> float:
     others = [server.port for position, server in enumerate(cluster.servers) if position != leader]
     seconds = WriteProber(others).measure_downtime(lambda: cluster.kill(leader))
     cluster.restart(leader)
-    put(cluster.servers[cluster.leader()].port, key)
+    cluster.put(key)
     cluster.wait_for(leader, key)
     time.sleep(BETWEEN_KILLS_S)
     return seconds

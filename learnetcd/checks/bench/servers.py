@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
@@ -33,6 +33,7 @@ from learnetcd.etcd.server.local.local_member import (
     free_ports,
     localhost_url,
 )
+from learnetcd.etcd.server.local.processes import Processes, attempts
 from learnetcd.util import compiled
 
 TIMEOUT_S = 60
@@ -148,29 +149,18 @@ def running_process(
     name: str, port: int, args: Sequence[str], data: Path, core: int, source: Path | None = None
 ) -> Iterator[Server]:
     """Run a server, entering the block once it has responded."""
-    began = time.perf_counter()
-    process = start_process(args, data.with_name(f"{data.name}.txt"), source)
-    pin_to_core(process.pid, core)
-    try:
+    env = environment()
+    if source:
+        env[compiled.ENV_VARIABLE] = "0"
+    with closing(Processes(data.parent)) as processes:
+        began = time.perf_counter()
+        # `python -m` looks into the current folder first.
+        process = processes.start(data.name, args, cwd=source, env=env)
+        pin_to_core(process.pid, core)
         wait_for_response(process, port)
         server = Server(name, port, process, time.perf_counter() - began)
         server.startup_cpu_seconds = server.cpu_seconds
         yield server
-    finally:
-        process.kill()
-        process.wait()
-
-
-def start_process(
-    args: Sequence[str], server_log: Path, source: Path | None = None
-) -> subprocess.Popen[bytes]:
-    """Start a server, sending its log to a file. `source` is a checkout to run uncompiled."""
-    variables = dict(environment())
-    if source:
-        variables[compiled.ENV_VARIABLE] = "0"
-    with server_log.open("ab") as output:
-        # `python -m` looks into the current folder first.
-        return subprocess.Popen(args, cwd=source, env=variables, stdout=output, stderr=output)
 
 
 def pin_to_core(pid: int, core: int) -> None:
@@ -183,17 +173,13 @@ def pin_to_core(pid: int, core: int) -> None:
 
 def wait_for_response(process: subprocess.Popen[bytes], port: int) -> None:
     """Poll until the server responds."""
-    deadline = time.monotonic() + TIMEOUT_S
-    while True:
+    for _ in attempts(TIMEOUT_S, pause_s=0.002):
         assert process.poll() is None, "the server has ended by itself"
-        assert time.monotonic() < deadline, "the server does not answer"
-        try:
-            with connect(port) as connection:
-                connection.send(encode_request("GET", "/v2/keys/"))
-                read_response(connection)
+        with suppress(OSError), connect(port) as connection:
+            connection.send(encode_request("GET", "/v2/keys/"))
+            read_response(connection)
             return
-        except OSError:
-            time.sleep(0.002)
+    raise AssertionError("the server does not answer")
 
 
 def start_client(*args: str, program: str = "load") -> subprocess.Popen[bytes]:

@@ -173,7 +173,7 @@ class FaultTest:
                     await workload.wait_until_idle(v3_writer, self._client)
                     self._members.check_server_logs()
                 finally:
-                    await self._members.stop()
+                    self._members.close()
                 nursery.cancel_scope.cancel()
         except* GuaranteeViolatedError as group:
             outcome.findings = tuple(error_messages(group))

@@ -14,6 +14,7 @@ from __future__ import annotations
 import signal
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
+from pathlib import Path
 from random import Random
 
 import trio
@@ -211,13 +212,13 @@ async def torn_end(context: FaultContext) -> None:
     """Leave a partial, unacknowledged record at the end of the WAL, as a power failure can."""
     process = context.random_learnetcd_member()
     await process.stop()
-    append_torn_record(process)
+    append_torn_record(process.data)
 
 
-def append_torn_record(process: MemberProcess) -> None:
+def append_torn_record(data: Path) -> None:
     """Append the first sectors of a record to the log of a stopped member."""
     files = RealFiles()
-    directory = Directory(str(process.data), "")
+    directory = Directory(str(data), "")
     last_segment = segments(files, directory)[-1]
     log = files.open(f"{directory.wal}/{last_segment}")
     try:

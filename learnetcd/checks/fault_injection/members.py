@@ -6,25 +6,24 @@ server log, fails the test just as a lost write does.
 
 from __future__ import annotations
 
-import json
 import signal
-import subprocess
 import sys
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import trio
 
 from learnetcd.checks.fault_injection.faulty_files import DiskFault
-from learnetcd.etcd.net.http_client import HttpClient, NoResponseError
+from learnetcd.etcd.net.http_client import HttpClient
 from learnetcd.etcd.server.local.local_member import (
     ETCD,
     Address,
     LocalMember,
-    environment,
     local_members,
 )
+from learnetcd.etcd.server.local.monitoring import find_leader, wait_for_exit, wait_until_responding
+from learnetcd.etcd.server.local.processes import Processes
 
 HEARTBEAT_MS = 50
 ELECTION_MS = 500
@@ -38,7 +37,6 @@ OPTIONS = (
     f"--election-timeout={ELECTION_MS}",
     f"--snapshot-count={SNAPSHOT_ENTRIES}",
 )
-LEADER_STATE = "StateLeader"
 
 
 async def poll_until(condition: Callable[[], bool]) -> bool:
@@ -62,8 +60,7 @@ class MemberProcess:
     data: Path
     faults: Path | None
     """The folder of its marker files (`faulty_files`); None for a real etcd."""
-    server_log: Path
-    process: trio.Process | None = None
+    processes: Processes
 
     @property
     def name(self) -> str:
@@ -75,50 +72,31 @@ class MemberProcess:
         """Whether it is a real etcd."""
         return self.faults is None
 
-    @property
     def is_running(self) -> bool:
         """Whether the process is running."""
-        return self.process is not None and self.process.poll() is None
-
-    async def start(self) -> None:
-        """Start or restart the process, unless it is already running."""
-        if self.is_running:
-            return
-        with self.server_log.open("ab") as log_file:
-            self.process = await trio.lowlevel.open_process(
-                self.member.command,
-                stdin=subprocess.DEVNULL,
-                stdout=log_file,
-                stderr=subprocess.STDOUT,
-                env=environment(),
-            )
+        return self.processes.is_running(self.name)
 
     def send_signal(self, number: signal.Signals) -> None:
         """Send a signal to the process, if it is running."""
-        if self.process is not None and self.is_running:
-            self.process.send_signal(number)
+        self.processes.running[self.name].send_signal(number)
 
     async def stop(self, number: signal.Signals = signal.SIGKILL) -> None:
         """Stop the process and wait for it to exit."""
-        if self.process is not None:
-            self.send_signal(number)
-            with trio.move_on_after(TIMEOUT_S):
-                await self.process.wait()
-                return
-            raise GuaranteeViolatedError(
-                f"{self.name} did not exit within {TIMEOUT_S} s of {number.name}"
-            )
+        self.send_signal(number)
+        await self._wait_for_exit(f"did not exit within {TIMEOUT_S} s of {number.name}")
 
     async def wait_for_disk_error_exit(self) -> None:
         """Wait for the member to exit with a disk error."""
-        assert self.process is not None, "it was started"
-        with trio.move_on_after(TIMEOUT_S):
-            if await self.process.wait() == 1:
-                return
+        status = await self._wait_for_exit("kept running with a failing disk")
+        if status != 1:
             raise GuaranteeViolatedError(
-                f"{self.name} exited with status {self.process.returncode} and no error message"
+                f"{self.name} exited with status {status} and no error message"
             )
-        raise GuaranteeViolatedError(f"{self.name} kept running with a failing disk")
+
+    async def _wait_for_exit(self, problem: str) -> int:
+        with trio.move_on_after(TIMEOUT_S):
+            return await wait_for_exit(self.processes.running[self.name])
+        raise GuaranteeViolatedError(f"{self.name} {problem}")
 
     def inject_disk_fault(self, fault: DiskFault) -> None:
         """Inject a disk fault."""
@@ -140,86 +118,56 @@ class Members:
     ) -> None:
         """Prepare the members without starting them. The first `etcds` are real etcds."""
         self._client = client
-        real = local_members(folder, addresses, ETCD, OPTIONS)[:etcds]
-        # "serve" is a placeholder for the program, which `learnetcd_process` replaces.
-        ours = local_members(folder, addresses, ("serve",), OPTIONS)[etcds:]
-        self.all = [etcd_process(folder, member) for member in real]
-        self.all += [learnetcd_process(folder, member) for member in ours]
+        self._processes = Processes(folder)
+        self.all = [
+            MemberProcess(member, folder / member.name, None, self._processes)
+            for member in local_members(folder, addresses, ETCD, OPTIONS)[:etcds]
+        ]
+        for member in local_members(folder, addresses, (), OPTIONS)[etcds:]:
+            faults = folder / f"{member.name}.faults"
+            faults.mkdir()
+            launcher = (sys.executable, "-m", f"{__package__}.launcher", str(faults))
+            launched = replace(member, command=launcher + member.command)
+            self.all.append(MemberProcess(launched, folder / member.name, faults, self._processes))
 
     async def start(self) -> None:
         """Start all stopped members, and wait until all of them serve clients."""
         for process in self.all:
-            await process.start()
+            if not process.is_running():
+                self._processes.start(process.name, process.member.command)
         for process in self.all:
             await self._wait_until_serving(process)
 
     async def _wait_until_serving(self, process: MemberProcess) -> None:
+        url = process.member.client_url
         with trio.move_on_after(TIMEOUT_S):
-            while process.is_running:
-                try:
-                    await self._client.request(process.member.client_url, "GET", "/version")
-                except NoResponseError:
-                    await trio.sleep(0.05)
-                else:
-                    return
-            raise GuaranteeViolatedError(
-                f"{process.name} exited unexpectedly: {log_tail(process.server_log)}"
-            )
+            if await wait_until_responding(self._client, url, process.is_running):
+                return
+            raise self._error_with_log(process.name, "exited unexpectedly")
         raise GuaranteeViolatedError(
             f"{process.name} did not respond within {TIMEOUT_S} s, although no fault is active"
         )
 
     async def leader(self) -> MemberProcess:
         """Wait until a member believes that it is the leader, and return it."""
+        urls = [process.member.client_url for process in self.all]
         with trio.move_on_after(TIMEOUT_S):
-            while True:
-                for process in self.all:
-                    if process.is_running and await self._is_leader(process):
-                        return process
-                await trio.sleep(0.05)
+            return self.all[await find_leader(self._client, urls)]
         raise GuaranteeViolatedError(
             f"no leader was elected within {TIMEOUT_S} s, although no fault is active"
         )
 
-    async def _is_leader(self, process: MemberProcess) -> bool:
-        url = process.member.client_url
-        try:
-            response = await self._client.request(url, "GET", "/v2/stats/self")
-        except NoResponseError:
-            return False
-        return response.status == 200 and json.loads(response.body)["state"] == LEADER_STATE
-
-    async def stop(self) -> None:
-        """Stop all members, even if the test is being cancelled."""
-        with trio.CancelScope(shield=True):
-            for process in self.all:
-                await process.stop()
+    def close(self) -> None:
+        """Kill all members."""
+        self._processes.close()
 
     def check_server_logs(self) -> None:
         """Fail if any server log contains a Python traceback or an etcd panic."""
         for process in self.all:
-            text = process.server_log.read_text("utf-8", errors="replace")
-            if "Traceback" in text or "panic" in text:
-                raise GuaranteeViolatedError(
-                    f"{process.name} crashed because of a bug: {log_tail(process.server_log)}"
-                )
+            log = self._processes.log(process.name)
+            if "Traceback" in log or "panic" in log:
+                raise self._error_with_log(process.name, "crashed because of a bug")
 
-
-def learnetcd_process(folder: Path, member: LocalMember) -> MemberProcess:
-    """A member of learnetcd, started by the launcher."""
-    faults = folder / f"{member.name}.faults"
-    faults.mkdir()
-    launcher = (sys.executable, "-m", f"{__package__}.launcher", str(faults))
-    _, *options = member.command
-    started = LocalMember(member.name, member.client_url, (*launcher, *options))
-    return MemberProcess(started, folder / member.name, faults, folder / f"{member.name}.journal")
-
-
-def etcd_process(folder: Path, member: LocalMember) -> MemberProcess:
-    """A real etcd."""
-    return MemberProcess(member, folder / member.name, None, folder / f"{member.name}.journal")
-
-
-def log_tail(server_log: Path) -> str:
-    """The last lines of a server log."""
-    return " / ".join(server_log.read_text("utf-8", errors="replace").splitlines()[-3:])
+    def _error_with_log(self, name: str, problem: str) -> GuaranteeViolatedError:
+        last_lines = self._processes.log(name).splitlines()[-3:]
+        return GuaranteeViolatedError(f"{name} {problem}: {' / '.join(last_lines)}")

@@ -17,14 +17,12 @@ deletes the keys.
 
 from __future__ import annotations
 
-import json
 import os
 import signal
-import subprocess
 import tempfile
 from argparse import Namespace
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from contextlib import ExitStack, asynccontextmanager, closing, suppress
+from contextlib import ExitStack, asynccontextmanager, closing
 from pathlib import Path
 
 import trio
@@ -33,14 +31,14 @@ from learnetcd.client.client import RESPONSE_TIMEOUT_S
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.etcd.etcdctl import credentials
 from learnetcd.etcd.net.credentials import credentials_from_environment
-from learnetcd.etcd.net.http_client import HttpClient, NoResponseError
-from learnetcd.etcd.server.local.local_cluster import Terminal, wait_until_responding
+from learnetcd.etcd.net.http_client import HttpClient
+from learnetcd.etcd.server.local.local_cluster import Terminal
 from learnetcd.etcd.server.local.local_member import (
-    LocalMember,
-    environment,
     free_addresses,
     local_members,
 )
+from learnetcd.etcd.server.local.monitoring import find_leader, wait_until_responding
+from learnetcd.etcd.server.local.processes import Processes
 from learnetcd.etcd.server.options.flag_values import InvalidValueError, read_url
 from learnetcd.etcd.server.shutdown import exit_with_signal
 from learnetcd.recipes.demo.access import Access
@@ -52,7 +50,6 @@ from learnetcd.recipes.demo.simulated_demo import simulate_demo
 from learnetcd.util.platforms import STOP_SIGNALS, shell_command
 
 SIZE = 3
-POLL_INTERVAL_S = RESPONSE_TIMEOUT_S / 100
 NAMES = ("", "caller", "paper", "reader", "starter", "worker", "boss", "w1", "w2", "a", "b", "c")
 """The programs that print lines, in the order of their colors."""
 
@@ -180,46 +177,19 @@ async def temporary_cluster(
     size: int = SIZE,
 ) -> AsyncIterator[tuple[list[str], Callable[[], Awaitable[None]]]]:
     """Run a cluster of this size. Yield its URLs and a function that kills the leader."""
-    with tempfile.TemporaryDirectory(prefix="learnetcd-demo-") as folder:
+    with (
+        tempfile.TemporaryDirectory(prefix="learnetcd-demo-") as folder,
+        closing(Processes(Path(folder))) as processes,
+    ):
         members = local_members(Path(folder), free_addresses(size))
-        processes: dict[str, trio.Process] = {}
-        try:
-            for member in members:
-                processes[member.client_url] = await start_member(member)
-            async with HttpClient(RESPONSE_TIMEOUT_S) as client:
-                for member in members:
-                    await wait_until_responding(client, member)
+        urls = [member.client_url for member in members]
+        for member in members:
+            processes.start(member.name, member.command)
+        async with HttpClient(RESPONSE_TIMEOUT_S) as client:
+            for url in urls:
+                await wait_until_responding(client, url)
 
-                async def kill_leader() -> None:
-                    processes[await find_leader(client, list(processes))].kill()
+            async def kill_leader() -> None:
+                processes.kill(members[await find_leader(client, urls)].name)
 
-                yield list(processes), kill_leader
-        finally:
-            for process in processes.values():
-                process.kill()
-            with trio.CancelScope(shield=True):
-                for process in processes.values():
-                    await process.wait()  # or it could write into the removed folder
-
-
-async def start_member(member: LocalMember) -> trio.Process:
-    """Start a member without output."""
-    return await trio.lowlevel.open_process(
-        member.command,
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-        env=environment(),
-        process_group=0,  # so that Ctrl+C reaches only this command, which then cleans up
-    )
-
-
-async def find_leader(client: HttpClient, urls: Sequence[str]) -> str:
-    """Poll the members until one reports that it is the leader."""
-    while True:
-        for url in urls:
-            with suppress(NoResponseError):
-                response = await client.request(url, "GET", "/v2/stats/self")
-                if json.loads(response.body)["state"] == "StateLeader":
-                    return url
-        await trio.sleep(POLL_INTERVAL_S)
+            yield urls, kill_leader

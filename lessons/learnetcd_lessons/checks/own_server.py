@@ -12,13 +12,11 @@ If etcd is not installed, two learnetcd members replace it, and `learnetcd ctl` 
 from __future__ import annotations
 
 import ast
-import json
 import shutil
 import subprocess
 import sys
-import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable
+from contextlib import closing, suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -30,17 +28,13 @@ from learnetcd.etcd.server.local.local_member import (
     free_addresses,
     local_members,
 )
+from learnetcd.etcd.server.local.member_requests import is_leader, post_v3, try_v2
+from learnetcd.etcd.server.local.processes import Processes, attempts
 from learnetcd.student_code import FUNCTIONS
 from learnetcd.util.source_lookup import defined_names
 from learnetcd_lessons.checks.own_member import describe_share
-from learnetcd_lessons.checks.server_requests import fetch
 from learnetcd_lessons.checks.server_state import last_log_line
-from learnetcd_lessons.checks.servers import (
-    environment,
-    request_json,
-    start_process,
-    stop_process,
-)
+from learnetcd_lessons.checks.servers import environment
 from learnetcd_lessons.checks.verdict import ExerciseResult
 
 TIMEOUT_S = 60
@@ -58,8 +52,11 @@ def check_with_real_cluster(path: Path) -> ExerciseResult:
     program = ETCD if is_real else LEARNETCD_SERVE
     others = "two real etcd members" if is_real else "two learnetcd members (etcd is missing)"
     try:
-        with start_cluster(path, program) as cluster:
-            cluster.run_checks()
+        with (
+            TemporaryDirectory(prefix="learnetcd-own-") as folder,
+            closing(Processes(Path(folder))) as processes,
+        ):
+            MixedCluster(processes, path, program).run_checks()
     except ServerCheckError as error:
         return ExerciseResult(False, f"Running with {others}: {error}")
     return ExerciseResult(
@@ -76,77 +73,53 @@ def _functions_in(path: Path) -> list[str]:
     return [name for name in FUNCTIONS if name in names]
 
 
-@contextmanager
-def start_cluster(path: Path, program: tuple[str, ...]) -> Iterator[MixedCluster]:
-    """Run three servers until the end of the `with` block."""
-    with TemporaryDirectory(prefix="learnetcd-own-") as name:
-        folder = Path(name)
-        addresses = free_addresses(3)
-        own, *_ = local_members(folder, addresses, options=[f"--impl={path.resolve()}"])
-        _, *others = local_members(folder, addresses, program)
-        members = [own, *others]
-        cluster = MixedCluster(folder, members)
-        try:
-            for member in members:
-                cluster.start(member)
-            yield cluster
-        finally:
-            for process in cluster.processes.values():
-                stop_process(process)
-
-
 class MixedCluster:
     """Three members; the first one is the learner's."""
 
-    def __init__(self, folder: Path, members: list[LocalMember]) -> None:
-        """Store the members without starting them."""
-        self.folder = folder
-        self.members = members
-        self.learner_member, self.other_member, _ = members
-        self.processes = dict[str, subprocess.Popen[bytes]]()
+    def __init__(self, processes: Processes, path: Path, program: tuple[str, ...]) -> None:
+        """Prepare a member with the code in `path`, and two members of `program`."""
+        self.processes = processes
+        addresses = free_addresses(3)
+        self.own, *_ = local_members(
+            processes.folder, addresses, options=[f"--impl={path.resolve()}"]
+        )
+        _, *self.others = local_members(processes.folder, addresses, program)
 
     def run_checks(self) -> None:
         """Exercise the cluster; raise `ServerCheckError` at the first failure."""
-        own, other, third = self.members
-        self.wait_until(lambda: self.get_json(own, "/version"), "your member did not start")
+        own = self.own
+        other, _ = self.others
+        self.start(own, *self.others)
+        self.wait_until(
+            lambda: try_v2(f"{own.client_url}/version", timeout_s=5), "your member did not start"
+        )
         self.write(own, "1")
         self.wait_until(lambda: self.read(other) == "1", "a write to m1 did not reach m2")
         self.make_learner_member_leader()
         self.write(own, "2")
-        killed = self.processes.pop(own.name)
-        killed.kill()
-        killed.wait()
-        self.wait_until(lambda: self.is_leader(other) or self.is_leader(third), "no new leader")
+        self.processes.kill(own.name)
+        self.wait_until(self.other_leaders, "no new leader")
         self.write(other, "3")
         self.start(own)
         self.wait_until(lambda: self.read(own) == "3", "your member did not recover")
 
     # -- processes ----------------------------------------------------------------------------
 
-    def start(self, member: LocalMember) -> None:
-        """Start a member, the first time or again."""
-        log_path = self.server_log_path(member)
-        self.processes[member.name] = start_process(member.command, self.folder, log_path)
-
-    def server_log_path(self, member: LocalMember) -> Path:
-        """Return the path of a member's server log."""
-        return self.folder / f"{member.name}.journal"
+    def start(self, *members: LocalMember) -> None:
+        """Start members, the first time or again."""
+        folder = self.processes.folder
+        for member in members:
+            self.processes.start(member.name, member.command, cwd=folder, env=environment())
 
     def wait_until(self, condition: Callable[[], object], message: str) -> None:
-        """Wait for a condition.
-
-        Raise `ServerCheckError` on timeout or if the learner's member exits.
-        """
-        deadline = time.monotonic() + TIMEOUT_S
-        while not condition():
-            # None while it is intentionally down.
-            process = self.processes.get(self.learner_member.name)
-            if process is not None and process.poll() is not None:
-                last_line = last_log_line(self.server_log_path(self.learner_member))
+        """Raise `ServerCheckError` if the learner's member exits before a condition holds."""
+        for _ in attempts(TIMEOUT_S, PAUSE_S):
+            if condition():
+                return
+            if self.own.name in dict(self.processes.collect_exits()):
+                last_line = last_log_line(self.processes.log_path(self.own.name))
                 raise ServerCheckError(f"your member exited. {last_line}")
-            if time.monotonic() > deadline:
-                raise ServerCheckError(f"{message} within {TIMEOUT_S} seconds. Is your code slow?")
-            time.sleep(PAUSE_S)
+        raise ServerCheckError(f"{message} within {TIMEOUT_S} seconds. Is your code slow?")
 
     # -- clients ------------------------------------------------------------------------------
 
@@ -173,36 +146,22 @@ class MixedCluster:
         """The value of the key at one member."""
         return self.ctl(member, "get", "/x")
 
-    def get_json(self, member: LocalMember, path: str) -> dict[str, object]:
-        """Fetch JSON from a member, or return {} if it does not respond."""
-        try:
-            return request_json(member.client_url + path, value=None)
-        except (OSError, ValueError):
-            return {}
-
     # -- the leader ---------------------------------------------------------------------------
 
-    def is_leader(self, member: LocalMember) -> bool:
-        """Whether a member reports that it is the leader."""
-        return self.get_json(member, "/v2/stats/self").get("state") == "StateLeader"
+    def other_leaders(self) -> list[LocalMember]:
+        """Those of the other members that report that they are the leader."""
+        return [member for member in self.others if is_leader(member.client_url)]
 
     def make_learner_member_leader(self) -> None:
         """Transfer leadership to the learner's member."""
-        stats = self.get_json(self.learner_member, "/v2/stats/self")
+        stats = try_v2(f"{self.own.client_url}/v2/stats/self")
         hex_id = str(stats.get("id", "0"))
         own_id = str(int(hex_id, 16))  # v2 reports IDs in hexadecimal, and v3 takes them in decimal
 
         def try_transfer() -> bool:
-            for member in self.members[1:]:
-                if self.is_leader(member):
-                    transfer_leadership(member, own_id)
-            return self.is_leader(self.learner_member)
+            for leader in self.other_leaders():
+                with suppress(OSError, ValueError):  # it may arrive too early or too late
+                    post_v3(leader.client_url, "maintenance/transfer-leadership", targetID=own_id)
+            return is_leader(self.own.client_url)
 
         self.wait_until(try_transfer, "your member did not become the leader")
-
-
-def transfer_leadership(leader: LocalMember, successor: str) -> None:
-    """Send a `move-leader` request, ignoring errors because it may arrive too early or late."""
-    url = f"{leader.client_url}/v3/maintenance/transfer-leadership"
-    with suppress(OSError):
-        fetch(url, json.dumps({"targetID": successor}).encode(), timeout_s=5)

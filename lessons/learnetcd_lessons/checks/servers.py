@@ -27,25 +27,25 @@ import shlex
 import subprocess
 import sys
 import time
-import urllib.request
 from base64 import b64decode
 from collections.abc import Callable, Sequence
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass
 from glob import glob
 from http.client import HTTPException
 from pathlib import Path
-from tempfile import NamedTemporaryFile, TemporaryDirectory
+from tempfile import TemporaryDirectory
 from typing import Any
 
 from learnetcd.errors import UserError
+from learnetcd.etcd.server.local.member_requests import DIRECT_OPENER, fetch, post_v3, v2_request
+from learnetcd.etcd.server.local.processes import Processes, stop_process
 from learnetcd.etcd.server.options.setting_sources import from_command_line
 from learnetcd.etcd.storage.directory import Directory
 from learnetcd.etcd.storage.real_files import RealFiles
 from learnetcd.etcd.storage.recovery import RecoveredState, recover
 from learnetcd.util.platforms import require_unix
 from learnetcd_lessons.checks import server_commands
-from learnetcd_lessons.checks.server_requests import DIRECT_OPENER, fetch, post_v3
 from learnetcd_lessons.checks.server_state import (
     OldData,
     Server,
@@ -65,6 +65,8 @@ TIMED_OUT = ("did not respond within", "did not finish within", "timed out", "de
 """Excerpts of the errors that a busy machine can cause."""
 OFFLINE = (["backup"], ["restore"], ["snapshot", "restore"], ["snapshot", "status"])
 """The client commands that work on files, without a server."""
+COMMAND = "the last command"
+"""The name of a process that is not a server."""
 MAX_OUTPUT_CHARS = 2_000
 """How many characters of one command's output are shown."""
 
@@ -127,7 +129,8 @@ class Servers:
         """Execute the commands, stopping at the first failure."""
         with ExitStack() as stack:
             self.folder = Path(stack.enter_context(TemporaryDirectory(prefix="learnetcd-")))
-            stack.callback(self._stop_all)
+            logs = stack.enter_context(TemporaryDirectory(prefix="learnetcd-logs-"))
+            self._processes = stack.enter_context(closing(Processes(Path(logs))))
             self._set_up()
             self._run_learner_commands()
             self._cleanup = stack.pop_all()
@@ -327,8 +330,8 @@ class Servers:
                 return _Result(f"{other.name} is still running, and already listens at {url}.")
         if self._old_data and "force-new-cluster" in given:
             self._old_data.before_forced_start(self.folder / data_dir)
-        log_path = self.folder / f"{name}.journal"
-        process = start_learnetcd(["serve", *flags], self.folder, log_path)
+        process = self._start_learnetcd(name, ["serve", *flags])
+        log_path = self._processes.log_path(name)
         server = Server(name, urls[0], process, log_path, self.folder / data_dir, given)
         self.running.append(server)
         for url in urls:
@@ -394,16 +397,19 @@ class Servers:
 
     def _run_learnetcd(self, args: Sequence[str], api: int = 2) -> tuple[int, str]:
         """Run `learnetcd`, and return its exit code and output, or raise `TimeoutExpired`."""
-        with NamedTemporaryFile(
-            "r", prefix="learnetcd-ctl-", encoding="utf-8", errors="replace"
-        ) as output_file:
-            process = start_learnetcd(args, self.folder, Path(output_file.name), api)
-            try:
-                code = process.wait(TIMEOUT_S)
-            except subprocess.TimeoutExpired:
-                stop_process(process)
-                raise
-            return code, output_file.read()
+        self._processes.log_path(COMMAND).unlink(missing_ok=True)
+        process = self._start_learnetcd(COMMAND, args, api)
+        try:
+            return process.wait(TIMEOUT_S), self._processes.log(COMMAND)
+        except subprocess.TimeoutExpired:
+            stop_process(process)
+            raise
+
+    def _start_learnetcd(
+        self, name: str, args: Sequence[str], api: int = 2
+    ) -> subprocess.Popen[bytes]:
+        command = [sys.executable, "-m", "learnetcd", *args]
+        return self._processes.start(name, command, cwd=self.folder, env=environment(api))
 
     def _wait_for_health(self) -> None:
         """Wait for a healthy majority. If none forms, the next command reports the error."""
@@ -425,35 +431,9 @@ class Servers:
                 ids |= {f"${member['name']}": str(member["id"]) for member in self.members(number)}
         return [ids.get(arg, arg) for arg in args]
 
-    def _stop_all(self) -> None:
-        for server in reversed(self.running):
-            stop_process(server.process)
-
 
 def _timeout_message() -> str:
     return f"it did not finish within {TIMEOUT_S} s."
-
-
-def start_learnetcd(
-    args: Sequence[str], folder: Path, output_path: Path, api: int = 2
-) -> subprocess.Popen[bytes]:
-    """Start `learnetcd` in a folder, appending its output to a file. `ctl` uses the given API."""
-    return start_process([sys.executable, "-m", "learnetcd", *args], folder, output_path, api)
-
-
-def start_process(
-    command: Sequence[str], folder: Path, output_path: Path, api: int = 2
-) -> subprocess.Popen[bytes]:
-    """Start any program in a folder, appending its output to a file."""
-    with output_path.open("ab") as file:
-        return subprocess.Popen(
-            command,
-            cwd=folder,
-            env=environment(api),
-            stdin=subprocess.DEVNULL,
-            stdout=file,
-            stderr=file,
-        )
 
 
 def error_line(code: int, output: str) -> str:
@@ -475,11 +455,7 @@ def responds_at_url(server: Server) -> bool:
 
 def request_json(url: str, value: str | None) -> dict[str, object]:
     """GET a URL, or PUT a value to it, and return the parsed JSON."""
-    if value is None:
-        request = urllib.request.Request(url, method="GET")
-    else:
-        request = urllib.request.Request(url, data=f"value={value}".encode(), method="PUT")
-    with DIRECT_OPENER.open(request, timeout=5) as response:
+    with DIRECT_OPENER.open(v2_request(url, value), timeout=5) as response:
         parsed: dict[str, object] = json.load(response)
         return parsed
 
@@ -510,13 +486,3 @@ def environment(api: int = 2) -> dict[str, str]:
     if api == 3:
         variables["ETCDCTL_API"] = "3"
     return variables
-
-
-def stop_process(process: subprocess.Popen[bytes]) -> None:
-    """Stop a process, killing it if necessary."""
-    process.terminate()
-    try:
-        process.wait(5)
-    except subprocess.TimeoutExpired:
-        process.kill()
-        process.wait()

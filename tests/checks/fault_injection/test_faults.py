@@ -10,10 +10,8 @@ from trio.testing import wait_all_tasks_blocked
 
 from learnetcd.checks.fault_injection.faults import append_torn_record
 from learnetcd.checks.fault_injection.faulty_files import DiskFault, FaultyFiles
-from learnetcd.checks.fault_injection.members import MemberProcess
 from learnetcd.etcd.member import bootstrap, identity
 from learnetcd.etcd.member.cluster import ClusterMember
-from learnetcd.etcd.server.local.local_member import LocalMember
 from learnetcd.etcd.server.local.network import RelayNetwork
 from learnetcd.etcd.storage.files import Files
 from learnetcd.etcd.storage.storage import create, open_storage
@@ -49,9 +47,7 @@ def test_torn_tail_is_truncated_and_synced_entries_survive(tmp_path):
     cluster_id = identity.cluster_id([member.id])
     data = tmp_path / "m1"
     create(files, str(data), Metadata(member.id, cluster_id), stored=initial).close()
-    append_torn_record(
-        MemberProcess(LocalMember("m1", "", ()), data, tmp_path, tmp_path / "journal")
-    )
+    append_torn_record(data)
     storage, stored = open_storage(files, str(data))
     storage.close()
     assert stored.entries == initial.entries

@@ -9,8 +9,8 @@
 The members share nothing but the terminal. If you kill one (`kill -9` with its process ID), the
 others keep running, and the message about its exit includes the command to restart it.
 
-Each member runs in its own process group, so Ctrl+C reaches only this program, which then stops
-them all in the same way. A second signal kills any members that are still running.
+Ctrl+C reaches only this program, which then stops them all in the same way. A second signal kills
+any members that are still running.
 
 Left out: automatic restarts. A student who kills a member should see the effect of its absence.
 """
@@ -26,7 +26,7 @@ import sys
 import tempfile
 from argparse import Namespace
 from collections.abc import AsyncIterator, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from itertools import cycle
 from pathlib import Path
 from typing import NoReturn
@@ -34,7 +34,7 @@ from typing import NoReturn
 import trio
 
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.etcd.net.http_client import HttpClient, NoResponseError
+from learnetcd.etcd.net.http_client import HttpClient
 from learnetcd.etcd.net.tls import Tls
 from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.etcd.server.local import tutorial_cluster
@@ -51,6 +51,8 @@ from learnetcd.etcd.server.local.local_member import (
     require_etcd,
     require_free_ports,
 )
+from learnetcd.etcd.server.local.monitoring import follow_output, wait_until_responding
+from learnetcd.etcd.server.local.processes import Processes
 from learnetcd.etcd.server.secure import certificates
 from learnetcd.etcd.server.shutdown import exit_with_signal
 from learnetcd.util.platforms import STOP_SIGNALS
@@ -60,7 +62,6 @@ FIRST_PORT = 2379
 PKI = "pki"
 """The certificate directory, next to the members' data directories."""
 RESPONSE_TIMEOUT_S = 5
-RETRY_DELAY_S = 0.1
 COLOURS = (36, 33, 35, 32, 34, 31)
 """The ANSI codes that color the members' names: cyan, yellow, magenta, green, blue and red."""
 
@@ -74,7 +75,8 @@ def run(args: Namespace) -> int:
         terminal = Terminal([member.name for member in members])
         terminal.print_line("", f"member data: {folder}")
         pki = folder / PKI if args.tls else None
-        ended_by = trio.run(run_until_stopped, members, terminal, pki)
+        with closing(Processes(folder)) as processes:
+            ended_by = trio.run(run_until_stopped, members, processes, terminal, pki)
     if terminal.failure is not None:
         raise terminal.failure
     if ended_by:
@@ -194,14 +196,14 @@ def tutorial_members(args: Namespace, folder: Path) -> list[LocalMember]:
 
 
 async def run_until_stopped(
-    members: Sequence[LocalMember], terminal: Terminal, pki: Path | None = None
+    members: Sequence[LocalMember], processes: Processes, terminal: Terminal, pki: Path | None
 ) -> int:
     """Run all members; return the signal that ended us, or 0 if all members ended."""
     with trio.open_signal_receiver(*STOP_SIGNALS) as signals:
         async with trio.open_nursery() as nursery:
-            running = MemberProcesses(nursery, terminal)
+            running = MemberProcesses(processes, nursery, terminal)
             for member in members:
-                await running.start(member)
+                running.start(member)
             nursery.start_soon(running.listen, signals)
             nursery.start_soon(report_when_ready, members, running, terminal, pki)
     return running.ended_by
@@ -210,51 +212,41 @@ async def run_until_stopped(
 class MemberProcesses:
     """The running members."""
 
-    def __init__(self, nursery: trio.Nursery, terminal: Terminal) -> None:
+    def __init__(self, processes: Processes, nursery: trio.Nursery, terminal: Terminal) -> None:
         self.ended_by = 0
         """The signal that stopped the cluster; 0 until one arrives."""
         self._nursery = nursery
         self._terminal = terminal
-        self._processes: dict[str, trio.Process] = {}
+        self._processes = processes
 
-    async def start(self, member: LocalMember) -> None:
+    def start(self, member: LocalMember) -> None:
         """Start a member, and a task that follows its output."""
-        process = await trio.lowlevel.open_process(
-            member.command,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            env=environment(),
-            process_group=0,
-        )
-        self._processes[member.name] = process
+        process = self._processes.start(member.name, member.command, output="pipe")
         self._terminal.print_line(member.name, f"process {process.pid}")
         self._nursery.start_soon(self._follow_output, member, process)
 
     def processes(self) -> str:
         """List the running members' process IDs: `m1 4711, m2 4712`."""
-        return ", ".join(f"{name} {process.pid}" for name, process in self._processes.items())
+        running = self._processes.running
+        return ", ".join(f"{name} {process.pid}" for name, process in running.items())
 
-    async def _follow_output(self, member: LocalMember, process: trio.Process) -> None:
+    async def _follow_output(self, member: LocalMember, process: subprocess.Popen[bytes]) -> None:
         """Print the output of a member, until it ends."""
-        try:
-            assert process.stdout is not None, "its output was asked for"
-            async for line in lines(process.stdout):
-                self._terminal.print_line(member.name, line)
-                if self._terminal.failure is not None:
-                    self.stop(signal.SIGTERM)
-            returncode = await process.wait()
-        finally:
-            if process.returncode is None:
-                process.kill()
-        del self._processes[member.name]
+
+        def on_line(line: str) -> None:
+            self._terminal.print_line(member.name, line)
+            if self._terminal.failure is not None:
+                self.stop(signal.SIGTERM)
+
+        returncode = await follow_output(process, on_line)
+        del self._processes.running[member.name]
         if not self.ended_by:
             self._terminal.print_line(
                 member.name,
                 f"exited ({describe_exit(returncode)}). To restart it: "
                 f"{shlex.join(member.command)}",
             )
-        if not self._processes:
+        if not self._processes.running:
             self._nursery.cancel_scope.cancel()
 
     async def listen(self, signals: AsyncIterator[int]) -> None:
@@ -268,19 +260,8 @@ class MemberProcesses:
 
     def stop(self, number: int) -> None:
         """Send a signal to each member that runs."""
-        for process in self._processes.values():
+        for process in self._processes.running.values():
             process.send_signal(number)
-
-
-async def lines(stream: trio.abc.ReceiveStream) -> AsyncIterator[str]:
-    """The output of a process, line by line."""
-    rest = b""
-    async for chunk in stream:
-        *complete, rest = (rest + chunk).split(b"\n")
-        for line in complete:
-            yield line.decode(errors="backslashreplace")
-    if rest:
-        yield rest.decode(errors="backslashreplace")
 
 
 def describe_exit(returncode: int) -> str:
@@ -297,7 +278,7 @@ async def report_when_ready(
     tls = Tls(certificates.client_files(pki)) if pki else None
     async with HttpClient(RESPONSE_TIMEOUT_S, tls=tls) as client:
         for member in members:
-            await wait_until_responding(client, member)
+            await wait_until_responding(client, member.client_url)
     _print_example_commands(members, terminal, pki)
     # Repeat the process IDs, which have scrolled out of view by now.
     terminal.print_line("", f"processes: {running.processes()}")
@@ -322,17 +303,6 @@ def _print_example_commands(
         )
     if "--trace-stream" in command or command[0] == ETCD_PROGRAM:
         terminal.print_line("", f"watch: learnetcd tui{flags} --attach {' '.join(urls)}")
-
-
-async def wait_until_responding(client: HttpClient, member: LocalMember) -> None:
-    """Wait for a member to respond, which it does once its cluster has a quorum."""
-    while True:
-        try:
-            await client.request(member.client_url, "GET", "/version")
-        except NoResponseError:
-            await trio.sleep(RETRY_DELAY_S)
-        else:
-            return
 
 
 # --- the output ---------------------------------------------------------------------------------

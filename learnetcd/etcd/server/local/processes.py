@@ -37,8 +37,9 @@ class Processes:
         self.running: dict[str, subprocess.Popen[bytes]] = {}
         """One that exits by itself stays here until `collect_exits`."""
         self._started: list[subprocess.Popen[bytes]] = []
+        env = {"PATH": os.environ.get("PATH", os.defpath)}  # other variables could change a shell
         self.watchdog = subprocess.Popen(
-            watchdog, stdin=subprocess.PIPE, bufsize=0, env={}, process_group=0
+            watchdog, stdin=subprocess.PIPE, bufsize=0, env=env, process_group=0
         )
 
     def start(
@@ -84,9 +85,10 @@ class Processes:
 
     def collect_exits(self) -> Iterator[tuple[str, int]]:
         """Yield the name and status of each process that has newly exited by itself."""
-        for name in list(self.running):
-            if not self.is_running(name):
-                yield name, self.running.pop(name).returncode
+        for name, process in list(self.running.items()):
+            if process.poll() is not None:
+                del self.running[name]
+                yield name, process.returncode
 
     def log_path(self, name: str) -> Path:
         """The file with a process's output, from all of its starts."""

@@ -23,8 +23,8 @@ from secrets import token_hex
 from typing import Any
 from urllib.parse import urlsplit
 
+from learnetcd.etcd.server.local.member_requests import post_v3
 from learnetcd_lessons.checks.server_commands import serve_command
-from learnetcd_lessons.checks.server_requests import post_v3
 from learnetcd_lessons.checks.server_state import explain_outage, latest_configuration, longest_log
 from learnetcd_lessons.checks.servers import TIMEOUT_S, Servers
 

@@ -9,21 +9,19 @@ from __future__ import annotations
 import os
 import re
 import signal
-import subprocess
-import time
 import weakref
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from http.client import HTTPException
-from pathlib import Path
 from typing import Any
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.server.local.local_member import LEARNETCD_SERVE, free_ports, localhost_url
+from learnetcd.etcd.server.local.member_requests import fetch, post_v3
+from learnetcd.etcd.server.local.processes import Processes, attempts, stop_process
 from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
-from learnetcd_lessons.checks.server_requests import fetch, post_v3
 from learnetcd_lessons.checks.server_state import last_log_line
-from learnetcd_lessons.checks.servers import environment, stop_process
+from learnetcd_lessons.checks.servers import environment
 from learnetcd_lessons.jupyter.real_members.bash import Bash
 from learnetcd_lessons.jupyter.real_members.launchers import Start, write_launchers
 
@@ -55,7 +53,6 @@ class Members:
     def __init__(self, size: int) -> None:
         """Reserve the folder and the ports. `close` kills the members, and removes the folder."""
         self.founders = [f"m{number}" for number in range(1, size + 1)]
-        self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.shells: list[Bash] = []
         """The session's shell, if it has one now."""
         self._frozen = set[str]()
@@ -70,16 +67,8 @@ class Members:
         self.launchers = write_launchers(
             self.launcher_directory, self.spare_ports, self.spare_url("m1")
         )
-        self._watchdog = subprocess.Popen(
-            ["bash", "-c", WATCHDOG],
-            env=environment(),
-            stdin=subprocess.PIPE,
-            bufsize=0,
-            process_group=0,
-        )
-        self.close = weakref.finalize(
-            self, _clean_up, self._watchdog, self.processes, self.shells, folder
-        )
+        self.processes = Processes(self.folder, ["bash", "-c", WATCHDOG])
+        self.close = weakref.finalize(self, _clean_up, self.processes, self.shells, folder)
 
     def start_all(self) -> None:
         """Start the founding members, and make m1 the leader, as the chapters assume."""
@@ -104,31 +93,34 @@ class Members:
 
     def keep_alive(self) -> bool:
         """Postpone the idle timeout. Return False if it is too late."""
-        if self._watchdog.poll() is not None:
+        watchdog = self.processes.watchdog
+        if watchdog.poll() is not None:
             return False
-        assert self._watchdog.stdin is not None
+        assert watchdog.stdin is not None
         groups = " ".join(f"-{shell.process.pid}" for shell in self.shells)
-        self._watchdog.stdin.write(f"{groups}\n".encode())
+        watchdog.stdin.write(f"{groups}\n".encode())
         return True
 
     # -- what a reader does in a member's terminal ------------------------------------------------
 
     def start(self, name: str, start: Start) -> str:
         """Start a member, and say what came of it."""
-        if self._is_alive(name):
+        if self.processes.is_running(name):
             return f"({name} is already running. To stop it: {name}$ ^C)"
         self._spawn(name, start)
-        _wait_until(lambda: not self._is_alive(name) or self._is_listening(name), START_TIMEOUT_S)
+        _wait_until(
+            lambda: not self.processes.is_running(name) or self._is_listening(name), START_TIMEOUT_S
+        )
         self._wait_for_recovery()
-        if self._is_alive(name):
+        if self.processes.is_running(name):
             return f"({name} is running)"
-        return f"{last_log_line(self._log_path(name))}\n({name} has exited)"
+        return f"{self._last_line(name)}\n({name} has exited)"
 
     def press(self, name: str, key: str) -> str:
         """Stop, kill, freeze or resume a member with one of `KEYS`, and say which it was."""
-        if not self._is_alive(name):
+        if not self.processes.is_running(name):
             return f"({name} is not running. To start it: {name}$ etcd)"
-        process = self.processes[name]
+        process = self.processes.running[name]
         self._frozen.discard(name)
         if key == "^Z":
             process.send_signal(signal.SIGSTOP)
@@ -151,8 +143,8 @@ class Members:
         """Yield what the members of a cluster have logged about elections since the last call."""
         if len(self.founders) == 1:
             return
-        for name in self.processes:
-            lines = ELECTION_LINE.findall(self._log_path(name).read_text("utf-8", "replace"))
+        for name in self.processes.running:
+            lines = ELECTION_LINE.findall(self.processes.log(name))
             for line in lines[self._reported_lines.get(name, 0) :]:
                 named = MEMBER_ID.sub(lambda id_: self._names.get(id_[0], id_[0]), line)
                 if line.startswith("lost"):  # it has the new term, which that leader never led
@@ -168,16 +160,8 @@ class Members:
             for flag, value in self._default_settings(name).items()
             if not start.environment.get(_variable_of(flag))  # etcd rejects both together
         ]
-        with self._log_path(name).open("ab") as log:
-            self.processes[name] = subprocess.Popen(
-                [*LEARNETCD_SERVE, *defaults, *start.flags],
-                cwd=self.folder,
-                env=start.environment,
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-                process_group=self._watchdog.pid,
-            )
+        command = [*LEARNETCD_SERVE, *defaults, *start.flags]
+        self.processes.start(name, command, cwd=self.folder, env=start.environment)
 
     def _default_settings(self, name: str) -> dict[str, str]:
         settings = {
@@ -198,11 +182,8 @@ class Members:
         """Return the URL at which a program that has no launcher reaches a member."""
         return localhost_url(self.spare_ports[_client_port(name)])
 
-    def _log_path(self, name: str) -> Path:
-        return self.folder / f"{name}.log"
-
-    def _is_alive(self, name: str) -> bool:
-        return name in self.processes and self.processes[name].poll() is None
+    def _last_line(self, name: str) -> str:
+        return last_log_line(self.processes.log_path(name))
 
     def _is_listening(self, name: str) -> bool:
         with suppress(TimeoutError):  # without a quorum, it accepts a request but does not respond
@@ -214,8 +195,8 @@ class Members:
 
     def _make_m1_lead(self) -> bool:
         for name in self.founders:
-            if not self._is_alive(name):
-                raise UserError(f"{name} could not start: {last_log_line(self._log_path(name))}")
+            if not self.processes.is_running(name):
+                raise UserError(f"{name} could not start: {self._last_line(name)}")
             if "not_decided" in fetch(f"{self.spare_url(name)}/version"):
                 return False  # the cluster's version is an entry, which the chapters' indexes count
         leader = self._agreed_leader(self.founders)
@@ -228,9 +209,11 @@ class Members:
         """Allow time for an election, as a person at a terminal does, if one can succeed."""
 
         def has_settled() -> bool:
-            running = [name for name in self.processes if self._is_alive(name)]
-            awake = [name for name in running if name not in self._frozen]
-            return len(awake) <= len(self.processes) // 2 or bool(self._agreed_leader(awake))
+            known = self.processes.running  # with those that have exited
+            awake = [
+                name for name in known.keys() - self._frozen if self.processes.is_running(name)
+            ]
+            return len(awake) <= len(known) // 2 or bool(self._agreed_leader(awake))
 
         _wait_until(has_settled, RECOVERY_TIMEOUT_S)
 
@@ -259,26 +242,15 @@ def _variable_of(flag: str) -> str:
 
 def _wait_until(condition: Callable[[], bool], timeout_s: float) -> bool:
     """Poll a condition, which counts as false while a member does not respond."""
-    deadline = time.monotonic() + timeout_s
-    while time.monotonic() < deadline:
+    for _ in attempts(timeout_s):
         with suppress(OSError, HTTPException):
             if condition():
                 return True
-        time.sleep(0.1)
     return False
 
 
-def _clean_up(
-    watchdog: subprocess.Popen[bytes],
-    processes: dict[str, subprocess.Popen[bytes]],
-    shells: list[Bash],
-    folder: TemporaryFolder,
-) -> None:
+def _clean_up(processes: Processes, shells: list[Bash], folder: TemporaryFolder) -> None:
     for shell in shells:
         shell.kill()
-    for process in (*processes.values(), watchdog):
-        process.kill()
-        process.wait()
-    assert watchdog.stdin is not None
-    watchdog.stdin.close()
+    processes.close()
     folder.release_and_remove()
