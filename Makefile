@@ -279,7 +279,7 @@ stored-course: $(VENV)/installed-dev
 # Also renews what real processes print, and the README's screenshots of a browser.
 picture: $(VENV)/installed-dev
 	$(BIN)/python -m learnetcd_lessons.terminal.output
-	cp $(CHAPTERS)/the_tiny_edition/faults/outputs/11.svg docs/fault-test.svg
+	cp $(CHAPTERS)/the_tiny_edition/faults/outputs/13.svg docs/fault-test.svg
 	$(MAKE) stored
 	$(PYTEST) tests/lab/readme_pictures.py
 

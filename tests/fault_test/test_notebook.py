@@ -7,9 +7,12 @@ import psutil
 import pytest
 import trio
 
+from learnetcd.errors import UserError
+from learnetcd_lessons.cli import parser
 from learnetcd_lessons.content.chapter import chapter_by_id
 from learnetcd_lessons.content.unnumbered import FAULT_TEST
-from learnetcd_lessons.fault_test import cluster
+from learnetcd_lessons.fault_test import PASSED_FILE, cluster
+from learnetcd_lessons.fault_test.commands import run_commands
 from learnetcd_lessons.fault_test.mutants import mutant
 from learnetcd_lessons.fault_test.runner import NO_CRASH, run_test
 from learnetcd_lessons.grading import folder, my_etcd
@@ -38,6 +41,8 @@ def test_the_three_runs_end_as_the_text_says(program):
     assert outputs[0].text.count("yours") == len(my_etcd.methods())
     own, naive_voter, no_fsync = (output.value for output in outputs if output.value)
     assert [own.verdict, naive_voter.verdict, no_fsync.verdict] == ["Passed", "Failed", "Passed"]
+    assert sum("✗ Compare-and-swap is atomic" in output.printed for output in outputs) == 1
+    assert (program / PASSED_FILE).exists()
     assert own.history.ok("watch")
     assert own.history.changes_of("snapshot")
     assert "acknowledged write" in own.draw().svg
@@ -46,6 +51,26 @@ def test_the_three_runs_end_as_the_text_says(program):
     for cell, output in zip(cells, outputs, strict=True):
         if is_simulation(cell):
             assert output.text == stored[cell].text, "run `make picture`"
+
+
+def test_the_command_fails_a_transaction_that_ignores_its_condition(program, capsys):
+    with chdir(program.parent):
+        assert parser.run(["attack", "blind_txn"]) == 1
+    assert "✗ Compare-and-swap is atomic" in capsys.readouterr().out
+    assert not (program / PASSED_FILE).exists()
+
+
+def test_etcdctl_is_served_after_the_leader_is_killed(program, capsys):
+    run_commands(program, "etcdctl put color red\nkill -9 $LEADER\netcdctl get color")
+    printed = capsys.readouterr().out
+    assert printed.count("is the leader") == 2
+    assert printed.endswith("color\nred\n")
+
+
+def test_a_command_that_crashes_the_store_shows_the_line(program):
+    broken = mutant(program, "v3.Store.txn", "def txn(self, request): 1 / 0")
+    with pytest.raises(UserError, match=r"(?s)v3/store.py, line.*ZeroDivisionError"):
+        run_commands(broken, "etcdctl put color red\netcdctl get color")
 
 
 def test_an_interrupt_stops_the_members(program):

@@ -4,11 +4,13 @@ import json
 import linecache
 from contextlib import chdir
 from dataclasses import dataclass, field
+from unittest.mock import patch
 
 from matplotlib import pyplot
 
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.terminal.cell_runner import SHOW_PICTURE, run, run_cell
 from learnetcd_lessons.terminal.output import code_cells
 from tests.support.paths import ROOT
@@ -23,6 +25,7 @@ class NotebookRun:
     displayed_count: int = 0
 
 
+@patch.object(Lesson, "starts_kubernetes", False)
 def run_notebook(chapter, lessons_dir):
     result = NotebookRun()
     names = {}

@@ -12,14 +12,16 @@ from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_book.notebook_lab import browser_cell, join_lines
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell
-from learnetcd_lessons.content.unnumbered import tutorial_after
+from learnetcd_lessons.content.unnumbered import PAGES, tutorial_after
 from learnetcd_lessons.jupyter import notebook, plots
 from learnetcd_lessons.jupyter.cell_output import CellOutput
+from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.jupyter.dot_program import provide_dot
 from learnetcd_lessons.jupyter.plot_output import Plot
 from learnetcd_lessons.jupyter.plot_slider import slider
 from learnetcd_lessons.terminal import messages, output
 from learnetcd_lessons.terminal.cell_runner import run_cells
+from learnetcd_lessons.terminal.recorded_blocks import RECORDED
 
 REPLICATION = chapter_by_number(5)
 
@@ -103,6 +105,25 @@ def test_without_unix_a_notebook_shows_what_real_members_did(monkeypatch):
     assert {cell["cell_type"] for cell in [*simulated, stepped]} == {"code"}
     assert real["cell_type"] == "markdown"
     assert "m3 returns red" in "".join(real["source"])
+
+
+@pytest.mark.parametrize("name", ["member", "faults"])
+def test_a_recorded_run_is_never_a_verdict_on_the_readers_code(name):
+    printed = [each.text for each in output.outputs(PAGES[name].subfolder()).values()]
+    assert not any("until you solve" in text or "none of your" in text for text in printed)
+    verdicts = [text for text in printed if re.search("Passed|Failed|your etcd|m3 returns", text)]
+    assert verdicts
+    assert all(text.startswith(RECORDED) for text in verdicts)
+
+
+def test_without_kubernetes_its_cells_show_a_recording_and_say_so(monkeypatch):
+    monkeypatch.setenv("PATH", "")
+    cells = output.code_cells(chapter_by_number(20))
+    failover, bug = (each.text for each in run_cells(cells, lesson=Lesson(20)).values())
+    assert failover.startswith(RECORDED)
+    assert failover.count("Pending") == 3
+    assert bug.startswith(RECORDED)
+    assert bug.count("configmap/owner created") == 2
 
 
 def test_a_graph_displays_without_the_dot_program(tmp_path, monkeypatch):

@@ -9,6 +9,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.util import platforms
+from learnetcd_lessons.cli import attack
 from learnetcd_lessons.content.course import MAIN_ROUTE, estimate_minutes
 from learnetcd_lessons.content.definitions import source_text
 from learnetcd_lessons.content.unnumbered import FAULT_TEST
@@ -33,7 +34,7 @@ def operation(kind, start, names, member="m1", status=200, **options):
 WRITE = operation("write", 0, "a")
 LOSER = operation("write", 0, "", status=412, value="b")
 READS = [operation("read", start, "a") for start in (2, 4, 6)]
-SILENT_WATCH = Operation("watch", "m1", 0, 9, None, [], {"waitIndex": 1})
+SILENT_WATCH = Operation("watch", "m1", 0, 9, None, [], {"start_revision": 2})
 FLIP = Change(1, "m2", "corrupted")
 
 
@@ -49,13 +50,13 @@ FLIP = Change(1, "m2", "corrupted")
             ["stale_reads"],
         ),
         (History([WRITE, operation("write", 0, "b", "m2")]), ["conflicting_swaps"]),
-        (History([operation("watch", 0, "ab", waitIndex=1)]), ["watch_gaps"]),
+        (History([operation("watch", 0, "ab", start_revision=2)]), ["watch_gaps"]),
         (History([LOSER, operation("read", 2, "b")]), ["conflicting_swaps"]),
         (History([LOSER, operation("read", 2, "a")]), []),
         (History([*READS, SILENT_WATCH]), ["watch_gaps"]),
         (History([*READS, replace(SILENT_WATCH, member="m2")]), []),
         (History([*READS, replace(SILENT_WATCH, end=4)]), []),
-        (History([*READS, replace(SILENT_WATCH, options={"waitIndex": 2})]), []),
+        (History([*READS, replace(SILENT_WATCH, options={"start_revision": 3})]), []),
         (History(changes=[Change(0, "m2", "started"), FLIP]), []),
         (History(changes=[FLIP, Change(2, "m2", "started")]), ["corrupt_starts"]),
     ],
@@ -72,7 +73,10 @@ def test_the_stored_runs_show_what_the_text_describes(run):
     assert outputs == {cell: stored[cell].text for cell in outputs}
     own, naive_voter, no_fsync = (each.value.text for each in stored.values() if each.value)
     assert own.count("✓") == no_fsync.count("✓") == 6
-    assert naive_voter.startswith("Failed after 3 faults")
+    blind_txn = next(each.text for cell, each in stored.items() if "(blind_txn)" in cell.code)
+    assert "Failed after 0 faults" in blind_txn
+    assert "✗ Compare-and-swap is atomic" in blind_txn
+    assert re.match("Failed after [13] fault", naive_voter), "at the end of a partition"
     assert "✗ No acknowledged write is lost" in naive_voter
 
 
@@ -87,8 +91,9 @@ def test_only_a_learner_without_unix_gets_our_pictures(is_unix, pictures, tmp_pa
 def test_a_mutant_differs_from_its_original_in_one_file(name, run):
     names, _ = run
     copy = mutant(names["my_etcd"], *MUTANTS[name])
-    files = names["my_etcd"].glob("*.py")
-    assert sum(file.read_bytes() != (copy / file.name).read_bytes() for file in files) == 1
+    files = names["my_etcd"].rglob("*.py")
+    pairs = [(file, copy / file.relative_to(names["my_etcd"])) for file in files]
+    assert sum(old.read_bytes() != new.read_bytes() for old, new in pairs) == 1
 
 
 @pytest.mark.parametrize(
@@ -111,8 +116,7 @@ def test_a_method_can_be_pasted_between_the_quotes_of_each_example(run):
     names, _ = run
     pasted = indent(source_text("wal", "Wal.recover"), "    ")
     text = FAULT_TEST.subfolder().text("lesson.md")
-    first, second = re.findall(r"= mutant\(.*, (\S+)$", text, re.M)
-    assert first == second
+    (first,) = set(re.findall(r"= mutant\(.*, (\S+)$", text, re.M))
     copy = mutant(names["my_etcd"], "Wal.recover", eval(f"{first}\n{pasted}\n{first[-3:]}"))
     assert pasted in (copy / "wal.py").read_text("utf-8")
 
@@ -123,6 +127,12 @@ def test_each_projects_cell_shows_its_reward(tmp_path):
     assert ttl.text.endswith(": ['web']")
     assert pre_vote.text.count("becomes the leader") == 1
     assert "added 0 entries" in read_index.text
+
+
+def test_the_command_offers_each_of_the_pages_mutants(run):
+    names, _ = run
+    copies = {name for name, value in names.items() if getattr(value, "name", "") == "mutant"}
+    assert copies == set(attack.MUTANTS)
 
 
 def test_it_ends_a_part_of_at_most_twenty_hours():

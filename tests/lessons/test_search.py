@@ -192,7 +192,7 @@ def test_the_tui_builds_no_index_until_something_is_typed():
     assert course_index.cache_info().currsize == 0
 
 
-@pytest.mark.parametrize(("heading", "has_note"), [("The real thing", True), ("", False)])
+@pytest.mark.parametrize(("heading", "has_note"), [("Kubernetes on your etcd", True), ("", False)])
 def test_a_section_says_so_if_the_picture_is_not_its_own(heading, has_note):
     _, guide = open_section(chapter_by_number(20), heading, None)
     assert guide.page.text.startswith(OTHER_SCENE) == has_note

@@ -17,6 +17,7 @@ from learnetcd_lessons.cli import (
     exercises,
     reading,
 )
+from learnetcd_lessons.cli.attack import MUTANTS, run_attack
 from learnetcd_lessons.cli.film import run_film
 from learnetcd_lessons.cli.search import run_search, with_literal_words
 from learnetcd_lessons.content import unnumbered
@@ -33,7 +34,7 @@ start here:
   learnetcd lesson hour        tour etcd in an hour; a number opens a chapter"""
 
 SECTIONS = {
-    "exercises": ("check", "hint", "solution"),
+    "exercises": ("check", "hint", "solution", "attack"),
     "find your way": ("list", "search", "path", "placement"),
     "for teachers": ("assign", "results"),
     "your folder": ("film", "skip", "reset", "assemble", "start"),
@@ -132,6 +133,9 @@ def _add_exercise_commands(command: _AddCommand) -> None:
         if name == "solution":
             add("--worked", action="store_true", help="spoiler: work through a Raft lab stage")
             add("--worked-file", action="store_true", help="spoiler: print the resulting raft.py")
+
+    add = command("attack", "run etcdctl and the fault test on your etcd", run_attack)
+    add("mutant", nargs="?", choices=MUTANTS, help="attack a copy with this bug instead")
 
     add = command("reset", "restore an exercise's original file", exercises.run_reset)
     add("id", nargs="?", metavar="NAME", help="such as vote")

@@ -119,8 +119,9 @@ class Cell:
 
     @property
     def runs_my_etcd(self) -> bool:
-        """Whether it uses `lesson.my_cluster()`, which the chapters assign to `mine`."""
-        return re.search(r"\blesson\.my_cluster\(|^mine[.\[]", self.code, re.M) is not None
+        """Whether it uses `lesson.kubernetes()`, or `lesson.my_cluster()`, which is `mine`."""
+        pattern = r"\blesson\.(my_cluster|kubernetes)\(|^mine[.\[]"
+        return re.search(pattern, self.code, re.M) is not None
 
     @property
     def runs_solution(self) -> bool:

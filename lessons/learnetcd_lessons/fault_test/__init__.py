@@ -3,8 +3,8 @@
 The clients, the nemesis and the checks are in the notebook, where the student reads them:
 `chapters/the_tiny_edition/faults/lesson.md`.
 
-Modules, in reading order: `history`, `corruption`, `cluster`, `runner`, `coverage`, `stalls`,
-`report`, `timeline`, `mutants`.
+Modules, in reading order: `history`, `corruption`, `cluster`, `client`, `runner`, `coverage`,
+`stalls`, `report`, `timeline`, `mutants`, `commands`.
 """
 
 PASSED_FILE = ".passed-fault-test"

@@ -278,17 +278,19 @@ class ProcessCluster:
 
     def _record_exit(self, member: str, status: int, output: str) -> None:
         """An exit is a crash, unless it has an outside cause or rejects a corrupt WAL."""
+        what = "has exited"
         was_signaled = status < 0 and -status not in FATAL_SIGNALS
         if was_signaled or "can't listen" in output:
             self._record(member, "exited")
         elif member in self._starting and member in self._corruptions:
+            what = "refuses to start, as it should"
             self._record(member, "rejected")
             self._record(member, "exited")
         else:
             self._record(member, "crashed")
         for folder in self._members.data, self._members.source.parent:
             output = output.replace(f"{folder}/", "")
-        print(f"{member} has exited:\n{output or f'status {status}'}", flush=True)
+        print(f"{member} {what}:\n{output or f'status {status}'}", flush=True)
 
     def _record_snapshot(self, sender: str, receiver: str, chunk: bytes) -> None:
         # If its sender is down, a partition has delayed it, and it is outdated.

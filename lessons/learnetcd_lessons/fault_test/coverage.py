@@ -54,7 +54,7 @@ def _has_contested_swap(history: History) -> bool:
     statuses = {
         write.status
         for write in history.ended("write")
-        if write.options.keys() & {"prevValue", "prevIndex"}
+        if write.options.keys() & {"mod_revision", "prevValue", "prevIndex"}
     }
     return statuses >= {HTTPStatus.OK, HTTPStatus.PRECONDITION_FAILED}
 

@@ -21,13 +21,15 @@ class Operation:
     start: float
     end: float
     status: int | None
-    """The HTTP status, or None if there was no response."""
+    """The HTTP status, or None without a response. As in v2, 412 means that a condition failed."""
     names: list[str]
     """The words of the value that was read, or whose write was acknowledged."""
     options: dict[str, object] = field(default_factory=dict)
-    """The request's parameters, such as `waitIndex`."""
+    """The request's parameters, such as `start_revision`."""
     error: str = ""
     """The message of an error response."""
+    mod_revision: int = 0
+    """Of the value that a v3 request has read, or 0 if the key does not exist."""
 
     @property
     def ok(self) -> bool:
@@ -35,6 +37,11 @@ class Operation:
         if self.status == HTTPStatus.NOT_FOUND:
             return self.kind == "read"
         return self.status in (HTTPStatus.OK, HTTPStatus.CREATED)
+
+    @property
+    def rejected(self) -> bool:
+        """Whether it is a write whose condition did not hold."""
+        return self.status == HTTPStatus.PRECONDITION_FAILED
 
     @property
     def response(self) -> str:
@@ -47,6 +54,8 @@ class Operation:
         request = f"{self.start:5.2f} to {self.end:5.2f} s  {self.kind:5} at {self.member}"
         if self.status is None:
             return f"{request}  no response"
+        if self.rejected:
+            return f"{request}  condition failed"
         if not self.ok:
             return f"{request}  error {self.status}"
         shown = self.names[-MAX_PRINTED_NAMES:]

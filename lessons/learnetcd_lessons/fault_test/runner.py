@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 
 import trio
 
+from learnetcd_lessons.content.endings import ETCDCTL
+from learnetcd_lessons.fault_test import PASSED_FILE
 from learnetcd_lessons.fault_test.cluster import (
     ProcessCluster,
     StallError,
@@ -17,6 +20,7 @@ from learnetcd_lessons.fault_test.coverage import NO_CRASH, unconfirmed
 from learnetcd_lessons.fault_test.history import MEMBERS, History
 from learnetcd_lessons.fault_test.report import Report
 from learnetcd_lessons.fault_test.stalls import explain_stall
+from learnetcd_lessons.grading import my_etcd
 
 CHECK_INTERVAL_S = 0.5
 AFTERMATH_S = 2
@@ -30,7 +34,12 @@ Check = Callable[[History], Sequence[object]]
 
 
 def run_test(
-    program: str | Path, clients: Sequence[Task], nemesis: Task, checks: Mapping[str, Check]
+    program: str | Path,
+    clients: Sequence[Task],
+    nemesis: Task,
+    checks: Mapping[str, Check],
+    *,
+    v3: bool = False,
 ) -> Report:
     """Test a copy of the tiny edition. `checks` has a function for each promise."""
     folder = program_folder(program)
@@ -71,4 +80,14 @@ def run_test(
         return Report(cluster.history, find_violations(cluster.history), cluster.now(), is_complete)
 
     print("Starting three members.", flush=True)
-    return run_cluster(folder, main)
+    report = run_cluster(folder, main, v3=v3)
+    if checks and report.verdict == "Passed" and _has_own_methods(folder):
+        with suppress(OSError):  # the folder may be read-only
+            (folder / PASSED_FILE).touch()
+    return report
+
+
+def _has_own_methods(program: Path) -> bool:
+    """A pass on methods that are still ours must not stop the course from offering the test."""
+    statuses = my_etcd.statuses(program)
+    return all(statuses[id_] != "unsolved" for id_ in ETCDCTL.method_ids())

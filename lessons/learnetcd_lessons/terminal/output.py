@@ -11,7 +11,9 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 import sys
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
@@ -21,16 +23,32 @@ from learnetcd_lessons.content.lesson import Cell, Suggestion
 from learnetcd_lessons.content.unnumbered import folders_with_cells
 from learnetcd_lessons.terminal.cell_runner import Output as Output
 from learnetcd_lessons.terminal.cell_runner import run_cells
-from learnetcd_lessons.terminal.recorded_blocks import record_blocks
+from learnetcd_lessons.terminal.recorded_blocks import RECORDED, record_blocks, record_kubernetes
 
 FOLDER = "outputs"
 INDEX = "cells.json"
+WHOSE_METHODS = re.compile(r"^(?:Your etcd has none of your|\S+ +ours, until you solve).*\n?", re.M)
+RUNS_PROGRAM = re.compile(r"\((lesson\.)?my_etcd\b|\bjepsen\(")
+RECORDED_UNSOLVED = "(Recorded with the exercise's first version, not your solution.)"
 
 
 @cache
 def outputs(chapter: Chapter) -> dict[Cell, Output]:
     """The output of each cell, except those that would need a package that is not installed."""
-    return stored_outputs(chapter) or run_chapter(chapter)
+    by_cell = stored_outputs(chapter) or run_chapter(chapter)
+    return {cell: labeled(cell, output) for cell, output in by_cell.items()}
+
+
+def labeled(cell: Cell, output: Output) -> Output:
+    """Say so if the output depends on the reader's code, because it would pass for a verdict."""
+    output = replace(output, printed=WHOSE_METHODS.sub("", output.printed))
+    if not output.text or output.printed.startswith(RECORDED):
+        return output
+    if cell.runs_solution:
+        return replace(output, printed=f"{RECORDED_UNSOLVED}\n{output.printed}")
+    if cell.runs_my_etcd or RUNS_PROGRAM.search(cell.code):
+        return replace(output, printed=f"{RECORDED}\n{output.printed}")
+    return output
 
 
 def run_chapter(chapter: Chapter) -> dict[Cell, Output]:
@@ -40,7 +58,9 @@ def run_chapter(chapter: Chapter) -> dict[Cell, Output]:
         return run_cells(cells)
     from learnetcd_lessons.jupyter.cells import Lesson  # it imports this module
 
-    return run_cells(cells, lesson=Lesson(chapter.number))
+    lesson = Lesson(chapter.number)
+    lesson.starts_kubernetes = False
+    return run_cells(cells, lesson=lesson)
 
 
 def code_cells(chapter: Chapter) -> list[Cell]:
@@ -119,6 +139,7 @@ def main(numbers: list[str]) -> None:
     selected = [chapter_by_number(int(number)).number for number in numbers]
     for chapter in folders_with_cells():  # a chapter's number includes the pages that it owns
         if chapter.number in selected or not selected:
+            record_kubernetes(chapter, code_cells(chapter))
             store_outputs(chapter, run_chapter(chapter))
             record_blocks(chapter)
 

@@ -1,7 +1,8 @@
 """What a chapter's `{terminal}` blocks printed on real members, for a notebook that is only viewed.
 
 In a block, `…` stands for text that differs between runs. A reader learns more from one real run,
-so `make picture` records each such block in the chapter's `outputs/terminals.json`.
+so `make picture` records each such block in the chapter's `outputs/terminals.json`. It also records
+the cells that run Kubernetes, for the readers who have not installed it.
 """
 
 from __future__ import annotations
@@ -11,10 +12,13 @@ from contextlib import closing
 from pathlib import Path
 
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.content.lesson import TerminalPart
+from learnetcd_lessons.content.lesson import Cell, TerminalPart
 from learnetcd_lessons.content.transcripts import terminal_blocks, typed_lines
+from learnetcd_lessons.terminal.cell_runner import run
 
 FILE = "outputs/terminals.json"
+KUBERNETES_FILE = "outputs/kubernetes.json"
+RECORDED = "(Recorded with our code, not yours.)"
 WILDCARD = "…"
 NOTES = ("(Starting ", "(Repeating ", "(The earlier members ")
 """How the lines begin in which a session reports its own preparations."""
@@ -38,7 +42,28 @@ def record_blocks(chapter: Chapter) -> None:
                 printed = "\n".join(sessions.run_block(number, typed_lines(block)))
                 lines = sessions.with_documented_ids(printed).splitlines()  # later blocks use them
                 runs[typed_lines(block)] = [line for line in lines if not line.startswith(NOTES)]
+    _store(runs, Path(str(chapter.directory), FILE))
+
+
+def recorded_kubernetes(chapter: Chapter, commands: str) -> list[str]:
+    """Return what the cell with these commands printed, or nothing if there is no such cell."""
+    runs = json.loads(chapter.text(KUBERNETES_FILE)) if chapter.has_file(KUBERNETES_FILE) else {}
+    return next((lines for code, lines in runs.items() if f'"""{commands}"""' in code), [])
+
+
+def record_kubernetes(chapter: Chapter, cells: list[Cell]) -> None:
+    """Run the cells that need Kubernetes, if it is installed, and store what they print."""
+    from learnetcd_lessons.jupyter.cells import Lesson, has_kubernetes  # it imports this module
+
+    runs = {}
+    for cell in cells:
+        if "lesson.kubernetes(" in cell.code and has_kubernetes():
+            output = run(cell.code, {"lesson": Lesson(chapter.number)})
+            _whose_methods, *runs[cell.code] = output.printed.splitlines()
+    _store(runs, Path(str(chapter.directory), KUBERNETES_FILE))
+
+
+def _store(runs: dict[str, list[str]], path: Path) -> None:
     if runs:
-        path = Path(str(chapter.directory), FILE)
         path.parent.mkdir(exist_ok=True)
         path.write_text(json.dumps(runs, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
