@@ -13,7 +13,7 @@ from learnetcd.view_model.layout.diagram.stories import in_context
 from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
-from learnetcd.views.controller.tiny_controller import TinyController
+from learnetcd_tui.players.tiny_controller import TinyController
 from learnetcd_tui.players.tiny_player import TinyPlayer
 from tests.stepping.tiny_cluster.copies import act, copy_with, is_worded, play_until
 from tests.tui.tiny_rounds import after_healed_partition, after_write, captions_until, idle

@@ -1,7 +1,7 @@
 """Controllers of the tiny edition, played by rounds."""
 
 from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.views.controller.tiny_controller import TinyController
+from learnetcd_tui.players.tiny_controller import TinyController
 from tests.stepping.tiny_cluster.copies import act, is_about, play_until
 
 

@@ -10,7 +10,7 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.view_model import wording
 from learnetcd.view_model.layout.diagram.history import History
-from learnetcd.views.controller.tiny_controller import TinyController
+from learnetcd_tui.players.tiny_controller import TinyController
 from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 
 SEND_FIRST = {"self.step(item)\n                #": "self.step(item); self.send_messages()\n#"}
