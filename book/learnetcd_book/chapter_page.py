@@ -232,7 +232,8 @@ def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
         is_right = not isinstance(option, Wrong)
         rows.append(answer_html(f"{letter}. {option.text}", feedback, run, is_right=is_right))
     if chapter.is_page:  # its answers would overwrite its owner's
-        return raw_html(f'<div class="quiz">{"".join(rows)}</div>')
+        id_ = f"quiz-{chapter.folder}-{quiz.name}"
+        return raw_html(f'<div class="quiz" id="{id_}">{"".join(rows)}</div>')
     quiz_number = chapter.quizzes.index(quiz) + 1
     name = f"{chapter.number}.{QUIZ} {quiz_number}"
     return raw_html(f'<div class="quiz" data-answers="{name}">{"".join(rows)}</div>')

@@ -3,8 +3,8 @@
     {"exercise": "3.3"}                     the text of the learner's file
     {"exercise": "3.3", "text": "..."}      save it, and grade it
     {"exercise": "3.3", "draft": "...", "base": "..."}    save it; `base` is what the page last saw
-    {"exercise": "3.1", "question": 2, "letter": "B"}    an answer for a sheet of questions
     {"exercise": "3.3", "wants": "hint"}    or "check", or "reset": restore the initial file
+    {"answers": [["3.1", 2, "CB"]]}         the letters given to questions of sheets, in order
     {"raft": "open"}                        a chapter's editor (`grading/edited_raft.py`)
     {"solved": ["3.4", "6.2"]}              which of these exercises are done
     {"folder": ""}                          the folder as a zip file, in base64
@@ -22,6 +22,8 @@ import io
 import zipfile
 import zlib
 from contextlib import suppress
+from itertools import groupby
+from operator import itemgetter
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -41,10 +43,12 @@ from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.grader_process import failing_run
 from learnetcd_lessons.grading.line_numbers import with_editor_lines
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.pages import WorkSaver, open_exercise_session
+from learnetcd_lessons.terminal.pages import WorkSaver, correct_letter, open_exercise_session
 
 LESSONS_FOLDER = Path("/lessons")
 """The learner's folder."""
+CORRECT = "*"
+"""An answer of which an earlier version's page has stored only that it was correct."""
 
 
 def handle_request(request: dict[str, object]) -> dict[str, object]:
@@ -54,12 +58,9 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             return save_and_grade(id_, text)
         case {"exercise": str(id_), "draft": str(text), "base": str(base)}:
             return save_draft(id_, text, base)
-        case {"exercise": str(id_), "question": int(number), "letter": str(letter)}:
-            ensure_exercise_file(id_)
-            saver = WorkSaver(chapter_by_id(id_), LESSONS_FOLDER)
-            if warning := saver.write_answer(id_, number, letter):
-                raise UserError(warning)
-            return grade_and_record(id_)
+        case {"answers": list(answers)}:
+            save_answers(answers)
+            return {}
         case {"exercise": str(id_), "wants": "check"}:
             return grade_and_record(id_)
         case {"exercise": str(id_), "wants": "hint"}:
@@ -164,6 +165,22 @@ def save_draft(id_: str, text: str, base: str) -> dict[str, object]:
         )
     save(path, text)
     return {"text": editable_text(path), "said": message}
+
+
+def save_answers(answers: list[tuple[str, int, str]]) -> None:
+    """Write answers to their sheets. The first attempts go first, because their score is kept."""
+    first = [(id_, number, letters[0]) for id_, number, letters in answers]
+    last = [(id_, number, letters[-1]) for id_, number, letters in answers if len(letters) > 1]
+    for attempts in (first, last):
+        for id_, group in groupby(attempts, key=itemgetter(0)):
+            ensure_exercise_file(id_)
+            saver = WorkSaver(chapter_by_id(id_), LESSONS_FOLDER)
+            for _, number, given in group:
+                letter = correct_letter(id_, number) if given == CORRECT else given
+                if warning := saver.write_answer(id_, number, letter):
+                    raise UserError(warning)
+            if warning := saver.record_sheet(id_):
+                raise UserError(warning)
 
 
 def save_and_grade(id_: str, text: str) -> dict[str, object]:

@@ -89,6 +89,9 @@ def run_script(name: str, stage: Stage, command: str, has_python: bool) -> str:
     script["poster"] = build_poster(stage, len(script["stops"]) - 1)
     if has_python:  # the goals are listed while Python starts
         script["goals"] = [asdict(goal) for goal in stage.goals()]
+        if not script["goals"]:  # Next stops there, instead of downloading Python to go on
+            for each in filter(None, (script, script.get("other"))):
+                each["scene_end"] = session.view().length
     return _as_script(name, run)
 
 

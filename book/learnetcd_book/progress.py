@@ -13,11 +13,13 @@ from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd_book.chapter_page import work_area_block
 from learnetcd_book.evening import pages, story
 from learnetcd_book.exercises_in_page import LESSONS_FOLDER
+from learnetcd_lessons.checks.exercise import Exercise, Predict
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.ids import all_ids, predecessor_of
 from learnetcd_lessons.content.chapter.programs import fold_note, method_exercises
 from learnetcd_lessons.content.course import INSIDE_ROUTE
-from learnetcd_lessons.grading.folder import PROGRESS_FILE
+from learnetcd_lessons.grading.folder import PROGRESS_FILE, QUIZ_FILE
+from learnetcd_lessons.terminal.pages import correct_letter
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +34,19 @@ class Page:
     """Whether its track is finished without it."""
 
 
+@dataclass(frozen=True, slots=True)
+class Sheet:
+    """An answer sheet, which `theme/answers.js` grades without Python."""
+
+    pattern: str
+    """Matches its path in the reader's folder, whichever version has named it."""
+    count: int
+    required: list[int]
+    """The numbers of the questions that finish it."""
+    right: str = ""
+    """The correct letters. For predictions, finding them takes long, so their page adds them."""
+
+
 def script(*, has_python: bool) -> str:
     """Return the script with its data. Without Python, only the evening's questions count."""
     tracks = {"evening": evening_pages(has_python=has_python)}
@@ -43,6 +58,7 @@ def script(*, has_python: bool) -> str:
         ]
     course = {
         "tracks": tracks,
+        "sheets": sheets(),
         "predecessors": {id_: predecessor_of(id_) for id_ in all_ids() if predecessor_of(id_)},
         "folds": folds(),
         "database": str(LESSONS_FOLDER),
@@ -52,9 +68,28 @@ def script(*, has_python: bool) -> str:
             for part in story.parts()
         },
     }
-    code = (Path(__file__).parent / "theme" / "progress.js").read_text("utf-8")
+    theme = Path(__file__).parent / "theme"
+    code = "".join((theme / name).read_text("utf-8") for name in ("answers.js", "progress.js"))
     # The enclosing function keeps the script's names out of the page's global scope.
     return f"(() => {{\nconst COURSE = {json.dumps(course, default=asdict)};\n{code}}})();\n"
+
+
+def sheets() -> dict[str, Sheet]:
+    """Return the sheets of all quizzes and predictions, by their IDs."""
+    by_id = {}
+    for chapter in chapters():
+        directory = f"/{chapter.number:02}_[^/]+"
+        id_ = f"{chapter.number}.{QUIZ}"
+        required = [number for number, quiz in enumerate(chapter.quizzes, 1) if not quiz.optional]
+        count = len(chapter.quizzes)
+        right = "".join(correct_letter(id_, number) for number in range(1, count + 1))
+        by_id[id_] = Sheet(f"{directory}/{QUIZ_FILE}$", count, required, right)
+        for exercise in chapter.exercises:
+            if isinstance(exercise, Predict):
+                count = len(exercise.rounds)
+                pattern = f"{directory}/[^_]+_{exercise.name}.txt$"
+                by_id[chapter.id_of(exercise)] = Sheet(pattern, count, [*range(1, count + 1)])
+    return by_id
 
 
 def folds() -> list[dict[str, object]]:
@@ -84,9 +119,14 @@ def chapter_page(chapter: Chapter) -> Page:
     required = [
         chapter.id_of(exercise)
         for exercise in chapter.exercises
-        if not exercise.optional and work_area_block(chapter.id_of(exercise), exercise)
+        if not exercise.optional and _runs_in_browser(chapter.id_of(exercise), exercise)
     ]
     if any(not quiz.optional for quiz in chapter.quizzes):
         required.append(f"{chapter.number}.{QUIZ}")
     is_optional = chapter.number in INSIDE_ROUTE.numbers
     return Page(f"{chapter.slug}.html", f"{chapter.number} {chapter.title}", required, is_optional)
+
+
+def _runs_in_browser(id_: str, exercise: Exercise) -> bool:
+    # Predictions always do, and their work area takes long to make.
+    return isinstance(exercise, Predict) or bool(work_area_block(id_, exercise))

@@ -44,8 +44,8 @@ ORPHAN = "---\norphan: true\n---\n"
 """The front matter for a page that does not appear in the menu."""
 FILES = """\
 You can do the exercises right on these pages. Your answers are stored in this browser.
-A chapter gets a tick once you have answered its questions, and solved the required exercises that
-run in a browser.
+A chapter gets a tick once you have answered its questions correctly, and solved the required
+exercises that run in a browser.
 
 ```{raw} html
 <div class="own-files"></div>

@@ -19,6 +19,7 @@ from learnetcd_book import (
     exercises_in_page,
     frames,
     in_page,
+    progress,
     python_runtime,
     scene_pages,
     source_files,
@@ -107,6 +108,12 @@ def test_an_exercise_is_still_graded_after_python_restarts(lessons_dir: Path):
     assert again["code"] == code
 
 
+def test_a_page_finds_every_answer_sheet_in_the_folder(lessons_dir: Path):
+    send_request(folder="")
+    for id_, sheet in progress.sheets().items():
+        assert re.search(sheet.pattern, str(folder.path_of(lessons_dir, id_))), id_
+
+
 def test_browser_files_match_the_terminals_and_can_be_exported(lessons_dir: Path):
     text = send_request(exercise="3.1")["text"]
     assert (
@@ -115,9 +122,8 @@ def test_browser_files_match_the_terminals_and_can_be_exported(lessons_dir: Path
     assert "answer 1: A" in folder.path_of(lessons_dir, "3.1").read_text("utf-8")
     assert "Hint 1 of 3" in send_request(exercise="3.1", wants="hint")["said"]
 
-    send_request(exercise="3.1", question=2, letter="B")
+    send_request(answers=[["3.1", 2, "B"], ["3.quiz", 1, "A"]])
     assert "answer 2: B" in send_request(exercise="3.1")["text"]
-    send_request(exercise="3.quiz", question=1, letter="A")
     assert "answer 1: A" in send_request(exercise="3.quiz")["text"]
 
     exported = send_request(folder="")["folder"]

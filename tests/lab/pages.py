@@ -4,7 +4,7 @@ from pathlib import Path
 
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.widgets.styles import page_style_sheet
-from learnetcd_book import frames, source_files
+from learnetcd_book import frames, progress, source_files
 from learnetcd_book.workspace import build_version
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal import pages
@@ -14,7 +14,7 @@ PAGE = """<!doctype html><meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <link rel="stylesheet" href="_static/widget.css"><link rel="stylesheet" href="_static/book.css">
 <link rel="stylesheet" href="_static/playground.css">
-<script defer src="_static/book.js"></script>
+<script defer src="_static/progress.js"></script><script defer src="_static/book.js"></script>
 <body data-theme="light" style="margin: 0">{body}"""
 
 
@@ -31,6 +31,7 @@ def write_pages(folder: Path, bodies: dict[str, str]) -> None:
             for name in ("book.css", "playground.css")
         },
         "_static/book.js": source_files.bundle_script(has_python=False),
+        "_static/progress.js": progress.script(has_python=False),
         "_static/version.txt": build_version(),
         "_static/runs/first-leader.js": run,
     }

@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 from learnetcd.checks.bench.site import serve_folder
 from learnetcd_book import progress
 from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.terminal.pages import correct_letter
 from tests.lab.conftest import (
     CHROMIUM,
     OFFLINE_BROWSER_FLAGS,
@@ -58,15 +59,12 @@ def type_lines(page, *lines):
 
 
 def answer_all_predictions(exercise):
-    while True:
-        expect(exercise.locator(".feedback:is(.right, .wrong)")).to_have_count(0)
-        exercise.locator(".options button").first.click()
+    for number in range(1, 6):
+        if number > 1:
+            exercise.get_by_role("button", name="Next question").click()
+        exercise.locator(".le-stage").press(correct_letter("3.1", number))
         exercise.locator(".le-stage").press("End")
-        expect(exercise.locator(".feedback:is(.right, .wrong)")).to_be_visible()
-        onward = exercise.get_by_role("button", name="Next question")
-        if not onward.count():
-            return
-        onward.click()
+        expect(exercise.locator(".feedback.right")).to_be_visible()
 
 
 def test_a_second_visit_shows_what_was_finished_without_python(browser, address, tmp_path):
@@ -83,7 +81,7 @@ def test_a_second_visit_shows_what_was_finished_without_python(browser, address,
         page.goto("evening/failover.html")
         type_lines(page, "", "", "", "restart S1", "sleep 2")
         for question in page.locator(".quiz").all():
-            question.locator("summary").first.click()
+            question.locator(".right > summary").click()
         expect(page.locator(".night .ticked")).to_have_text(["22:00"])
 
     with visit(browser, tmp_path, address) as page:
@@ -100,7 +98,7 @@ def test_a_second_visit_shows_what_was_finished_without_python(browser, address,
 
         page.context.route("**/python/**", lambda route: route.abort())
         page.goto("evening/failover.html")
-        expect(page.locator(".quiz > .wrong[open]")).to_have_count(2)
+        expect(page.locator(".quiz > .right[open]")).to_have_count(2)
         page.goto(f"{CHAPTER.slug}.html")
         expect(page.locator(".admonition-title.ticked")).to_contain_text("next_leader")
         expect(page.locator(".sidebar-tree .ticked")).to_have_count(0)
@@ -110,16 +108,6 @@ def test_a_second_visit_shows_what_was_finished_without_python(browser, address,
                 "detail => dispatchEvent(new CustomEvent('learnetcd-work', {detail}))", id_
             )
         expect(page.locator(".sidebar-tree .ticked")).to_contain_text(CHAPTER.title)
-
-
-def test_predictions_resume_at_the_first_open_question(browser, address, tmp_path):
-    with visit(browser, tmp_path, address) as page:
-        page.goto(f"{CHAPTER.slug}.html")
-        exercise = page.locator('[data-exercise-id="3.1"]')
-        exercise.locator(".options button").first.click()
-        page.on("dialog", lambda dialog: dialog.accept())  # Python may still be saving the answer
-        page.reload()
-        expect(exercise.locator(".question strong")).to_contain_text("2 of")
 
 
 def test_the_picture_the_goal_and_the_prompt_stay_on_screen_together(page, address):

@@ -300,9 +300,8 @@ def test_an_answer_creates_a_missing_sheet_and_keeps_comments(current_folder: Pa
 def test_exploring_other_options_keeps_a_correct_answer(current_folder: Path):
     for letter in "ABC":
         Lesson(3).predict("next_leader", 1, letter)
-        request(exercise="3.quiz", question=1, letter=letter)
-    request(exercise="3.quiz", question=1, letter="A")
-    request(exercise="3.quiz", question=1, letter="B")
+        request(answers=[["3.quiz", 1, letter]])
+    request(answers=[["3.quiz", 1, "AB"]])
     for id_ in ("3.1", "3.quiz"):
         assert grader.grade(current_folder, id_).score.startswith("1 of ")
 

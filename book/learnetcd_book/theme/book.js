@@ -35,7 +35,7 @@ const here = document.currentScript.src;
 const waiting = new Map();
 
 // Each run's file calls this function, because a page opened from disk can load scripts but not fetch data.
-window.learnetcdRun = async (name, letters) => waiting.get(name)(await unpack(letters));
+window.learnetcdRun = (name, letters) => waiting.get(name)(unpack(letters));
 
 function unpack(letters) {
   const bytes = Uint8Array.from(atob(letters), (letter) => letter.charCodeAt(0));
@@ -44,16 +44,46 @@ function unpack(letters) {
 }
 
 const loaded = {};
-function load(name) {
-  return (loaded[name] ??= new Promise((resolve) => {
+function fetchRun(name) {
+  return (loaded[name] ??= new Promise((resolve, reject) => {
     waiting.set(name, resolve);
-    const src = versioned(`runs/${name}.js`);
-    document.head.append(element("script", { src, onload: checkVersion, onerror: checkVersion }));
+    // A script that has loaded without calling us is something else, such as a network's login page.
+    const onload = () => {
+      reject();
+      checkVersion();
+    };
+    document.head.append(element("script", { src: versioned(`runs/${name}.js`), onload, onerror: onload }));
   }));
 }
 
+// The run of a stepper. If it does not arrive, the stepper's place offers another attempt.
+async function load(details) {
+  for (;;) {
+    try {
+      return await fetchRun(details.dataset.run);
+    } catch {
+      delete loaded[details.dataset.run];
+      await untilPressed(details, "Try again", "This scene could not be loaded. Check your connection.");
+    }
+  }
+}
+
+// Shows a button in place of a stepper, and waits until the reader presses it.
+function untilPressed(details, name, problem = "") {
+  return new Promise((resolve) => {
+    const reason = element("p", { className: "verdict", role: "alert" }, problem);
+    const button = action(name, () => {
+      details.focus();
+      button.remove();
+      reason.remove();
+      resolve();
+    });
+    details.append(reason, button);
+  });
+}
+
 async function unfold(details) {
-  const model = HAS_PYTHON ? await live(details) : recorded(await load(details.dataset.run));
+  const model = HAS_PYTHON ? await live(details) : recorded(await load(details));
   if (HAS_PYTHON) details.dataset.scenes = new URL("../scenes/", here);
   widget.initialize({ model });
   widget.render({ model, el: details });
@@ -62,25 +92,13 @@ async function unfold(details) {
 }
 
 // The questions of a prediction exercise. A reload resumes at the first open one.
-// With Python, the answers also go into the reader's folder.
 async function predict(place) {
+  const { exercise } = place.dataset;
   const questions = await unpack(place.dataset.questions);
-  const keyOf = (number) => `learnetcd-predicted:${place.dataset.exercise}:${number}`;
-  const results = new Map();
-  try {
-    for (const { number } of questions) {
-      const stored = localStorage.getItem(keyOf(number));
-      if (stored) results.set(number, stored === "true");
-    }
-  } catch {} // without localStorage, each visit starts over
+  const results = new Map(await learnetcdAnswers.grade(exercise, questions.map(({ right }) => right)));
   const predictions = new Predictions({
     open: (number) => predictions.ask(questions[number - 1]),
-    answer(question, letter) {
-      try {
-        localStorage.setItem(keyOf(question), letter === "ABCDEFGH"[questions[question - 1].right]);
-      } catch {}
-      if (HAS_PYTHON) saveAnswer(place.dataset.exercise, question, letter);
-    },
+    answer: (number, letter) => learnetcdAnswers.give(exercise, number, letter),
   }, [...results]);
   place.replaceChildren(predictions.element);
   const unanswered = questions.find(({ number }) => !results.has(number));
@@ -93,6 +111,24 @@ for (const place of document.querySelectorAll(".predictions")) predict(place);
 for (const place of document.querySelectorAll(".walk")) {
   unpack(place.dataset.script).then((script) => openWalk(place, script, HAS_PYTHON ? walkHost : undefined));
 }
+
+// A search result names the sentence that it has quoted (`search.js`). If that is in a fold, the page opens there.
+function openQuotedFold() {
+  const plain = (text) => text.toLowerCase().replace(/[^a-z0-9]/g, "");
+  const quote = plain(new URLSearchParams(location.search).get("quote") ?? "");
+  const section = document.getElementById(location.hash.slice(1)) ?? document.querySelector("article section");
+  if (!quote || !section) return;
+  const hasQuote = (block) => plain(block.textContent).includes(quote);
+  const block = [...section.querySelectorAll("p, pre, tr")].find(hasQuote);
+  const fold = block?.closest("details.later");
+  if (!fold) return;
+  fold.open = true;
+  fold.querySelector("summary").focus({ preventScroll: true });
+  const isNearTop = block.getBoundingClientRect().top - fold.getBoundingClientRect().top < innerHeight / 3;
+  (isNearTop ? fold : block).scrollIntoView({ behavior: "instant" });
+}
+
+addEventListener("load", openQuotedFold); // after the browser has scrolled to the section
 
 // A listing or table that is wider than the page takes focus, so that the keyboard can scroll it.
 const resized = new ResizeObserver((entries) => {

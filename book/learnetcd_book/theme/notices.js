@@ -6,6 +6,9 @@
 
 const notices = document.body.appendChild(element("div", { className: "notices" }));
 
+// Full screen hides the rest of the page.
+addEventListener("fullscreenchange", () => (document.fullscreenElement ?? document.body).append(notices));
+
 function notify(notice, ...parts) {
   notice.replaceChildren(...parts);
   notices.append(notice);

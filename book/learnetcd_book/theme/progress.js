@@ -3,15 +3,17 @@
 // The results of exercises are read from the reader's lesson folder, which `worker.js` keeps in IndexedDB.
 // Everything else is in localStorage, with a key for each fact, so that tabs cannot undo each other's work:
 //
-//     learnetcd-finished:ID     a task or an incident is solved, or a question has this first answer
+//     learnetcd-finished:ID     a task, an incident or a question is solved
+//     learnetcd-chosen:ID       the latest answer to a question that is on no sheet (`answers.js`)
 //     learnetcd-page:TRACK      the page of that track that was opened last
 //     learnetcd-track           the track in which the reader worked last
 
 const SITE = new URL("..", /** @type {HTMLScriptElement} */ (document.currentScript).src);
 const TRACKED_PAGES = Object.values(COURSE.tracks).flat();
 
-/** The IDs of the finished exercises. @type {Set<string>} */
-let finishedExercises = new Set();
+/** From the reader's folder: its progress file, and the texts of its answer sheets by their IDs.
+ * @type {{states: Record<string, any>, sheets: Record<string, string>}} */
+let folder = { states: {}, sheets: {} };
 /** What the browser has refused to store, which then lasts as long as the page. @type {Map<string, string>} */
 const unstored = new Map();
 
@@ -33,6 +35,11 @@ function remember(key, value) {
   }
 }
 
+/** @param {string} key */
+function forget(key) {
+  if (!unstored.delete(key)) localStorage.removeItem(`learnetcd-${key}`);
+}
+
 /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
 function resultOf(request) {
   return new Promise((resolve, reject) => {
@@ -41,22 +48,33 @@ function resultOf(request) {
   });
 }
 
-/** A sheet of questions is finished once it has a score, because a page reveals each answer at once. */
-async function readFinishedExercises() {
+async function readFolder() {
   const opening = indexedDB.open(COURSE.database);
   opening.onupgradeneeded = () => opening.transaction?.abort(); // creating it is the worker's job
-  const database = await resultOf(opening);
+  const database = await resultOf(opening).catch(() => undefined);
+  if (!database) return; // most readers have no folder yet
   try {
-    const file = await resultOf(database.transaction("FILE_DATA").objectStore("FILE_DATA").get(COURSE.file));
-    const states = JSON.parse(new TextDecoder().decode(file.contents));
-    return new Set(Object.keys(states).filter((id) => states[id]?.done || states[id]?.first_score));
+    const files = database.transaction("FILE_DATA").objectStore("FILE_DATA");
+    /** @param {IDBValidKey} path */
+    const read = async (path) => new TextDecoder().decode((await resultOf(files.get(path)))?.contents);
+    const paths = await resultOf(files.getAllKeys());
+    /** @type {Record<string, string>} */
+    const sheets = {};
+    for (const [id, { pattern }] of Object.entries(COURSE.sheets)) {
+      const path = paths.find((path) => String(path).match(pattern));
+      if (path) sheets[id] = await read(path);
+    }
+    folder = { states: JSON.parse((await read(COURSE.file)) || "{}"), sheets };
   } finally {
     database.close();
   }
 }
 
 /** @param {string} id */
-const isFinished = (id) => finishedExercises.has(id) || recall(`finished:${id}`) !== null;
+function isFinished(id) {
+  const isInFolder = folder.states[id]?.done || folder.states.incidents?.includes(id);
+  return Boolean(isInFolder) || isSheetSolved(id) || recall(`finished:${id}`) !== null;
+}
 
 /** A page does not wait for an exercise whose predecessor is finished. @param {string} id */
 const isSettled = (id) => isFinished(id) || isFinished(COURSE.predecessors[id] ?? id);
@@ -148,9 +166,8 @@ function drawProgress() {
 }
 
 async function refreshProgress() {
-  drawProgress();
-  // Most readers have no folder yet, and Python reports one that is corrupt.
-  finishedExercises = await readFinishedExercises().catch(() => new Set());
+  // Python reports a folder that is corrupt.
+  await readFolder().then(keepEarlierCredit, () => {});
   drawProgress();
 }
 
@@ -158,15 +175,8 @@ async function refreshProgress() {
 function recordWork(id, value = "") {
   if (id && !isFinished(id)) remember(`finished:${id}`, value);
   if (currentTrack) remember("track", currentTrack);
+  drawProgress();
   void refreshProgress();
-}
-
-/** @param {Element} question */
-function followQuestion(question) {
-  for (const [index, answer] of [...question.querySelectorAll("details")].entries()) {
-    if (recall(`finished:${question.id}`) === String(index)) answer.open = true;
-    answer.firstElementChild?.addEventListener("click", () => recordWork(question.id, String(index)));
-  }
 }
 
 function followPage() {
@@ -174,7 +184,7 @@ function followPage() {
     remember(`page:${currentTrack}`, currentPage.address);
     if (!recall("track")) remember("track", currentTrack);
   }
-  document.querySelectorAll(".quiz[id]").forEach(followQuestion);
+  document.querySelectorAll(".quiz:is([id], [data-answers])").forEach(followQuiz);
   for (const task of document.querySelectorAll(".task")) {
     task.classList.toggle("solved-earlier", isFinished(task.id));
   }
@@ -182,6 +192,9 @@ function followPage() {
   for (const type of ["pageshow", "focus", "storage"]) addEventListener(type, refreshProgress);
   drawProgress();
 }
+
+const firstReading = refreshProgress();
+Object.assign(window, { learnetcdAnswers: answers });
 
 // A chapter's address with `?evening` leads to the part of the evening on the same subject.
 const eveningPart = Object.entries(COURSE.eveningParts).find(

@@ -5,6 +5,9 @@
 const NO_SERVER =
   "Python could not start: these pages must come from a web server that serves .mjs files as text/javascript.";
 
+const FIRST_REQUESTS_MS = 2000; // what Python was started for goes before the answers that wait for it
+const STALLED_MS = 30_000; // after this long without a byte, the page offers to start the download again
+
 let python;
 let starts = 0; // how many times Python has started; each restart loses all clusters
 
@@ -30,40 +33,89 @@ async function ask(request, longestMs = Infinity) {
   return reply;
 }
 
+const problem = element("div", { className: "python-problem", role: "alert" });
+
+// If Python does not arrive, a notice offers another attempt. Requests wait for that, or for the reader to give up.
 function startPython() {
   starts += 1;
   return new Promise((resolve, reject) => {
     if (location.protocol === "file:") throw new Error(NO_SERVER); // clearer than the browser's error
-    const worker = new Worker(versioned("python/worker.js"), { type: "module" });
-    const waiting = new Map();
-    let requests = 0;
-    const send = (request) =>
-      new Promise((answered) => {
-        const id = requests++;
-        waiting.set(id, answered);
-        worker.postMessage({ id, request });
+    let cancel;
+    const attempt = () => {
+      cancel?.();
+      problem.remove();
+      cancel = startWorker(resolve, reject, (text) => {
+        notify(problem, `${text} `, action("Try again", attempt), " ", action("Cancel", giveUp));
+        checkVersion();
       });
-    const stop = () => {
-      worker.terminate();
-      // Requests that were queued behind the stopped one get an error instead of waiting forever.
-      for (const respond of waiting.values()) respond({ error: "Python was stopped. Try again." });
     };
-    worker.onerror = () => reject(new Error(NO_SERVER));
-    worker.onmessage = ({ data: { id, reply, isSaved, isWork, ready, failed } }) => {
-      if (isSaved !== undefined) reportStorage(isSaved);
-      if (isSaved && isWork) storageRequest ??= requestPersistentStorage();
-      if (isSaved && isWork) reportWork();
-      if (ready) resolve({ send, stop });
-      else if (failed) reject(new Error(failed));
-      else {
-        waiting.get(id)(reply && JSON.parse(reply));
-        waiting.delete(id);
-      }
+    const giveUp = () => {
+      cancel();
+      python = undefined;
+      reject(new Error("Python has not been loaded. Reload the page to try again."));
     };
-  }).finally(() => void checkVersion());
+    attempt();
+  }).finally(() => {
+    problem.remove();
+    checkVersion();
+  });
 }
 
-const QUEUED = "Python is starting. Your action will follow in a moment.";
+// Makes one attempt to start Python, and returns a function that ends it.
+function startWorker(onReady, onImpossible, onProblem) {
+  const worker = new Worker(versioned("python/worker.js"), { type: "module" });
+  const waiting = new Map();
+  let requests = 0;
+  const send = (request) =>
+    new Promise((answered) => {
+      const id = requests++;
+      waiting.set(id, answered);
+      worker.postMessage({ id, request });
+    });
+  let alarm;
+  const stop = () => {
+    clearTimeout(alarm);
+    worker.onmessage = worker.onerror = null;
+    worker.terminate();
+    // Requests that were queued behind the stopped one get an error instead of waiting forever.
+    for (const respond of waiting.values()) respond({ error: "Python was stopped. Try again." });
+  };
+  const expectProgress = () => {
+    problem.remove();
+    clearTimeout(alarm);
+    alarm = setTimeout(onProblem, STALLED_MS, "Python is taking long to load. Check your connection.");
+  };
+  const fail = (reason = "Check your connection.") => {
+    stop();
+    onProblem(`Python could not be loaded. ${reason}`);
+  };
+  // The browser does not say why it could not load the worker's modules.
+  worker.onerror = async () => {
+    fail();
+    const response = await fetch(versioned("python/pyodide.mjs"), { method: "HEAD" }).catch(() => {});
+    if (response?.ok && !response.headers.get("Content-Type")?.includes("javascript")) onImpossible(new Error(NO_SERVER));
+  };
+  worker.onmessage = ({ data: { id, reply, isSaved, isWork, state, reason } }) => {
+    if (isSaved !== undefined) reportStorage(isSaved);
+    if (isSaved && isWork) storageRequest ??= requestPersistentStorage();
+    if (isSaved && isWork) reportWork();
+    if (state === "loading") expectProgress();
+    else if (state === "failed") fail(reason);
+    else if (state === "ready") {
+      clearTimeout(alarm);
+      worker.onerror = null;
+      onReady({ send, stop });
+      setTimeout(saveAnswers, FIRST_REQUESTS_MS);
+    } else {
+      waiting.get(id)(reply && JSON.parse(reply));
+      waiting.delete(id);
+    }
+  };
+  expectProgress();
+  return stop;
+}
+
+const QUEUED = "Waiting for Python to load. Your action will follow.";
 
 let clusters = 0;
 
@@ -120,7 +172,8 @@ function alive(first, request, told = () => {}, isLazy = false) {
   // Until Python is ready, the recording serves steps. Anything else, and every message after it, is queued.
   let [isStarting, isQueuing] = [true, false];
   const early = (state) => {
-    if (!isStarting || !state.stage) return state;
+    if (!isStarting) return { ...state, said: "" };
+    if (!state.stage) return state;
     const notice = isQueuing ? QUEUED : "";
     return { ...state, stage: { prompt: {}, ...state.stage, interactive: true, notice } };
   };
@@ -161,19 +214,7 @@ function saying(said) {
 }
 
 const LAST = Number.MAX_SAFE_INTEGER; // a step past the end of any run
-const STARTS = "Starting Python in your browser. This takes a few seconds.";
-
-// Shows a button in place of a stepper, and waits until the reader presses it.
-function untilPressed(details, name) {
-  return new Promise((resolve) => {
-    const button = action(name, () => {
-      details.focus();
-      button.remove();
-      resolve();
-    });
-    details.append(button);
-  });
-}
+const STARTS = "Waiting for Python to load…";
 
 // A stepper backed by Python, for a recorded run, the run in the page's URL, or an exercise.
 async function live(details) {
@@ -194,7 +235,7 @@ async function live(details) {
     if (isLazy && details.matches(".stage")) await untilPressed(details, "Solve this exercise here");
     model = alive(saying(STARTS), () => ({ tries, code: "", step: LAST }), told);
   } else if (name) {
-    const run = await load(name);
+    const run = await load(details);
     const first = recorded(run);
     const opening = run.stage.stops[0].step;
     const disks = run.stage.layers.includes("disks");
@@ -211,6 +252,7 @@ async function live(details) {
   }
   details.querySelector("summary").after(verdict); // above the cluster, so that it stays visible
   if (name || tries) model.shareLink = link;
+  model.on("change:shown", () => details.classList.toggle("queuing", model.get("shown").stage?.notice === QUEUED));
   model.started.then(
     () => {
       details.classList.add("alive");

@@ -210,7 +210,7 @@ function create(tag, properties, ...children) {
 }
 
 /**
- * Returns the sentence that has the most terms, with the matching words marked.
+ * Returns the sentence that has the most terms.
  * @param {SearchEntry} entry @param {SearchTerms} terms
  */
 function excerpt(entry, terms) {
@@ -223,22 +223,31 @@ function excerpt(entry, terms) {
   const sentences = isShort ? [entry.text] : entry.text.split(/(?<=[.?!]) (?=[A-Z])|\n/);
   let best = sentences.reduce((found, next) => (relevance(next) > relevance(found) ? next : found));
   if (!isShort && best.length > EXCERPT_LENGTH) best = best.slice(0, EXCERPT_LENGTH).replace(/\s*\S*$/, "…");
-  return best
+  return best;
+}
+
+/** @param {string} sentence @param {SearchTerms} terms */
+function withMarks(sentence, terms) {
+  return sentence
     .split(/([A-Za-z0-9]+)/)
     .map((word) => (terms.has(stemLine(word)) ? create("mark", {}, word) : word));
 }
 
 /** @param {SearchResult[]} results @param {SearchTerms} terms */
 function resultList(results, terms) {
-  const items = results.map(({ entry, explanation }) =>
-    create(
+  const items = results.map(({ entry, explanation }) => {
+    const quote = explanation || excerpt(entry, terms);
+    const address = new URL(entry.address, location.href);
+    // Only the course has folds, and `book.js` opens the one with the quote.
+    if (["section", "tutorial"].includes(entry.kind)) address.searchParams.set("quote", quote.slice(0, 60));
+    return create(
       "li",
       {},
-      create("a", { href: entry.address }, entry.title),
+      create("a", { href: address.href }, entry.title),
       create("small", {}, entry.label),
-      create("p", {}, ...(explanation ? [explanation] : excerpt(entry, terms))),
-    ),
-  );
+      create("p", {}, ...(explanation ? [explanation] : withMarks(quote, terms))),
+    );
+  });
   return create("ul", {}, ...items);
 }
 

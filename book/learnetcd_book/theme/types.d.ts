@@ -62,6 +62,7 @@ interface TrackedPage {
 }
 declare const COURSE: {
   tracks: Record<string, TrackedPage[]>;
+  sheets: Record<string, { pattern: string; count: number; required: number[]; right: string }>;
   predecessors: Record<string, string>;
   folds: { id: string; method: string; note: string; pages: string[] }[];
   database: string;

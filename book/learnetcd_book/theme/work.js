@@ -8,7 +8,7 @@ const REMINDER_MS = 30 * 24 * 3600_000; // a request for persistent storage is r
 
 // --- unsaved work ---------------------------------------------------------------------------------
 
-const unsaved = new Set(); // the edits and answers that the browser has not stored yet
+const unsaved = new Set(); // the edits that the browser has not stored yet
 const warning = element("div", { className: "not-saved", role: "alert" });
 
 addEventListener("beforeunload", (event) => unsaved.size && event.preventDefault());
@@ -35,14 +35,25 @@ async function requestPersistentStorage() {
   notify(notice, reply, " ", exportButton(reply), " ", closeButton(notice));
 }
 
-async function saveAnswer(exercise, question, letter) {
-  const request = { exercise, question, letter };
-  unsaved.add(request);
-  await ask(request).catch(({ message }) => {
-    notify(warning, `Your answer is not saved. ${message} `, closeButton(warning));
+// Writes the answers that were given without Python (`answers.js`) into the folder.
+let savingAnswers = Promise.resolve();
+
+function saveAnswers() {
+  const save = async (answers) => {
+    await ask({ answers });
+    return !unsaved.has(warning);
+  };
+  savingAnswers = savingAnswers.then(() => learnetcdAnswers.handOver(save)).catch(({ message }) => {
+    notify(warning, `Your answers are not in your folder yet. ${message} `, closeButton(warning));
   });
-  unsaved.delete(request);
+  return savingAnswers;
 }
+
+addEventListener("learnetcd-answer", ({ detail: isStored }) => {
+  if (isStored) storageRequest ??= requestPersistentStorage();
+  else reportStorage(false);
+  python?.then(saveAnswers, () => {});
+});
 
 // --- the editor -----------------------------------------------------------------------------------
 
@@ -173,25 +184,19 @@ const walkHost = {
   onUnsaved: (isUnsaved) => (isUnsaved ? unsaved.add(walkHost) : unsaved.delete(walkHost)),
 };
 
-// Only the first answer to a quiz counts. A `toggle` event does not bubble, so it is captured.
-for (const group of document.querySelectorAll("[data-answers]")) {
-  const [exercise, question] = group.dataset.answers.split(" ");
-  const answer = ({ target }) => {
-    const place = [...group.querySelectorAll(":scope > details")].indexOf(target);
-    if (place < 0) return; // a run below an answer
-    group.removeEventListener("toggle", answer, true);
-    saveAnswer(exercise, Number(question), "ABCDEFGH"[place]);
-  };
-  group.addEventListener("toggle", answer, true);
-}
-
 // --- export and import ----------------------------------------------------------------------------
+
+async function askForFolder(folder) {
+  await (python ??= startPython());
+  await saveAnswers();
+  return ask({ folder });
+}
 
 function exportButton(reply) {
   const onclick = async () => {
     reply.textContent = "Packing your files…";
     try {
-      const { folder } = await ask({ folder: "" });
+      const { folder } = await askForFolder("");
       element("a", { href: `data:application/zip;base64,${folder}`, download: "raft.zip" }).click();
       reply.textContent = "To continue in a terminal: unzip raft.zip && learnetcd lesson start lessons && cd lessons";
     } catch ({ message }) {
@@ -211,7 +216,7 @@ for (const place of document.querySelectorAll(".own-files")) {
       const [, letters] = reader.result.split(",");
       pick.value = ""; // so that the same file can be chosen again
       if (!letters) reply.textContent = "This file is empty. Choose a zip file of your lessons folder.";
-      else reply.replaceChildren(...withCode(await ask({ folder: letters }).then(({ said }) => said, ({ message }) => message)));
+      else reply.replaceChildren(...withCode(await askForFolder(letters).then(({ said }) => said, ({ message }) => message)));
     };
     reader.readAsDataURL(pick.files[0]);
   });

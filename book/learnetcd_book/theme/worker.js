@@ -5,9 +5,23 @@ import { deleteSnapshot, findSnapshot, restoreSnapshot, saveSnapshot, startFresh
 const FOLDER = "/lessons"; // the reader's lesson folder, which is stored in the browser
 
 // The site may have been rebuilt, so a cached file is used only if the server confirms it. Pyodide has no
-// option for that, and fetches its own files.
+// option for that, and fetches its own files. It also waits forever for one that fails, so we watch them.
 const fetchAsUsual = fetch;
-self.fetch = (address, options) => fetchAsUsual(address, { ...options, cache: "no-cache" });
+self.fetch = (address, options) => {
+  const response = fetchAsUsual(address, { ...options, cache: "no-cache" });
+  watch(response).catch(() => report("failed"));
+  return response;
+};
+
+let isReady = false;
+const report = (state, reason) => isReady || postMessage({ state, reason });
+
+async function watch(download) {
+  const response = await download;
+  if (!response.ok) return report("failed", `The server responded with status ${response.status}.`);
+  const reader = response.clone().body.getReader();
+  while (!(await reader.read()).done) report("loading");
+}
 
 // Several tabs share the stored folder, and each has a copy in memory. Emscripten's own way to save makes
 // the stored folder equal to that copy, which would erase the other tabs' work. So each request reloads the
@@ -43,7 +57,6 @@ function storage(FS) {
 // Downloads our own packages (`write_bundle` in `python_runtime.py` describes the format).
 async function fetchBundle() {
   const response = await fetch("learnetcd.bundle");
-  if (!response.ok) throw new Error(`learnetcd.bundle could not be loaded (HTTP ${response.status}).`);
   const bytes = await new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
   const start = new Uint8Array(bytes).indexOf("\n".charCodeAt(0)) + 1;
   const { version, sizes } = JSON.parse(new TextDecoder().decode(bytes.slice(0, start)));
@@ -106,8 +119,11 @@ addEventListener("message", ({ data: { id, request } }) => {
       deleteSnapshot(); // in case it is the cause
     }
     // Merely opening an exercise writes files too.
-    const isWork = Boolean(request.letter || request.draft || request.text || request.hears || request.folder);
+    const isWork = ["answers", "draft", "text", "wants", "hears", "folder"].some((name) => request[name]);
     postMessage({ id, reply, isWork, isSaved: usesFiles ? await files.save() : undefined });
   });
 });
-started.then(() => postMessage({ ready: true }), (error) => postMessage({ failed: String(error) }));
+started.then(() => {
+  report("ready");
+  isReady = true;
+}, (error) => report("failed", String(error)));

@@ -9,11 +9,13 @@ from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.jupyter.notebook import code_cell, file_name
 from tests.lab import test_second_sitting as sitting
-from tests.lab.conftest import notebook
+from tests.lab.conftest import REQUESTED_URLS, notebook
 from tests.lab.pages import PAGE
 
 PYTHON_MS = 120_000
 """Python's start takes some seconds, and more on a busy machine."""
+
+SMALL_PHONE = {"width": 360, "height": 640}
 
 INCIDENT, NODE_INCIDENT = "on-call-slow-writes", "on-call-kubeadm-restore"
 CLUSTER_NOTEBOOK = file_name(chapter_by_number(1))
@@ -37,6 +39,10 @@ UNTIL_STORED = """async ([text, longestMs]) => {
 """Waits until the browser has stored a file with this text, which it does in the background."""
 
 
+def python_requests() -> list[str]:
+    return [url for url in REQUESTED_URLS if "/python/" in url]
+
+
 def add_excerpts(folder: Path) -> None:
     """Add pages that show one element of a chapter alone, with the site's scripts and runs."""
     work = work_area_block("3.3", exercise_by_id("3.3")[1])
@@ -50,7 +56,8 @@ def add_excerpts(folder: Path) -> None:
         + '<div style="height: 400vh"></div>'
         + frames.stage_element("first-leader", has_poster=True),
         "exercise.html": work_area_block("3.2", exercise_by_id("3.2")[1]),
-        "method.html": work_area_block("3.6", exercise_by_id("3.6")[1]),
+        "method.html": '<div data-exercise-id="3.6"><p class="admonition-title">A method</p></div>'
+        + work_area_block("3.6", exercise_by_id("3.6")[1]),
         "listing.html": listing_runs.run_element(chapter_by_number(3), GRANT_VOTE),
         "transcript.html": transcript,
     }

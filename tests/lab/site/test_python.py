@@ -13,9 +13,9 @@ from learnetcd.checks.bench import site as bench
 from learnetcd_book import python_runtime
 from learnetcd_lessons.content.unnumbered import HOUR
 from tests.lab import play_everything
-from tests.lab.conftest import PAGE_ERRORS, REQUESTED_URLS
+from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.published import CHAPTER
-from tests.lab.site.pages import PYTHON_MS
+from tests.lab.site.pages import PYTHON_MS, python_requests
 
 
 def test_shipped_runs_play_to_their_ends_with_the_sites_python(folder: Path, site: str, page: Page):
@@ -48,7 +48,7 @@ def test_reading_a_page_loads_no_python(path: str, site: str, page: Page):
     for stage in stages:
         stage.scroll_into_view_if_needed()
         expect(stage.locator(".le-stage, button").first).to_be_visible()
-    assert not [url for url in REQUESTED_URLS if "/python/" in url]
+    assert python_requests() == []
     assert PAGE_ERRORS == []
 
 
@@ -58,10 +58,10 @@ def test_the_first_click_that_needs_python_starts_it_and_is_queued(site: str, pa
     page.goto(f"{site}/scene.html")
     page.get_by_role("button", name="Next", exact=True).click()
     page.locator(".member.candidate").click()
-    assert not [url for url in REQUESTED_URLS if "/python/" in url]
+    assert python_requests() == []
     with page.expect_request("**/learnetcd.bundle"):
         page.get_by_role("button", name="Crash S2").click()
-    expect(page.locator(".le-stage")).to_contain_text("Python is starting")
+    expect(page.locator(".le-stage")).to_contain_text("Waiting for Python")
     held[0].continue_()
     expect(page.locator(".crashed .name")).to_have_text("S2", timeout=PYTHON_MS)
 

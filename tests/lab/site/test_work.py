@@ -134,8 +134,11 @@ def test_a_naive_method_plays_its_failure_and_a_right_one_passes(site: str, page
     save_screenshot(page, "failed method")
     chapter, exercise = exercise_by_id("3.6")
     editor.evaluate(SET_TEXT, chapter.attempt(exercise, "second.py"))
+    assert page.evaluate(UNTIL_STORED, [chapter.attempt(exercise, "second.py")[-80:], PYTHON_MS])
+    expect(page.locator(".ticked")).to_have_count(0)
     check.click()
     expect(verdict).to_contain_text("Done", timeout=PYTHON_MS)
+    expect(page.locator(".ticked")).to_have_text("A method")
 
 
 def test_drafts_survive_a_second_tab_and_full_storage(site: str, browser: Browser):

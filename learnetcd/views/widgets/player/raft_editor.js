@@ -64,7 +64,7 @@ export function openWalk(parent, walk, host) {
       host.onUnsaved?.(true);
     };
     if (!editor) {
-      say("Starting Python. This takes a few seconds.");
+      say("Waiting for Python to load…");
       const opened = await host.ask({ raft: "open" });
       const made = await host.makeEditor("The code of raft.py", onEdit);
       if (editor) return; // after a second click
