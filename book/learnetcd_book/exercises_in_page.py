@@ -60,7 +60,7 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             return save_draft(id_, text, base)
         case {"answers": list(answers)}:
             save_answers(answers)
-            return {}
+            return {"said": ""}
         case {"exercise": str(id_), "wants": "check"}:
             return grade_and_record(id_)
         case {"exercise": str(id_), "wants": "hint"}:
