@@ -6,13 +6,15 @@ The lint grades their samples in `right/` and `wrong/`.
 import shutil
 import subprocess
 import sys
+from pathlib import PurePosixPath
 
 import pytest
 
 from learnetcd.checks.tiny.v3_store import find_difference
 from learnetcd.cli import main
 from learnetcd.stepping.tiny_cluster.sources import read_sources
-from learnetcd.util.edits import write_released
+from learnetcd.util.edits import released_texts, write_released
+from learnetcd_lessons.assignments.submission import classify
 from learnetcd_lessons.checks.breakpoints import Breakpoints, handling
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
@@ -124,6 +126,28 @@ def test_five_answers_make_one_store_in_a_copy_from_before_v3(tmp_path):
     assert {my_etcd.statuses(program)[id_] for id_ in METHODS.values()} == {"answered"}
     assert (program / "raft.py").read_text("utf-8") == edited
     assert find_difference(program) is None
+
+
+def test_the_first_answer_gives_an_untouched_older_copy_the_option_v3(tmp_path, monkeypatch):
+    older = {name: text for name, text in released_texts().items() if "/" not in name}
+    older["__main__.py"] = "print('only v2')\n"
+    with monkeypatch.context() as patch:
+        patch.setattr(my_etcd, "released_texts", lambda: older)
+        my_etcd.build(tmp_path, {})
+    my_etcd.add(tmp_path, "3.6", answer("3.6"))
+    for name in "__main__.py", "v3/store.py":
+        assert (tmp_path / "my_etcd" / name).read_text("utf-8") == released_texts()[name]
+
+
+def test_the_evening_path_requires_the_optional_predictions_that_it_lists(tmp_path):
+    assert "10.5" not in Progress(tmp_path).required_ids(chapter_by_number(10))
+    assert "10.5" in Progress(tmp_path, path="evening").required_ids(chapter_by_number(10))
+
+
+@pytest.mark.parametrize("id_", METHODS.values())
+def test_a_submitted_answer_is_recognized_by_its_name_alone(id_):
+    name = exercise_by_id(id_)[1].name
+    assert classify(PurePosixPath(f"{name}.py"), answer(id_), list(METHODS.values())) == id_
 
 
 def test_unsolved_store_methods_leave_rafts_folds_in_place(tmp_path):

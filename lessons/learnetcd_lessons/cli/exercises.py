@@ -122,7 +122,8 @@ def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = T
     if verdict.passed and id_ in my_etcd.methods():
         print(wrap_feedback(my_etcd.add_file(lessons_dir, id_)))
         print(overview.describe_my_etcd(progress))
-        print(f"To step through your etcd: learnetcd tui --tiny {OWN_FOLDER}")
+        if not my_etcd.methods()[id_].is_v3:  # the TUI does not run those
+            print(f"To step through your etcd: learnetcd tui --tiny {OWN_FOLDER}")
     if is_best and (tip := messages.solution_tip(id_)):
         print(tip)
     return verdict.passed

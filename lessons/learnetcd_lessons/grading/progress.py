@@ -231,7 +231,9 @@ class Progress:
 
         A chapter that was completed in the first edition stays complete when it gains exercises.
         """
-        ids = [id_ for id_ in ids_of(chapter) if not is_optional(id_, self.path)]
+        path = PATHS.get(self.path)
+        selected = path.ids() if path and path.exercises else []  # it requires what it lists
+        ids = [id_ for id_ in ids_of(chapter) if id_ in selected or not is_optional(id_, self.path)]
         ids = [id_ for id_ in ids if can_run_here(exercise_or_none(id_))]
         ids = [id_ for id_ in ids if not self._has_predecessor_instead(id_)]
         if EDITION in self.later:  # the folder is newer than the first edition

@@ -102,6 +102,8 @@ def revision_question(
 
 WHICH_REVISION = Predict(
     name="which_revision",
+    optional=True,
+    required_on="operator",
     number=5,
     letter="a",
     title="Predict the revision",
@@ -427,13 +429,13 @@ RANGE = Method(
     letter="g",
     title="Write the read",
     task="""
-This `range` knows only the present. Check it as it is, and then fix one failure at a time, until it
-returns what etcd does: the keys in `request.keys` that existed at `request.revision`, by name.
+This `range` knows only the present. Check it as it is, and then fix one failure at a time. It must
+return the keys in `request.keys` as they were at `request.revision`, sorted by name.
 
     self.history         every change, oldest first; each has a `kv`
-    kv                   key, value, mod_revision, and version (0 in a tombstone)
-    request.revision     0 means the whole history, which a running transaction
-                         may have extended beyond `self.revision`
+    kv                   key, mod_revision, version (0 in a tombstone)
+    request.revision     0 means the whole history, even any changes
+                         that `self.revision` does not count yet
     request.limit        how many keys to return; 0 means all
     Result(kvs, count)   `count` ignores the limit
 
@@ -465,8 +467,8 @@ This `txn` ignores its conditions, so Bob still overwrites Ann. Check it, and th
 put or delete also comes here, as a transaction without conditions.
 
     self.holds(compare)       tests one condition
-    self.perform(operation)   returns its result, and appends any changes to
-                              `self.history`, with the revision `self.revision + 1`
+    self.perform(operation)   returns its result, and appends any changes
+                              to `self.history`, at `self.revision + 1`
 
 Increase `self.revision` only if a key has changed. If an operation raises `RequestError`, the
 client must get that error, and the store must be as it was before the transaction.

@@ -251,10 +251,10 @@ STORE_COMPACT = Method(
 This `compact` drops every change before `revision`. Check it, and see which key it loses. Then keep
 exactly what a read or a watch at `revision` or later can see.
 
-    self.history                              a list of `Event`, oldest first
-    event.kv                                  key, mod_revision, and version (0 in a tombstone)
-    self.range(Range(Keys(), revision)).kvs   the `kv` of each key that existed then
+    self.history   a list of `Event`, oldest first
+    event.kv       key, mod_revision, version (0 in a tombstone)
 
+`self.range(Range(Keys(), revision)).kvs` has the `kv` of each key that existed at that revision.
 Raise `RequestError(COMPACTED)` unless `revision` is after `self.compact_revision`, and
 `RequestError(FUTURE_REVISION)` if it is after `self.revision`. Either must change nothing.
 """,

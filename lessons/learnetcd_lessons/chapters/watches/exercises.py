@@ -83,6 +83,8 @@ COMPACTED = f"{HISTORY}; v3 compact S1 4; settle"
 
 WHICH_EVENTS = Predict(
     name="which_events",
+    optional=True,
+    required_on="operator",
     number=5,
     letter="a",
     title="Predict the events",
@@ -267,11 +269,11 @@ This `poll` reports only a change that has just happened. Check it, and see what
 Then return every change to the watcher's keys exactly once, oldest first, however seldom it is
 polled.
 
-    self.next_revision       the first revision that the client has not seen
-    self.store.history       every change, as an `Event`, oldest first
-    self.store.revision      the latest revision that this member has applied
-    event.kv.mod_revision    the revision of a change
-    event.kv.key in self.request.keys
+    self.next_revision    the first revision that the client lacks
+    self.request.keys     the watched keys; test one with `in`
+    self.store.revision   the latest revision that this member has
+    self.store.history    every change, as an `Event`, oldest first
+    event.kv              its `key` and its `mod_revision`
 
 The client may come from a member that was ahead of this one. If it needs a revision before
 `self.store.compact_revision`, raise `RequestError(COMPACTED)`.
