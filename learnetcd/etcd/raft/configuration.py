@@ -367,11 +367,11 @@ def short_name(member: int) -> str:
     return member_name(member)
 
 
-def describe_members(configuration: Configuration, name: Callable[[int], str] = short_name) -> str:
+def describe_members(configuration: Configuration) -> str:
     """Describe the members: "S1 S2, learner S3", or "S1 S2 S4 jointly with S1 S2 S3"."""
 
     def join_names(members: tuple[int, ...]) -> str:
-        return " ".join(name(member) for member in members)
+        return " ".join(map(short_name, members))
 
     text = join_names(configuration.voters) or "no voters"
     if configuration.outgoing:

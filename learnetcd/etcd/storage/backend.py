@@ -244,20 +244,6 @@ class Backend:
         """Move the file over another one in its directory, atomically and durably."""
         self._database.rename(path)
 
-    def covers_index(self, index: int) -> bool:
-        """Whether etcd can use this database to start from a snapshot at `index`."""
-        with self.read() as tx:
-            stored = tx.bucket(buckets.META).get(buckets.CONSISTENT_INDEX)
-        return stored is not None and int.from_bytes(stored, "big") >= index
-
-    def advance_index(self, index: int) -> None:
-        """Advance the consistent index to `index` without changing any v3 keys."""
-        if not self.covers_index(index):
-            store = self._saved.fork()
-            store.consistent_index = index
-            self._database.commit(buckets.changes(store, since=self._saved), BUCKETS)
-            self._saved = store
-
     def read(self) -> ReadTransaction:
         """Open a point-in-time view of the whole file, for a follower or an operator."""
         return self._database.read()

@@ -69,8 +69,6 @@ class RecoveredState:
     """Snapshot files whose installation was interrupted."""
     lacks_marker: bool
     """Whether the log vouches for the snapshot, because no valid marker does."""
-    first_segment: SegmentName
-    """The oldest WAL segment that is still needed."""
     last_written: int
     """The index of the most recently written entry."""
     interrupted_index: int | None
@@ -228,7 +226,6 @@ def _recover_log(
         broken=tuple(broken),
         abandoned=tuple(file for file in names.snapshots(files, directory) if file in unused),
         lacks_marker=selected is not None and name not in markers.valid.values(),
-        first_segment=first_segment,
         last_written=replay.last_written,
         interrupted_index=min(interrupted, default=None),
     )
