@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.stepping.simulator.decisions import PassTime
 from learnetcd.stepping.simulator.world import World
 
 
@@ -24,11 +23,3 @@ def run(world: World, until: Callable[[World], bool], *, max_steps: int = 100_00
             return False
         world.decide(decision)
     return until(world)
-
-
-def run_for(world: World, ms: int) -> None:
-    """Execute the decisions that are due in the next `ms` milliseconds."""
-    end = world.now + ms
-    while (decision := world.next_decision_by(end)) is not None:
-        world.decide(decision)
-    world.decide(PassTime(end))

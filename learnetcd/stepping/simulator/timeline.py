@@ -26,7 +26,7 @@ Left out: storing trace events. `events(step)` regenerates them on demand.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import field
 
 from learnetcd.errors import UserError, unknown_name_error
@@ -465,13 +465,3 @@ def _count_shared_steps(first: _BranchSegment, other: _BranchSegment) -> int:
         else:
             high = middle - 1
     return low
-
-
-def replay(
-    setup: Setup, decisions: Iterable[Decision], checker: InvariantChecker | None = None
-) -> World:
-    """Execute decisions from the initial state, without keeping any frames."""
-    world = World(setup, judge=checker)
-    for decision in decisions:
-        world.decide(decision)
-    return world

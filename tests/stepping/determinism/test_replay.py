@@ -17,7 +17,8 @@ import pytest
 from learnetcd.checks.random_runs.swarm import run
 from learnetcd.checks.random_runs.swarm_plans import draw_plan
 from learnetcd.stepping.simulator.recording import Recording
-from learnetcd.stepping.simulator.timeline import Timeline, replay
+from learnetcd.stepping.simulator.timeline import Timeline
+from tests.stepping.simulator.worlds import replay
 
 GOLDEN = Path(__file__).parent / "golden.txt"
 SEED = 27
@@ -26,7 +27,7 @@ PRINT_DIGESTS = """
 from dataclasses import replace
 from learnetcd.checks.random_runs.swarm_plans import draw_plan
 from learnetcd.checks.random_runs.swarm import run
-from learnetcd.stepping.simulator.timeline import replay
+from tests.stepping.simulator.worlds import replay
 for seed in (1, 2, 17, 27):
     result = run(replace(draw_plan(seed), steps=600))
     world = replay(result.setup, result.decisions)

@@ -22,6 +22,7 @@ from learnetcd.stepping.simulator.decisions import Crash
 from learnetcd.stepping.simulator.defaults import default_setup, with_timeouts
 from learnetcd.stepping.simulator.setup import ENGINE, Setup
 from learnetcd.stepping.simulator.world import World
+from tests.stepping.simulator.worlds import run_for
 from tests.support.paths import ROOT
 
 TIMERS = [(default_setup(), True), (default_setup(profile="etcd-3.3"), False), (Setup(), False)]
@@ -36,7 +37,7 @@ def follower_with_one_entry(setup):
 @pytest.mark.parametrize(("setup", "entries"), [(default_setup(), 1), (Setup(), 0)])
 def test_only_the_leader_of_a_new_cluster_commits_a_no_op(setup, entries):
     world = World(setup)
-    schedule.run_for(world, 3000)
+    run_for(world, 3000)
     assert [world.member(id_).raft.log.commit_index for id_ in (1, 2, 3)] == [entries] * 3
 
 
@@ -64,7 +65,7 @@ def test_the_papers_timer_keeps_running_after_a_lost_election(setup, keeps_runni
 
 def test_a_deposed_leader_waits_for_a_whole_timeout():
     world = World(default_setup())
-    schedule.run_for(world, 3500)
+    run_for(world, 3500)
     raft = world.member(world_queries.leader_of_latest_term(world)).raft
     assert raft.election_elapsed > 0
     raft.step(RequestVote(raft.id % 3 + 1, raft.id, raft.term + 1, 0, 0))

@@ -6,10 +6,9 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator import load, world_queries
 from learnetcd.stepping.simulator.decisions import Crash, Pause, Resume, SetLoad, parse
-from learnetcd.stepping.simulator.schedule import run_for
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
-from tests.stepping.simulator.worlds import led_by
+from tests.stepping.simulator.worlds import led_by, run_for
 
 
 def loaded(key="counter"):

@@ -20,7 +20,7 @@ def test_passing_time_does_nothing_else():
 def test_a_fast_clock_fires_early():
     world = World(Setup(first_timers=((1, 14), (2, 11), (3, 18))))
     world.decide(Skew(3, 2000))
-    assert world.timer_due(3) == 900
+    assert world.machine(3).timer.due == 900
     assert world.next_decision() == FireTimer(3)
     world.decide(FireTimer(3))
     assert (world.now, world.clock(3), world.clock(1)) == (900, 1800, 900)
@@ -41,7 +41,7 @@ def test_a_timer_fires_as_soon_as_its_clock_reaches_the_deadline():
     for rate in (800, 999, 1001, 1237):
         world = World(Setup(first_timers=((1, 10), (2, 19), (3, 19))))
         world.decide(Skew(1, rate))
-        due = world.timer_due(1)
+        due = world.machine(1).timer.due
         machine = world.machine(1)
         assert machine.clock(due) >= 1000 > machine.clock(due - 1)
 
@@ -50,4 +50,4 @@ def test_a_set_timer_fires_after_the_given_ticks():
     world = World(Setup())
     world.decide(PassTime(300))
     world.decide(SetTimer(1, 5))
-    assert world.timer_due(1) == 800
+    assert world.machine(1).timer.due == 800

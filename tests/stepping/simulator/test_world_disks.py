@@ -12,10 +12,9 @@ from learnetcd.stepping.simulator.decisions import (
     StartMember,
     Sync,
 )
-from learnetcd.stepping.simulator.schedule import run_for
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import ImpossibleDecisionError, World
-from tests.stepping.simulator.worlds import led_by, put, role
+from tests.stepping.simulator.worlds import led_by, put, role, run_for
 
 
 def test_a_sync_makes_durable_only_what_was_written_before_it_began():

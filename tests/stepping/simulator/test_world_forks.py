@@ -1,10 +1,9 @@
 """Forks of a world are independent, and watching one changes nothing."""
 
 from learnetcd.stepping.simulator.decisions import Campaign, Crash, FireTimer, Sync
-from learnetcd.stepping.simulator.schedule import run_for
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
-from tests.stepping.simulator.worlds import led_by, put
+from tests.stepping.simulator.worlds import led_by, put, run_for
 
 
 def test_a_fork_evolves_like_the_original_world():

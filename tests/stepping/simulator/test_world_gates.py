@@ -13,9 +13,8 @@ from learnetcd.stepping.simulator.decisions import (
     Pause,
     Sync,
 )
-from learnetcd.stepping.simulator.schedule import run_for
 from learnetcd.stepping.simulator.world import ImpossibleDecisionError
-from tests.stepping.simulator.worlds import led_by, put, role
+from tests.stepping.simulator.worlds import led_by, put, role, run_for
 
 
 @pytest.mark.parametrize("gate", ["due", "synced", "delivered", "committed"])

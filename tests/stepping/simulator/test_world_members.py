@@ -17,11 +17,11 @@ from learnetcd.stepping.simulator.decisions import (
     Submit,
     Transfer,
 )
-from learnetcd.stepping.simulator.schedule import run, run_for
+from learnetcd.stepping.simulator.schedule import run
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import ImpossibleDecisionError, World
 from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
-from tests.stepping.simulator.worlds import led_by, put, role
+from tests.stepping.simulator.worlds import led_by, put, role, run_for
 
 
 def test_a_paused_member_does_nothing_and_catches_up_when_resumed():
@@ -32,7 +32,7 @@ def test_a_paused_member_does_nothing_and_catches_up_when_resumed():
         world.decide(FireTimer(2))
     run(world, until=lambda world: leader_of_latest_term(world) not in (0, 2))
     assert role(world, 2) is Leader
-    assert world.timer_due(2) < world.now
+    assert world.machine(2).timer.due < world.now
     world.decide(Resume(2))
     assert role(world, 2) is Leader
     run_for(world, 50)

@@ -18,10 +18,10 @@ from learnetcd.stepping.simulator.decisions import (
     Submit,
     Sync,
 )
-from learnetcd.stepping.simulator.schedule import run, run_for
+from learnetcd.stepping.simulator.schedule import run
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import ImpossibleDecisionError, World
-from tests.stepping.simulator.worlds import cut, led_by, put
+from tests.stepping.simulator.worlds import cut, led_by, put, run_for
 
 
 def test_a_message_across_a_partition_is_lost_at_its_arrival_time():

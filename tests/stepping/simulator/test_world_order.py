@@ -12,7 +12,7 @@ from tests.stepping.simulator.worlds import led_by, put, role
 def test_the_shortest_timer_fires_first():
     """Raft §5.2; the start of the first demo."""
     world = World(Setup(first_timers=((1, 14), (2, 11), (3, 18))))
-    assert [world.timer_due(m) for m in (1, 2, 3)] == [1400, 1100, 1800]
+    assert [world.machine(m).timer.due for m in (1, 2, 3)] == [1400, 1100, 1800]
     assert world.next_decision() == FireTimer(2)
     world.decide(FireTimer(2))
     assert world.now == 1100

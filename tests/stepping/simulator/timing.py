@@ -11,8 +11,7 @@ from statistics import median
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from learnetcd.stepping.simulator.decisions import Delay, SlowDisk, Submit
-from learnetcd.stepping.simulator.schedule import run_for
-from tests.stepping.simulator.worlds import led_by
+from tests.stepping.simulator.worlds import led_by, run_for
 
 MEMBERS = (1, 2, 3)
 WRITES, INTERVAL_MS, TIMEOUT_MS = 80, 250, 5000

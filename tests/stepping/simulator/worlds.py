@@ -2,11 +2,26 @@
 
 from learnetcd.etcd.member.request import KeyRequest, Method
 from learnetcd.stepping.cuts import parse_cut
-from learnetcd.stepping.simulator.decisions import Campaign, Cut, Submit
-from learnetcd.stepping.simulator.schedule import run_for
+from learnetcd.stepping.simulator.decisions import Campaign, Cut, PassTime, Submit
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
+
+
+def run_for(world, ms):
+    """Execute the decisions that are due in the next `ms` milliseconds."""
+    end = world.now + ms
+    while (decision := world.next_decision_by(end)) is not None:
+        world.decide(decision)
+    world.decide(PassTime(end))
+
+
+def replay(setup, decisions, checker=None):
+    """Execute decisions from the initial state, without a timeline."""
+    world = World(setup, judge=checker)
+    for decision in decisions:
+        world.decide(decision)
+    return world
 
 
 def led_by(member, **setup):

@@ -16,8 +16,8 @@ from learnetcd.stepping.simulator.language.library import load_scene, scene_name
 from learnetcd.stepping.simulator.language.scene_runner import play
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.stepping.simulator.setup import FILES, VALUES, Setup
-from learnetcd.stepping.simulator.timeline import replay
 from learnetcd.stepping.simulator.world import World
+from tests.stepping.simulator.worlds import replay
 
 NEW = StoredState(Snapshot(0, 0, Configuration((1, 2, 3))))
 
