@@ -65,15 +65,15 @@ class CommonCluster(ABC, Generic[SomeMember]):
     @corrects_guesses
     def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
         """Run for exactly this long."""
-        is_ambiguous = isinstance(ms, str) or (isinstance(ms, float) and not ms.is_integer())
-        if (ms is None) == (seconds is None) or is_ambiguous:
-            raise UserError(
-                "run() needs one duration, as in run(ms=500) or run(seconds=0.5). "
-                "ms must be a whole number."
-            )
+        examples = "as in run(ms=500) or run(seconds=0.5)"
+        if (ms is None) == (seconds is None):
+            raise UserError(f"run() needs one duration, {examples}.")
         if seconds is not None:
             ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
-        ms = arguments.whole_number("ms", ms)
+        try:
+            ms = arguments.whole_number("ms", ms)
+        except UserError as error:
+            raise UserError(f"{error} Name the unit, {examples}.") from None
         note_missing_unit(ms)
         self._run_for(ms)
 
