@@ -53,15 +53,13 @@ class Row:
     """The resulting log entry; a wait may produce many."""
 
 
-def commands(typed: str, session: Session | None = None) -> Figure:
-    """Run commands in order as a client of S1, and draw the effect of each.
+def commands(typed: str) -> Figure:
+    """Run commands on a new cluster of one member, and draw the effect of each.
 
-    If no session is given, a new single-member cluster is used. The command `wait 6 s` advances
-    time.
+    The command `wait 6 s` advances time.
     """
-    if session is None:
-        session = Session.open(members=1)
-        session.act("elect S1")
+    session = Session.open(members=1)
+    session.act("elect S1")
     rows = [
         run_command(session, command)
         for command in map(str.strip, typed.strip().splitlines())

@@ -17,7 +17,7 @@ from learnetcd.view_model.model import Beat
 from learnetcd.views.figures.images.board_labels import fit_boards
 from learnetcd.views.figures.images.board_layout import lay_out_boards
 from learnetcd.views.figures.images.board_sprites import board_sprites
-from learnetcd.views.figures.images.caption import caption
+from learnetcd.views.figures.images.caption import Layout, caption
 from learnetcd.views.figures.images.colors import RULE
 from learnetcd.views.figures.images.stage_animation import animate_beats
 from learnetcd.views.figures.images.stage_layout import PixelBox, lay_out
@@ -59,7 +59,7 @@ def film_strip(stage: Stage) -> Markup:
     if beats[0].board:
         return board_strip(beats)
     if beats[0].after.log_grid:
-        return log_strip(beats)
+        return _stack(beats, [draw_beat(beat, WIDE) for beat in beats])
     layout = lay_out([beat.after for beat in beats], NARROW)
     captions = [caption(beat.caption, layout, 14, beat.after.marks) for beat in beats]
     height = max(layout.height + 80, *(bottom for _, bottom in captions))
@@ -79,31 +79,26 @@ def film_strip(stage: Stage) -> Markup:
 def board_strip(beats: Sequence[Beat]) -> Markup:
     """Draw the boards of some beats below each other, since boards are wide."""
     boards = fit_boards([beat.board for beat in beats if beat.board])
-    layouts = lay_out_boards(boards, WIDE)
-    panels = []
-    top = 0.0
-    for beat, board, shared in zip(beats, boards, layouts, strict=True):
+    pictures = []
+    for beat, board, shared in zip(beats, boards, lay_out_boards(boards, WIDE), strict=True):
         bottom = max((row.bottom for row in shared.rows.values()), default=shared.height)
         layout = replace(shared, height=bottom + 4)
-        below, height = caption(beat.caption, layout, 16, beat.after.marks)
-        divider = element("path", d=f"M0,0H{layout.width:.0f}", stroke=RULE) if top else Markup()
         shapes = assemble(board_sprites(board, layout, beat.after, beat.subjects).values())
-        panels.append(placed(PixelBox(0, top), divider, shapes, below))
-        top += height
-    return image(layouts[0].width, top, " ".join(beat.caption for beat in beats), *panels)
+        pictures.append((shapes, layout))
+    return _stack(beats, pictures)
 
 
-def log_strip(beats: Sequence[Beat]) -> Markup:
-    """Draw the log grids of some beats below each other."""
+def _stack(beats: Sequence[Beat], pictures: Sequence[tuple[Markup, Layout]]) -> Markup:
+    """Put the pictures of some beats below each other, each above its caption."""
+    width = max(layout.width for _, layout in pictures)
     panels = []
     top = 0.0
-    for beat in beats:
-        shapes, layout = draw_beat(beat, WIDE)
+    for beat, (shapes, layout) in zip(beats, pictures, strict=True):
         below, height = caption(beat.caption, layout, 16, beat.after.marks)
-        divider = element("path", d=f"M0,0H{WIDE}", stroke=RULE) if top else Markup()
+        divider = element("path", d=f"M0,0H{width:.0f}", stroke=RULE) if top else Markup()
         panels.append(placed(PixelBox(0, top), divider, shapes, below))
         top += height
-    return image(WIDE, top, " ".join(beat.caption for beat in beats), *panels)
+    return image(width, top, " ".join(beat.caption for beat in beats), *panels)
 
 
 def select_key_beats(stage: Stage, count: int) -> list[Beat]:

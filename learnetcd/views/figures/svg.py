@@ -117,6 +117,13 @@ def truncate_to_width(
     return fit_label(words, max(1, int(width / width_of("x", size))), neighbors)
 
 
+def interpolate(start: Point, end: Point, part: float) -> Point:
+    """Return the point that is a part of the way from `start` to `end`."""
+    x1, y1 = start
+    x2, y2 = end
+    return (x1 + part * (x2 - x1), y1 + part * (y2 - y1))
+
+
 # --- the elements of a picture --------------------------------------------------------------------
 
 
@@ -176,9 +183,9 @@ def arrowhead(start: Point, end: Point, look: str) -> tuple[Point, Markup]:
     return (x, y), polygon(corners, look)
 
 
-def opaque_box(look: str, edge: float | None = None, dash: str = "", **bounds: float) -> Markup:
+def opaque_box(look: str, edge: float | None = None, **bounds: float) -> Markup:
     """Draw an outlined rectangle that hides whatever is behind it."""
-    outline = outlined("rect", look, stroke_width=edge, stroke_dasharray=dash or None, **bounds)
+    outline = outlined("rect", look, stroke_width=edge, **bounds)
     return Markup(filled("rect", "paper", **bounds) + outline)
 
 
@@ -217,14 +224,8 @@ def shift_down(part: Markup, down: float) -> Markup:
 # --- a whole picture ------------------------------------------------------------------------------
 
 
-def picture(
-    width: float, height: float, title: str, description: str, *inside: str, role: str = "img"
-) -> str:
-    """Build a complete image with a background, and a title and description for screen readers.
-
-    Use the role `group` if the image has selectable elements, because an `img` has no accessible
-    children.
-    """
+def picture(width: float, height: float, title: str, description: str, *inside: str) -> str:
+    """Build a complete image with a background, and a title and description for screen readers."""
     background = filled("rect", "paper", width=width, height=height, rx=8)
     return element(
         "svg",
@@ -237,7 +238,7 @@ def picture(
         viewBox=f"0 0 {value_text(width)} {value_text(height)}",
         width=width,
         height=height,
-        role=role,
+        role="img",
         class_="learnetcd-figure ink",
         font_family=FONT,
         font_size=SIZE,

@@ -1,6 +1,5 @@
 """Command lines, what they did to the store, and their entries."""
 
-from learnetcd.stepping.session.session import Session
 from learnetcd.views.figures.commands import commands
 from tests.views.figures.drawings import svg_texts
 
@@ -49,11 +48,3 @@ def test_each_command_is_shown_with_the_store_and_its_log_entry():
     assert figure.text == TEXT
     texts = svg_texts(figure.svg)
     assert {"etcdctl", "the store", "the log", "/msg = <b> [1→2]", "no entry"} <= set(texts)
-
-
-def test_commands_continue_in_an_existing_session():
-    session = Session.open(members=3)
-    session.act("elect S1")
-    commands("set /x 1", session)
-    assert "index 2; /x = 2 [2]" in commands("set /x 2", session).text
-    assert session.evaluate('S3["x"]') == "'2'"

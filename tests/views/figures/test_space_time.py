@@ -8,7 +8,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
-from learnetcd.views.figures.exported.space_time import AXES, space_time
+from learnetcd.views.figures.exported.space_time import space_time
 from tests.views.figures.drawings import parse_svg, play_scene, svg_texts
 
 FIRST_ELECTION = """\
@@ -31,14 +31,13 @@ def test_the_text_shows_the_first_election_row_by_row():
     assert space_time(play_scene("first-leader").span(1, 9)).text == FIRST_ELECTION
 
 
-@pytest.mark.parametrize("axis", AXES)
 @pytest.mark.parametrize(
     "scene", ["first-leader", "one-way-cut", "duplicate-vote", "paused-leader"]
 )
-def test_every_message_of_the_span_is_drawn_once(scene: str, axis: str):
+def test_every_message_of_the_span_is_drawn_once(scene: str):
     session = play_scene(scene)
     span = session.span(1, session.view().length)
-    root = parse_svg(space_time(span, axis).svg)
+    root = parse_svg(space_time(span).svg)
     drawn = Counter(group.get("data-message") for group in root.iter() if group.get("data-message"))
     assert len(drawn) == len(span.messages) > 3
     assert set(drawn.values()) == {1}
@@ -69,12 +68,10 @@ def test_the_svg_description_names_the_leader():
     assert "S2 becomes the leader" in (root[1].text or "")
 
 
-def test_the_real_time_axis_is_taller_and_marks_shortened_gaps():
-    span = play_scene("first-leader").span(1, 19)
-    logical, real = (parse_svg(space_time(span, axis).svg) for axis in AXES)
-    assert float(real.get("height", 0)) > float(logical.get("height", 0))
-    assert "⋮" in svg_texts(space_time(span, "real").svg)
-    assert "⋮" not in svg_texts(space_time(span).svg)
+def test_only_a_long_pause_is_marked_as_shortened():
+    session = play_scene("cut-leader")
+    assert "⋮" not in svg_texts(space_time(session.span(1, 50)).svg)
+    assert "⋮" in svg_texts(space_time(play_scene("first-leader").span(1, 19)).svg)
 
 
 def test_nothing_is_drawn_outside_of_the_picture():
@@ -88,11 +85,6 @@ def test_nothing_is_drawn_outside_of_the_picture():
                 assert 0 <= float(element.get(x, 0)) <= width
             for y in ("y", "y1", "y2", "cy"):
                 assert 0 <= float(element.get(y, 0)) <= height
-
-
-def test_an_unknown_axis_is_rejected():
-    with pytest.raises(UserError, match=r"There is no axis 'rael'. Did you mean 'real'"):
-        space_time(play_scene("first-leader").span(1, 9), "rael")
 
 
 def test_a_diagram_with_too_many_rows_is_rejected():

@@ -37,7 +37,7 @@ class LandmarkView:
     step: int
     at_ms: int
     kind: str
-    """One of `symbols.LANDMARKS`."""
+    """One of: branch, question, disk, commit, election, leaderless, leader, fault, violation."""
     text: str
 
 

@@ -1,4 +1,4 @@
 """What every figure is made with, besides `svg`: its two forms, symbols, and laid-out graphs.
 
-Modules, in reading order: `figure`, `symbols`, `geometry`, `layout`, `graph`.
+Modules, in reading order: `figure`, `symbols`, `layout`, `graph`.
 """

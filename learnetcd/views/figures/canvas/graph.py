@@ -160,7 +160,7 @@ def _draw_box(box: GraphBox, center: Point) -> Markup:
     bounds = {"x": x - width / 2, "y": y - height / 2, "width": width, "height": height, "rx": 9}
     top = y - LINE_HEIGHT * (len(box.lines) - 1) / 2
     edge = 3 if box.strong else 1.4
-    parts = [opaque_box(box.color, edge, dash="", **bounds)]
+    parts = [opaque_box(box.color, edge, **bounds)]
     for row, text in enumerate(box.lines):
         color = box.color if row == 0 else "ink"
         parts.append(draw_text(x, top + LINE_HEIGHT * row, text, color, at="middle"))

@@ -47,19 +47,6 @@ OUTCOMES = {
 }
 """The outcomes of a client's request."""
 
-LANDMARKS = {
-    "branch": "┬",
-    "question": "?",
-    "disk": "d",
-    "commit": "c",
-    "election": "e",
-    "leaderless": "0",
-    "leader": "L",
-    "fault": "f",
-    "violation": "!",
-}
-"""Timeline symbols in increasing priority. Where two coincide, the later one is shown."""
-
 SHAPES = "".join([*MARKS.values(), *(shape for _, shape in ROLES.values())])
 
 SCREEN_READER_EXPANSIONS = (

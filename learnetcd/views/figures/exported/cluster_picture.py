@@ -53,20 +53,6 @@ def draw_cluster(
     session: ReadableSession, view: ClusterView, sentences: Sequence[str] = ()
 ) -> Figure:
     """Draw a session at the step of one of its views."""
-    if not isinstance(session, Session):
-        return draw_frame(frame_from_view(view), view, sentences)
-    with session.lock:
-        history = session.history
-        world = history.timeline.world_at(view.step)
-        frame = frame_from_world(world, later_ms=view.now_ms - world.now)
-        has_own_keys = not (history.is_incident or table_of(history.timeline))
-        if has_own_keys and history.storyboard.shows_stores:
-            frame = replace(frame, stores=stores_in(frame, world, furthest=None))
-    return draw_frame(frame, view, sentences)
-
-
-def draw_frame(frame: Frame, view: ClusterView, sentences: Sequence[str]) -> Figure:
-    """Draw a frame, and describe the view of the same step."""
     words = "\n".join(map(printable, [*describe_cluster(view), *sentences]))
     status = [f"t = {format_ms(view.now_ms)}"]
     if view.violated:
@@ -74,7 +60,7 @@ def draw_frame(frame: Frame, view: ClusterView, sentences: Sequence[str]) -> Fig
     status += (f"rule off: {rule}" for rule in view.broken_rules)
     heading = _draw_lines([" · ".join(status)], FAULT if view.violated else DIM)
     captions = _draw_lines(sentences, INK)
-    shapes, layout = _draw_picture(frame)
+    shapes, layout = _draw_picture(_frame_of(session, view))
     top = LINE_HEIGHT * len(heading) + MARGIN / 2
     bottom = top + layout.height
     height = bottom + LINE_HEIGHT * len(captions) + MARGIN / 2
@@ -84,6 +70,19 @@ def draw_frame(frame: Frame, view: ClusterView, sentences: Sequence[str]) -> Fig
         image(layout.width, height, title_of(view), *parts, description=for_screen_reader(words)),
         words,
     )
+
+
+def _frame_of(session: ReadableSession, view: ClusterView) -> Frame:
+    if not isinstance(session, Session):
+        return frame_from_view(view)
+    with session.lock:
+        history = session.history
+        world = history.timeline.world_at(view.step)
+        frame = frame_from_world(world, later_ms=view.now_ms - world.now)
+        has_own_keys = not (history.is_incident or table_of(history.timeline))
+        if has_own_keys and history.storyboard.shows_stores:
+            return replace(frame, stores=stores_in(frame, world, furthest=None))
+    return frame
 
 
 def _draw_picture(frame: Frame) -> tuple[Markup, RingLayout]:

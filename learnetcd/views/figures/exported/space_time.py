@@ -7,10 +7,8 @@
       '------>(L t1)      |         a leader's is thick
 
 Time runs downward, so that a long run scrolls naturally and fits on a phone. A leader's line is
-thick, a candidate's is dashed, and a member that is down has none. There are two time axes:
-
-    logical     one row per step; shows which events could have influenced which
-    real        distance reflects elapsed time, with long pauses shortened
+thick, a candidate's is dashed, and a member that is down has none. Distance reflects elapsed time,
+but each step has at least a row, and long pauses are shortened.
 
 Source: Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, 1978, Figure 1.
 """
@@ -20,12 +18,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from itertools import groupby
 
-from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.errors import UserError
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.views import MarkerView, MessageView, SpanView, StretchView
 from learnetcd.util.text import printable
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.canvas.geometry import interpolate
 from learnetcd.views.figures.exported.rows import TextDiagram, link_text
 from learnetcd.views.figures.svg import (
     Markup,
@@ -35,14 +32,13 @@ from learnetcd.views.figures.svg import (
     draw_text,
     filled,
     group,
+    interpolate,
     line,
     opaque_box,
     picture,
     truncate_to_width,
     width_of,
 )
-
-AXES = ("logical", "real")
 
 MAX_ROWS = 400
 """The maximum number of rows that remains readable."""
@@ -59,7 +55,7 @@ MIN_GAP = 132
 MAX_GAP = 190
 """The limits of the distance between two members' lines."""
 MS = 2
-"""The height of one millisecond on the real axis."""
+"""The height of one millisecond."""
 MAX_ROW_DISTANCE = 5 * ROW
 SMALL = 13
 
@@ -79,10 +75,8 @@ LANES = {
 LEGEND = "F follower, C candidate, L leader; t2: term 2"
 
 
-def space_time(span: SpanView, axis: str = "logical") -> Figure:
+def space_time(span: SpanView) -> Figure:
     """Draw the messages and state changes in a range of steps."""
-    if axis not in AXES:
-        raise unknown_name_error("axis", axis, AXES)
     rows = TextDiagram(span)
     if len(rows.steps) > MAX_ROWS:
         raise UserError(
@@ -90,13 +84,13 @@ def space_time(span: SpanView, axis: str = "logical") -> Figure:
             f"Choose a shorter range than steps {span.first} to {span.last}."
         )
     text = "\n".join(map(printable, rows.text_lines())) + "\n"
-    return Figure(svg=Diagram(rows, axis).svg(), text=text)
+    return Figure(svg=Diagram(rows).svg(), text=text)
 
 
 class Diagram:
     """The horizontal positions of the members and the vertical positions of the rows."""
 
-    def __init__(self, rows: TextDiagram, axis: str) -> None:
+    def __init__(self, rows: TextDiagram) -> None:
         self.span = rows.span
         self.rows = rows
         gap = 3 * MAX_GAP / max(3, len(rows.span.members))
@@ -107,9 +101,9 @@ class Diagram:
         lines_width = AXIS + self.gap * (len(self.span.members) - 1) + 2 * self.edge
         text_width = max(width_of(rows.title()), width_of(LEGEND, SMALL))
         self.width = max(lines_width, text_width + 32)
-        self._place_rows(axis)
+        self._place_rows()
 
-    def _place_rows(self, axis: str) -> None:
+    def _place_rows(self) -> None:
         """Set the y coordinate of each step, and the diagram's `top`, `bottom` and `height`."""
         y = 2.6 * ROW
         at_ms = self.span.began_ms
@@ -118,7 +112,7 @@ class Diagram:
         self.shortened_pauses: list[float] = []
         """The y coordinates at which a long pause is shortened."""
         for number, step in enumerate(self.rows.steps):
-            if axis == "real" and number:
+            if number:
                 pause = MS * (step.at_ms - at_ms)
                 y += max(0, min(MAX_ROW_DISTANCE, pause) - ROW)
                 if pause > MAX_ROW_DISTANCE:
@@ -279,7 +273,7 @@ class Diagram:
         x = self.x(marker.member)
         color = marker_color(marker)
         width = self._pill_width(marker)
-        text = pill_text(marker, self.edge, self._marker_texts)
+        text = self._pill_text(marker)
         box = opaque_box(color, x=x - width / 2, y=y - 10, width=width, height=20, rx=10)
         return group(box, draw_text(x, y, text, color, at="middle", size=SMALL), tip=marker.text)
 
@@ -289,18 +283,13 @@ class Diagram:
         across = line((AXIS + 12, y), (self.width - 16, y), color, 1.6, "8 5")
         return Markup(across + draw_backed_text(AXIS + 18, y - 11, marker.text, color, size=SMALL))
 
+    def _pill_text(self, marker: MarkerView) -> str:
+        """Return a marker's text, shortened to extend at most `edge` to either side of its line."""
+        room = 2 * self.edge - 24
+        return truncate_to_width(marker.text_with_parts, room, SMALL, self._marker_texts)
+
     def _pill_width(self, marker: MarkerView) -> float:
-        return pill_width(marker, self.edge, self._marker_texts)
-
-
-def pill_text(sign: MarkerView, edge: float = EDGE, neighbors: Iterable[str] = ()) -> str:
-    """Return a marker's text, shortened to extend at most `edge` to either side of its line."""
-    return truncate_to_width(sign.text_with_parts, 2 * edge - 24, SMALL, neighbors)
-
-
-def pill_width(sign: MarkerView, edge: float = EDGE, neighbors: Iterable[str] = ()) -> float:
-    """Return a marker's width."""
-    return width_of(pill_text(sign, edge, neighbors), SMALL) + 16
+        return width_of(self._pill_text(marker), SMALL) + 16
 
 
 def marker_color(sign: MarkerView) -> str:

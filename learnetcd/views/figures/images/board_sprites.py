@@ -22,7 +22,6 @@ from learnetcd.view_model.model.board import (
     Text,
     Tile,
 )
-from learnetcd.views.figures.canvas.geometry import interpolate
 from learnetcd.views.figures.images import colors
 from learnetcd.views.figures.images.board_layout import (
     AXIS_Y,
@@ -63,7 +62,7 @@ from learnetcd.views.figures.images.stage_sprites import (
     text,
     value,
 )
-from learnetcd.views.figures.svg import Markup, Point, element
+from learnetcd.views.figures.svg import Markup, Point, element, interpolate
 
 BADGE_COLORS = {"leader": colors.LEADER, "candidate": colors.VOTE}
 

@@ -15,6 +15,9 @@ from learnetcd.views.figures.images.stage_layout import PixelBox, RingLayout, pr
 from learnetcd.views.figures.images.stage_sprites import draw_rectangle, fitted_text, text
 from learnetcd.views.figures.svg import Markup, element
 
+Layout = RingLayout | SvgBoardLayout | LogLayout
+"""That of any picture."""
+
 LINE_SPACING = 1.45
 AVERAGE_LETTER_EM = 0.56
 PADDING = 4
@@ -32,10 +35,7 @@ CHIPS = {
 
 
 def caption(
-    sentence: str,
-    layout: RingLayout | SvgBoardLayout | LogLayout,
-    size: int,
-    marks: Sequence[str] = (),
+    sentence: str, layout: Layout, size: int, marks: Sequence[str] = ()
 ) -> tuple[Markup, float]:
     """Draw a sentence and a frame's marks below the picture, and return the height of it all."""
     columns = int((layout.width - 24) / (AVERAGE_LETTER_EM * size))

@@ -10,10 +10,8 @@ from collections import defaultdict
 from typing import NamedTuple
 
 from learnetcd.view_model.model import Beat
-from learnetcd.views.figures.images.board_layout import SvgBoardLayout
-from learnetcd.views.figures.images.caption import caption
-from learnetcd.views.figures.images.log_sprites import LogLayout
-from learnetcd.views.figures.images.stage_layout import PixelBox, RingLayout
+from learnetcd.views.figures.images.caption import Layout, caption
+from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.images.stage_sprites import Layer, Sprite
 from learnetcd.views.figures.svg import Markup, element
 
@@ -68,9 +66,7 @@ class KeyframeAnimation:
             for sprite, keys in self.tracks.items()
         ]
 
-    def _end_beat(
-        self, beat: Beat, layout: RingLayout | SvgBoardLayout | LogLayout, ends: float
-    ) -> None:
+    def _end_beat(self, beat: Beat, layout: Layout, ends: float) -> None:
         """Show a beat's caption until there has been time to read it, and advance `now` to then."""
         markup, _ = caption(beat.caption, layout, CAPTION_SIZE, beat.after.marks)
         sprite = Sprite(Layer.CAPTION, markup)

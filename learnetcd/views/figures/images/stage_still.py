@@ -8,12 +8,12 @@ from learnetcd.view_model.model import Beat, Frame
 from learnetcd.view_model.model.kinds import BeatKind
 from learnetcd.views.figures.images import stage_sprites as sprites
 from learnetcd.views.figures.images.board_labels import MAX_DISPLAYED_WIDTH, fit_boards
-from learnetcd.views.figures.images.board_layout import SvgBoardLayout, lay_out_boards
+from learnetcd.views.figures.images.board_layout import lay_out_boards
 from learnetcd.views.figures.images.board_sprites import board_sprites
-from learnetcd.views.figures.images.caption import caption
+from learnetcd.views.figures.images.caption import Layout, caption
 from learnetcd.views.figures.images.colors import GROUND, in_focus
 from learnetcd.views.figures.images.entry_sprites import entry_sprites
-from learnetcd.views.figures.images.log_sprites import LogLayout, lay_out_logs, log_sprites
+from learnetcd.views.figures.images.log_sprites import lay_out_logs, log_sprites
 from learnetcd.views.figures.images.message_sprites import message_sprites
 from learnetcd.views.figures.images.stage_layout import PixelBox, RingLayout, lay_out
 from learnetcd.views.figures.images.stage_sprites import Layer, Sprite
@@ -85,7 +85,7 @@ def picture(
     return assemble(shapes)
 
 
-def draw_beat(beat: Beat, width: float) -> tuple[Markup, RingLayout | SvgBoardLayout | LogLayout]:
+def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout]:
     """The end of a beat in its own picture. It can be wider than `width`."""
     if grid := beat.after.log_grid:
         log_layout = lay_out_logs([grid], max(width, BOARD_WIDTH))

@@ -9,12 +9,11 @@ from typing import NamedTuple, TypeVar
 
 from learnetcd.view_model.layout.diagram.model import UNDER_WAY, Arrow
 from learnetcd.view_model.layout.diagram.rows import ELECTION_MESSAGES
-from learnetcd.views.figures.canvas.geometry import interpolate
 from learnetcd.views.figures.images.colors import ENTRY, INK, VOTE
 from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.shapes import cross, line, rectangle, text, width_of
 from learnetcd.views.figures.sequence.sheet import Sheet
-from learnetcd.views.figures.svg import Markup, Point, element, points_text
+from learnetcd.views.figures.svg import Markup, Point, element, interpolate, points_text
 
 Option = TypeVar("Option")
 
