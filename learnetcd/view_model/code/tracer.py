@@ -89,14 +89,21 @@ def own_lines(statement: ast.AST) -> range:
     return range(start.lineno, max([start.lineno, *ends]) + 1)
 
 
+class CallSite(NamedTuple):
+    """A function, with the name of its file."""
+
+    file: str
+    function: str
+
+
 @dataclass(eq=False)
 class Call:
     """One call of a function."""
 
     function: str
     path: str
-    callers: tuple[str, ...]
-    """The recorded files' functions that led to it, outermost first: `raft.py: step`."""
+    callers: tuple[CallSite, ...]
+    """The recorded files' functions that led to it, outermost first."""
     source: TracedSource
     definition: Function
     argument_texts: dict[str, str]
@@ -229,13 +236,13 @@ class _Recorder:
         self.calls.append(call)
         return call
 
-    def _callers_of(self, frame: FrameType) -> tuple[str, ...]:
-        callers: list[str] = []
+    def _callers_of(self, frame: FrameType) -> tuple[CallSite, ...]:
+        callers: list[CallSite] = []
         while frame.f_back:
             frame = frame.f_back
             if self._is_recorded(frame):
                 file = frame.f_code.co_filename.rpartition("/")[2]
-                callers.insert(0, f"{file}: {frame.f_code.co_name}")
+                callers.insert(0, CallSite(file, frame.f_code.co_name))
         return tuple(callers)
 
 

@@ -17,7 +17,7 @@ from typing import Any
 
 from learnetcd.util.source_lookup import source_of
 from learnetcd.view_model.code.abridging import FOLDED, abridge, omitted_statements
-from learnetcd.view_model.code.tracer import Call, Check, own_lines
+from learnetcd.view_model.code.tracer import Call, CallSite, Check, own_lines
 from learnetcd.view_model.code.values import ValueNote
 
 MAX_VALUES = 4
@@ -43,6 +43,11 @@ class CodeLine:
     edit: str = ""
     """`+` if the user has written the line, and `-` if it is one that they have deleted."""
 
+    @property
+    def is_comment(self) -> bool:
+        """Whether it has no code."""
+        return self.text.lstrip().startswith("#")
+
 
 @dataclass(frozen=True, slots=True)
 class TracedStep:
@@ -63,8 +68,8 @@ class CodeView:
 
     member: str
     path: str
-    callers: tuple[str, ...]
-    """The nearest callers, outermost first: `raft.py: step`."""
+    callers: tuple[CallSite, ...]
+    """The nearest callers, outermost first."""
     function: str
     lines: tuple[CodeLine, ...]
     summary: str = ""

@@ -173,6 +173,8 @@ class Page:
     """In that case, the full edition's code, to which a view can switch."""
     counterpart: str = ""
     """The tiny method that does the work shown, in either edition. A chapter may fold the page."""
+    folded: list[Block] = field(default_factory=list)
+    """What it then shows in place of `blocks`."""
 
     def add(self, item: Block | TableRow) -> None:
         """Append a block. A row continues the table at the end of the page, or starts one."""

@@ -41,7 +41,7 @@ def test_the_comparison_of_the_logs_decides_against_a_stale_candidate():
     raft = member(tiny.Entry(1, 1, "x=1"), tiny.Entry(2, 2, "x=2"))
     view = view_of_step(raft, "S3", 3, tiny.RequestVote(1, 1))
     assert (view.path, view.function) == ("learnetcd/tiny/raft.py", "handle_vote_request")
-    assert view.callers == ("raft.py: step",)
+    assert view.callers == (("raft.py", "step"),)
     [decisive] = [line for line in view.lines if line.is_decisive]
     assert decisive.text.startswith("    up_to_date =")
     assert decisive.value == "(1, 1) >= (2, 2) is False"

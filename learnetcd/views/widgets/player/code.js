@@ -15,18 +15,6 @@ export function codePage(view) {
   return { blocks, starts_over: true };
 }
 
-/** A method's signature and its reasons, as in `pages/editions.py`. @type {(page: Page, note: string) => Page} */
-export function foldedPage(page, note) {
-  const [{ code }] = page.blocks.filter((block) => block.kind === "code");
-  const signature = { ...code.lines[0], text: `${code.lines[0].text} …` };
-  /** @type {PageBlock[]} */
-  const blocks = [{ kind: "code", code: { ...code, lines: [signature] } }];
-  for (const [holds, text] of code.lines.flatMap(({ clauses }) => clauses))
-    blocks.push({ kind: "clause", holds, text });
-  blocks.push({ kind: "paragraph", text: note, style: "comment" });
-  return { ...page, blocks };
-}
-
 /** What stays above a page's code: the function with its file, and any note. @param {Page} page */
 export function codeHeading({ blocks, method, note }) {
   const code = blocks.find((block) => block.kind === "code")?.code;
@@ -54,9 +42,9 @@ export function codeListing(view, isAnchored = true) {
 
 /** `S1  raft.py: step › handle_vote_request` @param {CodeView} view */
 function codeTitle({ member, path, callers, function: name }) {
-  const files = ["", ...[...callers, path].map((place) => place.split(":")[0].split("/").at(-1))];
-  const steps = [...callers.map((caller) => caller.split(": ")[1]), name].map((called, index) =>
-    files[index + 1] === files[index] ? called : `${files[index + 1]}: ${called}`,
+  const sites = [...callers, [path.split("/").at(-1) ?? "", name]];
+  const steps = sites.map(([file, called], index) =>
+    file === sites[index - 1]?.[0] ? called : `${file}: ${called}`,
   );
   const last = html("strong", { title: path }, steps.pop() ?? "");
   const calls = html("span", {}, ...steps.map((step) => `${step} › `), last);

@@ -2,7 +2,7 @@
 // the tabs that the script carries: each beat's reason, and its code.
 
 import { renderBlocks } from "./blocks.js";
-import { codeHeading, codePage, foldedPage } from "./code.js";
+import { codeHeading, codePage } from "./code.js";
 import { Diagram } from "./diagram.js";
 import { activeElementNear, containsFocus, FocusGroup } from "./focus.js";
 import { consume, isShortcut } from "./keys.js";
@@ -144,12 +144,13 @@ export class Pane {
     this.#scrolled = { name: page || diagram ? name : "", step, selected };
   }
 
-  /** @param {PaneState} state */
+  /** @param {PaneState} state @returns {Page | undefined} */
   #chosenPage(state) {
     const { page } = state;
     if (page?.full && this.#prefersFull) return page.full;
     const note = this.#foldNote(state);
-    return page && note ? foldedPage(page, note) : page;
+    if (!page?.folded || !note) return page;
+    return { ...page, blocks: [...page.folded, { kind: "paragraph", text: note, style: "comment" }] };
   }
 
   /** In a notebook, Python says what is folded. On the site, the chapter's page does.

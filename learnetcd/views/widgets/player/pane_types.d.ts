@@ -32,6 +32,7 @@ interface Page {
   note?: string;
   method?: string;
   counterpart?: string;
+  folded?: PageBlock[];
   full?: Page | null;
 }
 

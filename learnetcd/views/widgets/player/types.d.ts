@@ -231,7 +231,7 @@ interface CodeLine {
 interface CodeView {
   member: string;
   path: string;
-  callers: string[];
+  callers: [file: string, name: string][];
   function: string;
   lines: CodeLine[];
   summary: string;
