@@ -7,50 +7,43 @@ from dataclasses import fields, is_dataclass
 from itertools import pairwise, zip_longest
 from typing import Any
 
+from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.labels.fitting import forms_by_label
 from learnetcd.view_model.layout.member_map.plan import IMAGES, plan_image
-from learnetcd.view_model.model.beat import Beat
+from learnetcd.view_model.model import (
+    Beat,
+    Client,
+    Frame,
+    Member,
+    Message,
+    Meter,
+    StageView,
+    Tile,
+    board,
+)
 from learnetcd.view_model.model.board import Board
-from learnetcd.view_model.model.frame import Client, Frame
 from learnetcd.view_model.model.log_grid import LogGrid
-from learnetcd.view_model.model.member import Member
 from learnetcd.view_model.model.sentence import Sentence
 from learnetcd.view_model.model.stores import StoreRow, Stores
 
 MIN_BOARD_LABEL_WIDTH = 14
 """A board in the browser wraps its text, so it needs no narrower form of a label."""
 
-_SOURCE_FIELDS = (
-    "holds",
-    "copies",
-    "occurrences",
-    "single_steps",
-    "is_new",
-    "measures",
-    "shows_image",
-    "reports_log",
-    "may_be_learner",
-    "alarms",
-    "lanes",
-    "keeps_votes",
-    "max_timeout_ms",
-    "quorum",
-    "key_count",
-    "is_forgotten",
-    "entry_indexes",
-    "is_own",
-    "missing",
-    "traced_step",
-    "whole_lines",
-    "purpose",
-    "voters",
-    "verb",
-    "verdict",
-    "named_members",
-    "written_caption",
-    "continues_round",
-)
+_SOURCE_FIELDS: dict[type, tuple[str, ...]] = {
+    Beat: ("occurrences", "named_members", "written_caption", "continues_round"),
+    Frame: ("quorum", "keeps_votes", "max_timeout_ms", "voters"),
+    Member: ("copies", "is_new", "reports_log", "alarms", "may_be_learner"),
+    Tile: ("is_forgotten",),
+    Message: ("entry_indexes", "purpose"),
+    Meter: ("voters", "verdict"),
+    Stores: ("key_count",),
+    board.BoardRow: ("holds", "shows_image"),
+    board.CountdownRing: ("measures",),
+    board.Tile: ("verb",),
+    CodeView: ("traced_step", "whole_lines"),
+    StageView: ("single_steps", "lanes", "is_own"),
+}
 """A browser gets what is built from these: the meters, the diagram's rows, and a status."""
 
 _OPTIONAL_FIELDS = ("stores", "needs", "follows_requests", "aside", "lead_in")
@@ -121,7 +114,8 @@ def _set_names(value: object) -> list[str]:
 
 def _json_names(value: object) -> list[str]:
     assert is_dataclass(value)
-    names = [field.name for field in fields(value) if field.name not in _SOURCE_FIELDS]
+    omitted = _SOURCE_FIELDS.get(type(value), ())
+    names = [field.name for field in fields(value) if field.name not in omitted]
     return [*names, *_JSON_PROPERTIES.get(type(value), ())]
 
 
