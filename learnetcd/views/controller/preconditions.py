@@ -194,6 +194,7 @@ PRECONDITIONS = {
     "turn": Precondition(STEP, is_useful=_require_next_step),
     "next_change": Precondition(STEP, is_useful=_require_next_step),
     "next_event": Precondition(STEP, is_useful=_require_next_step),
+    # The player handles the next three, but the footer and the menu ask here.
     "run": Precondition(PLAY, is_useful=_require_next_step),
     "faster": Precondition(PLAY),
     "slower": Precondition(PLAY),
