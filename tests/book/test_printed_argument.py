@@ -13,10 +13,10 @@ from learnetcd_book.printed.solutions import solved_in_place
 from learnetcd_lessons.checks.exercise import ClientProgram, Commands, MakeIt
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
-from learnetcd_lessons.content.unnumbered import TUTORIALS
+from learnetcd_lessons.content.unnumbered import FULL, TUTORIALS
 
 FOLDERS = {each.slug: each for each in chapters()} | {
-    each.slug: each.subfolder() for each in TUTORIALS
+    each.slug: each.subfolder() for each in (*TUTORIALS, FULL)
 }
 TITLE = re.compile(r'#answer\.with\("[^"]+"\)\(\[(.*?)\], ')
 
@@ -31,7 +31,7 @@ def files():
         patch.setattr(printed.worked, "markdown", lambda *_: "The code.")
         patch.setattr(printed.walk, "markdown", lambda: "The steps.")
         found = [printed.chapter_files(chapter.number) for chapter in chapters()]
-        found += [printed.tutorial_files(page.name) for page in TUTORIALS]
+        found += [printed.tutorial_files(page.name) for page in (*TUTORIALS, FULL)]
     return {name: text for each in found for name, text in each.items()}
 
 
@@ -108,8 +108,8 @@ def test_a_task_that_refers_to_given_commands_prints_them():
 
 
 def test_a_stub_describes_only_the_fields_that_its_task_does_not():
-    assert "# ChangingLeader:" not in files()["14_membership_changes.typ"]
-    assert "# VoteRequest:" in files()["17_build_your_own_raft_member.typ"]
+    assert "# ChangingLeader:" not in files()["appendix_full_edition.typ"]
+    assert "# VoteRequest:" in files()["appendix_full_edition.typ"]
 
 
 def test_no_two_references_to_the_appendix_follow_each_other():
@@ -163,7 +163,7 @@ def test_each_client_program_and_each_puzzle_has_labeled_hints_and_a_solution():
 @pytest.mark.parametrize(
     ("file", "number", "name"),
     [
-        ("14_membership_changes", 14, "start_change"),
+        ("appendix_full_edition", 14, "start_change"),
         ("10_keys_revisions_and_transactions_v2", 10, "apply"),
     ],
 )
@@ -178,7 +178,7 @@ def test_each_stage_of_the_lab_gives_the_page_of_its_worked_version():
 
 
 def test_a_chapter_describes_the_fields_of_a_class_once():
-    text = files()["17_build_your_own_raft_member.typ"]
+    text = files()["appendix_full_edition.typ"]
     assert text.count("# AppendRequest:\\n") == text.count("# AppendRequest: as in") == 1
 
 

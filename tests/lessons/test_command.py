@@ -227,7 +227,9 @@ def test_a_chapter_can_be_read_in_the_terminal(capsys: pytest.CaptureFixture[str
     assert "{term}" not in out
 
 
-@pytest.mark.parametrize(("number", "code"), [("3", "can_vote = "), ("9", "knows_the_commits = ")])
+@pytest.mark.parametrize(
+    ("number", "code"), [("3", "can_vote = "), ("full", "knows_the_commits = ")]
+)
 def test_code_that_answers_an_exercise_is_at_the_end_of_the_text(number, code, capsys):
     main(["lesson", number])
     text, _, answers = capsys.readouterr().out.partition("## Answers")

@@ -113,7 +113,7 @@ def test_the_list_has_titles_and_names_in_reading_order():
 def test_the_list_has_each_exercise_once_and_those_on_v2_under_their_appendix():
     text = format_contents(None)
     names = re.findall(r"^    \. (?!On call).* (\S+)$", text, re.M)
-    assert sorted(names) == sorted(map(name_of, all_ids()))
+    assert sorted(names) == sorted({*map(name_of, all_ids())} - {"ttl", "pre_vote"})
     assert "(v2)" not in text.partition("\nv2  ")[0]
 
 

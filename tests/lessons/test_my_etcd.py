@@ -10,6 +10,7 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.errors import UserError
 from learnetcd_lessons.assignments.submission import classify
+from learnetcd_lessons.checks.exercise import NOT_SHOWN
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters, exercise_by_id
 from learnetcd_lessons.content.course import MAIN_ROUTE
@@ -76,7 +77,7 @@ def test_the_chapters_list_every_line_of_rafts_methods():
 def test_an_exercise_is_shown_where_it_says_and_names_only_existing_tests():
     for exercise in (each for chapter in chapters() for each in chapter.exercises):
         assert {*getattr(exercise, "only_tests", ())} <= {test.name for test in TESTS}
-        if place := exercise.shown_in:
+        if (place := exercise.shown_in) not in ("", NOT_SHOWN):
             host = PAGES[place].subfolder() if place in PAGES else chapter_by_number(int(place))
             assert f"{{exercise}} {exercise.name}\n" in host.full_text()
 

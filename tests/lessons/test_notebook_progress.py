@@ -162,12 +162,12 @@ def test_an_updated_notebook_shows_what_is_solved(lesson_folder, monkeypatch):
 def test_an_update_says_where_a_begun_exercise_has_moved(lesson_folder, monkeypatch, capsys):
     monkeypatch.setenv("JUPYTER_DATA_DIR", str(lesson_folder.parent / "jupyter"))
     chapter = chapter_by_number(12)
-    (exercise,) = (each for each in chapter.exercises if each.shown_in == "17")
+    (exercise,) = (each for each in chapter.exercises if each.shown_in == "full")
     file = NotebookFile(lesson_folder, chapter)
     file.path.write_text(notebook.serialize_notebook(notebook.exercise_cells(chapter, exercise)))
     work = folder.path_of(lesson_folder, chapter.id_of(exercise))
     work.write_text("# my attempt\n")
     lab.handle_outdated(lesson_folder, update=True)
     (note,) = (line for line in capsys.readouterr().out.splitlines() if exercise.title in line)
-    assert notebook.file_name(chapter_by_number(17)) in note
+    assert "appendix_full_edition.ipynb" in note
     assert work.name in note

@@ -28,7 +28,7 @@ def test_a_slower_but_correct_member_passes_every_scene():
         ("counts_by_place", "beside_etcd", None),
     ],
 )
-def test_each_planted_bug_passes_the_earlier_tests_as_the_chapter_says(bug, caught_by, quoted_in):
+def test_each_mistake_is_first_caught_by_its_own_kind_of_test(bug, caught_by, quoted_in):
     chapter = chapter_by_number(17)
     source = chapter.text(f"{caught_by}/wrong/{bug}.py")
     member = load_source(Path(MEMBER_FILE), f"{assemble_member()}\n{source}")

@@ -23,7 +23,7 @@ from learnetcd_book import exercises_in_page, in_page
 from learnetcd_lessons.belief_test.answers import DONT_KNOW, Answers
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
-from learnetcd_lessons.content.unnumbered import RUN
+from learnetcd_lessons.content.unnumbered import FULL, RUN
 from learnetcd_lessons.grading import answer_sheet, folder, grader, my_etcd, sheet_grader
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import cell_source, checker, lab, notebook, notebook_file
@@ -114,7 +114,7 @@ def test_an_update_keeps_the_old_notebook_and_brings_the_solutions(
     file = NotebookFile(current_folder, CHAPTER)
     old = notebook.serialize_notebook([notebook.markdown_cell("My notes")])
     file.path.write_text(old)
-    presenting = NotebookFile(current_folder, chapter_by_number(17))
+    presenting = NotebookFile(current_folder, FULL)
     presenting.path.write_text(old)
     solved = f"{folder.heading(CHAPTER, EXERCISE)}\n\n{SOLUTION}"
     Path("3_grant_vote.py").write_text(solved)

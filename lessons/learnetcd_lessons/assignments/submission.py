@@ -38,7 +38,7 @@ from learnetcd_lessons.content.chapter import (
     find_id,
     is_scene_exercise,
 )
-from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
+from learnetcd_lessons.content.chapter.programs import BUGGY_FOLDER, OWN_FOLDER
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, RECORDING_SUFFIX
 
@@ -281,7 +281,7 @@ def classify(path: PurePosixPath, text: str, assigned: Sequence[str]) -> str:
         return slot
     if path.suffix == ".json" or "scenes" in path.parts or path.stem.endswith(".attempt"):
         return ""
-    if OWN_FOLDER in path.parts:  # its `raft.py` and `wal.py` are no answers
+    if {OWN_FOLDER, BUGGY_FOLDER} & {*path.parts}:  # their `raft.py` and `wal.py` are no answers
         return ""
     is_program = ".py" in path.suffixes
     has_raft_class = re.search(r"^class Raft\b", text, re.MULTILINE)

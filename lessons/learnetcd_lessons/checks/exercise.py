@@ -44,6 +44,9 @@ if TYPE_CHECKING:
     from learnetcd_lessons.checks.servers import Servers
     from learnetcd_lessons.checks.verdict import ExerciseResult
 
+NOT_SHOWN = "nowhere"
+"""The `shown_in` of an exercise that is kept only for the folders and assignments that have it."""
+
 
 @dataclass(frozen=True, slots=True)
 class Hints:

@@ -33,6 +33,7 @@ from learnetcd_lessons.content.chapter import (
     name_of,
     parse_id,
 )
+from learnetcd_lessons.content.chapter.ids import place_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading import folder, member_file, my_etcd
 from learnetcd_lessons.grading.debugging import debug
@@ -81,6 +82,8 @@ def run_check(args: argparse.Namespace) -> int:
         ids = ids_of(chapter_by_number(int(args.id)))
     else:
         ids = [resolve_id(args.id, progress)]
+    if len(ids) > 1:
+        ids = [id_ for id_ in ids if _is_in_chapter_or_begun(lessons_dir, id_)]
     for id_ in ids:
         _check_size(folder.path_of(lessons_dir, id_), SAVED_WORK)
     failed = [id_ for id_ in ids if not check(lessons_dir, progress, id_, is_alone=len(ids) == 1)]
@@ -90,6 +93,12 @@ def run_check(args: argparse.Namespace) -> int:
     if not failed:
         print(f"\n{messages.next_step_text(progress, after=ids[-1])}")
     return 1 if failed else 0
+
+
+def _is_in_chapter_or_begun(lessons_dir: Path, id_: str) -> bool:
+    """A chapter's check leaves out the exercises of appendices, until the learner begins them."""
+    is_in_chapter = place_of(id_) == str(chapter_by_id(id_).number)
+    return is_in_chapter or not folder.is_untouched(lessons_dir, id_)
 
 
 def _check_size(path: Path, limit: Limit) -> None:

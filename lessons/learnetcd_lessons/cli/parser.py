@@ -19,9 +19,11 @@ from learnetcd_lessons.cli import (
 )
 from learnetcd_lessons.cli.attack import MUTANTS, run_attack
 from learnetcd_lessons.cli.film import run_film
+from learnetcd_lessons.cli.plant import run_plant
 from learnetcd_lessons.cli.search import run_search, with_literal_words
 from learnetcd_lessons.content import unnumbered
 from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
 
 Handler = Callable[[argparse.Namespace], int]
 _AddCommand = Callable[[str, str, Handler], Callable[..., object]]
@@ -37,7 +39,7 @@ SECTIONS = {
     "exercises": ("check", "hint", "solution", "attack"),
     "find your way": ("list", "search", "path", "placement"),
     "for teachers": ("assign", "results"),
-    "your folder": ("film", "skip", "reset", "assemble", "start"),
+    "your folder": ("film", "plant", "skip", "reset", "assemble", "start"),
     "tests and certificates": ("test", "report", "certificate", "verify"),
     "appendices": ("commands", "claims"),
     "for authors": ("new", "lint"),
@@ -141,7 +143,12 @@ def _add_exercise_commands(command: _AddCommand) -> None:
     add("id", nargs="?", metavar="NAME", help="such as vote")
     add("--all", action="store_true", help="reset all files and all progress")
 
-    command("assemble", "combine your solutions into one member, raft.py", exercises.run_assemble)
+    add = command("plant", "copy your etcd with a bug in it, for chapter 17", run_plant)
+    add("bug", choices=PLANTED_BUGS, help="the bug to plant")
+
+    command(
+        "assemble", "combine your parts of the full edition into raft.py", exercises.run_assemble
+    )
 
     add = command("film", "step through a failing Raft lab test, line by line", run_film)
     add(

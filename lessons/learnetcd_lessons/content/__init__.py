@@ -3,5 +3,5 @@
 Modules, in reading order: `glossary`, `merge_sources`, `chapter`, `lesson`, `definitions`,
 `markup`, `tables`, `transcripts`, `claims`, `syntax`, `source_file`, `adaptation`, `answer`,
 `splice`, `worked`, `walk`, `editor`, `course`, `unnumbered`, `endings`, `raft_page`, `offers`,
-`v2_appendix`, `briefing`.
+`v2_appendix`, `briefing`, `planted_bugs`.
 """

@@ -90,8 +90,8 @@ CLUSTER_ROUTE = Route(
 RAFT_ROUTE = Route(
     "Writing Raft",
     (17, 18),
-    "This part is for programmers who want to write Raft: its rules in chapter 17, or all of it, "
-    "from a skeleton, in chapter 18. It needs chapters 1 to 8, and in places 9 and 12.",
+    "This part is for programmers who want to test their Raft (chapter 17), or write all of it "
+    "from a skeleton (chapter 18). It needs chapters 1 to 8, and in places 9, 10 and 12.",
 )
 PRODUCTION_ROUTE = Route(
     "etcd in production",

@@ -17,7 +17,7 @@ SUMMARY = "An optional appendix on the older API, which etcd 3.6 removed."
 INTRODUCTION = """\
 Most of the course uses the **v3 API**. It's based on gRPC, and it's what Kubernetes and today's
 client libraries speak. The older **v2 API** is plain HTTP and JSON, so curl can show you everything
-that goes over the wire. That is why the tiny edition, and the etcd that you build, serve only v2.
+that goes over the wire. That is why the tiny edition, and the etcd that you build, begin with v2.
 In etcd 3.4 and 3.5, it needs `--enable-v2` for the server and `ETCDCTL_API=2` for `etcdctl`, and
 3.6 removed it. learnetcd still serves both.
 

@@ -31,6 +31,7 @@ from learnetcd.student_code.parts import PARTS
 from learnetcd.student_code.stub import stub as stub_of
 from learnetcd.util.platforms import replace_file, shell_command
 from learnetcd_lessons.checks.exercise import (
+    NOT_SHOWN,
     BreakIt,
     Code,
     Commands,
@@ -194,9 +195,10 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
             chapter.file_of(exercise): file_name(folder, chapter, exercise)
             for exercise in chapter.exercises
         }
+        unused = [chapter.file_of(each) for each in chapter.exercises if each.shown_in == NOT_SHOWN]
         for path, generate in _file_generators(chapter).items():
             target = chapter_dir(folder, chapter) / names.get(path, path)
-            if target.exists():
+            if target.exists() or path in unused:
                 continue
             text = generate()
             if not target.exists():  # a notebook may have saved an answer in the meantime

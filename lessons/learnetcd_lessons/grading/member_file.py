@@ -77,8 +77,8 @@ def gather(lessons_dir: Path, progress: Progress) -> Iterator[str]:
             pieces.append(piece)
     if not pieces:
         raise UserError(
-            "You have not solved any part of a member yet. Start with advance_commit, which "
-            "chapter 17 presents."
+            "You have not solved any part of the full edition yet. These are optional, and "
+            "separate from my_etcd: `learnetcd lesson full` presents them."
         )
     text = merge_parts(pieces)
     path = lessons_dir / MEMBER_FILE

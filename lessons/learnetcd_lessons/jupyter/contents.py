@@ -144,7 +144,7 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
     for id_ in ids_of(chapter):
         exercise = exercise_or_none(id_)
         name = _name_of(id_)
-        if exercise and exercise.shown_in in unnumbered.PAGES:
+        if exercise and exercise.shown_in in unnumbered.PAGES and not exercise.optional:
             name += ", in the next notebook"
         elif exercise and lesson.ExercisePart(exercise.name) not in headings:
             continue  # it is in the appendix, or in another chapter

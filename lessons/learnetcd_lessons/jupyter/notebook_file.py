@@ -27,7 +27,7 @@ from typing import Any
 from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.util.text import read_text
-from learnetcd_lessons.checks.exercise import Code, Commands, LabStage, OwnMember
+from learnetcd_lessons.checks.exercise import NOT_SHOWN, Code, Commands, LabStage, OwnMember
 from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_number,
@@ -116,12 +116,16 @@ class NotebookFile:
             return []
         gone = _exercises_in(earlier) - _exercises_in(self.path.read_bytes())
         notes = []
-        for exercise in self.chapter.exercises:
-            id_ = self.chapter.id_of(exercise)
-            if exercise.name not in gone or folder.is_untouched(self.lessons_dir, id_):
+        for name in sorted(gone):
+            owner = self.chapter.owner_of(name)
+            if name not in owner.names():  # it is retired
+                continue
+            exercise = owner.exercise(name)
+            id_ = owner.id_of(exercise)
+            if folder.is_untouched(self.lessons_dir, id_):
                 continue
             place = "is no longer in this notebook"
-            if exercise.shown_in:
+            if exercise.shown_in not in ("", NOT_SHOWN):
                 host = PAGES.get(exercise.shown_in) or chapter_by_number(int(exercise.shown_in))
                 place = f"has moved to {NotebookFile(self.lessons_dir, host).path.name}"
             file = folder.path_of(self.lessons_dir, id_).relative_to(self.lessons_dir)

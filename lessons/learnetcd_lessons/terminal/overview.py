@@ -8,18 +8,19 @@ from pathlib import Path
 from textwrap import wrap
 
 from learnetcd.util.text import count, shorten
+from learnetcd_lessons.checks.exercise import NOT_SHOWN
 from learnetcd_lessons.content import unnumbered
 from learnetcd_lessons.content.chapter import (
     Chapter,
+    all_ids,
     chapter_by_id,
     chapter_by_number,
-    chapters,
     exercise_by_id,
-    exercise_or_none,
     ids_of,
     name_of,
     title_of,
 )
+from learnetcd_lessons.content.chapter.ids import place_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.content.course import (
     SUGGESTED_PATHS,
@@ -97,13 +98,15 @@ def format_entry(page: Chapter | unnumbered.UnnumberedPage, progress: Progress |
     lines = [f"{name:>2}  {page.title}", format_aside(page.summary)]
     lessons_dir = progress.folder if progress else None
     progress = progress or Progress(Path())  # without a folder, nothing is done yet
-    for id_ in (id_ for chapter in chapters() for id_ in ids_of(chapter) if _place(id_) == name):
+    for id_ in (id_ for id_ in all_ids() if place_of(id_) == name):
         state = progress.for_exercise(id_)
         notes = optional_note(id_, lessons_dir) + _progress_note(state)
         lines += _row(progress_symbol(state), title_of(id_), notes, name_of(id_))
     if not isinstance(page, Chapter):
         return lines
-    for id_ in progress.solved_retired_ids():
+    solved = [id_ for id_ in ids_of(page) if progress.for_exercise(id_).done]
+    not_shown = [id_ for id_ in solved if place_of(id_) == NOT_SHOWN]
+    for id_ in (*not_shown, *progress.solved_retired_ids()):
         if chapter_by_id(id_) is page:
             lines += _row("x", title_of(id_), " (no longer in the course)", "")
     for incident in page.incidents():
@@ -111,16 +114,6 @@ def format_entry(page: Chapter | unnumbered.UnnumberedPage, progress: Progress |
         name = incident.name.removeprefix("on-call-")
         lines += _row(symbol, f"On call: {incident.title}", " (optional)", name)
     return lines
-
-
-def _place(id_: str) -> str:
-    """Return the name of the page under which to list an exercise: its chapter, or an appendix."""
-    chapter = chapter_by_id(id_)
-    exercise = exercise_or_none(id_)
-    if exercise is None or not exercise.optional:
-        return str(chapter.number)
-    *_, place = chapter.location_of(exercise).split()
-    return place
 
 
 def _row(symbol: str, title: str, notes: str, name: str) -> list[str]:

@@ -1,4 +1,4 @@
-"""The exercises of chapter 17: increasingly demanding tests of the learner's whole member."""
+"""The exercises of chapter 17: its quiz, and the appendix's tests of the learner's whole member."""
 
 from __future__ import annotations
 
@@ -16,6 +16,8 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 FIRST_LIFE = OwnMember(
     name="first_life",
+    optional=True,
+    shown_in="full",
     title="Pass a smoke test",
     task="""
 Three of your members must elect a leader and commit a write. The leader then crashes, and the other
@@ -35,6 +37,8 @@ two must elect a new one and commit another write. Finally, the old leader resta
 
 STORMS = OwnMember(
     name="storms",
+    optional=True,
+    shown_in="full",
     title="Survive random faults",
     task="""
 Your members go through four randomized runs with crashes, partitions, slow disks, and lost,
@@ -55,6 +59,8 @@ duplicated or reordered messages. Every invariant must hold after every step.
 
 KNOWN_BUGS = OwnMember(
     name="known_bugs",
+    optional=True,
+    shown_in="full",
     title="Avoid the known bugs",
     task="""
 Your members play a set of scenes, each of which exposes a known Raft bug. A short run of the model
@@ -74,6 +80,8 @@ checker then tries other orders of events.
 
 REFERENCE = OwnMember(
     name="reference",
+    optional=True,
+    shown_in="full",
     title="Match the reference",
     task="""
 Your functions must return the same results as the reference implementation's, first during
@@ -92,6 +100,8 @@ simulated runs and then on a systematic set of small inputs. The check reports t
 
 BESIDE_ETCD = OwnMember(
     name="beside_etcd",
+    optional=True,
+    shown_in="full",
     title="Join a real etcd cluster",
     task="""
 The check starts your member and two etcd servers on this machine. It writes through your member and
@@ -140,7 +150,7 @@ WHAT_IT_PROVES = Quiz(
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Put your functions into a member, test it under faults, and run it with etcd.",
+    summary="Plant five bugs in your etcd, and see which kind of test finds each.",
     exercises=(FIRST_LIFE, STORMS, KNOWN_BUGS, REFERENCE, BESIDE_ETCD),
     quizzes=(WHAT_IT_PROVES,),
     statements=(

@@ -152,7 +152,7 @@ you can also click the member and choose "Time out now".
 GRANT_VOTE = Code(
     name="grant_vote",
     optional=True,
-    shown_in="17",
+    shown_in="full",
     title="Implement RequestVote",
     task="""
 Write `grant_vote(voter, request)`, which returns True if the voter grants its vote. Apply the two

@@ -246,6 +246,7 @@ As in chapter 6, members don't store their commit index.
 
 SERVE_READ = Code(
     name="serve_read",
+    shown_in="full",
     letter="d",
     optional=True,
     title="Implement the ReadIndex check",

@@ -267,7 +267,7 @@ also click a member.
 APPEND_ENTRIES = Code(
     name="append_entries",
     optional=True,
-    shown_in="17",
+    shown_in="full",
     title="Implement AppendEntries",
     task="""
 Write `append_entries(follower, request)`, which returns an `AppendAnswer`. For now, logs never

@@ -149,6 +149,7 @@ on each line. Use these commands:
 
 START_CHANGE = Code(
     name="start_change",
+    shown_in="full",
     title="Allow one change at a time",
     optional=True,
     task="""

@@ -233,7 +233,7 @@ client writes to S1. Is the write committed within 50 ms?
 QUORUM = Code(
     name="quorum",
     optional=True,
-    shown_in="17",
+    shown_in="full",
     title="Implement the quorum rules",
     task="""
 Write three functions:

@@ -222,7 +222,7 @@ ADVANCE_COMMIT = Code(
     name="advance_commit",
     known_as="full_commit",
     optional=True,
-    shown_in="17",
+    shown_in="full",
     title="Implement the commit rule",
     task="""
 Write `advance_commit(leader)`, which returns the leader's new commit index. That is the highest

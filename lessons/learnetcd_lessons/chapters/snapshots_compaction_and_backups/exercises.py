@@ -189,7 +189,7 @@ COMPACT = Code(
     known_as="full_compact",
     letter="b",
     optional=True,
-    shown_in="17",
+    shown_in="full",
     title="Compact the log",
     task="""
 Write `compact(log, index)`, which returns the log without the entries up to and including `index`.

@@ -1,9 +1,10 @@
-"""The exercises of chapter 18: write the tiny edition's Raft from scratch, and extend it."""
+"""The exercises of chapter 18: write the tiny edition's Raft from scratch, and find a bug in it."""
 
 from importlib import import_module
 from types import ModuleType
 
 from learnetcd_lessons.checks.exercise import (
+    NOT_SHOWN,
     Extension,
     Hints,
     LabStage,
@@ -157,6 +158,8 @@ don't need `mine/raft.py`.
 
 TTL = Extension(
     name="ttl",
+    optional=True,
+    shown_in=NOT_SHOWN,
     letter="f",
     title="Add TTLs",
     task="""\
@@ -179,6 +182,8 @@ another key. Deadlines must also survive `snapshot` and `restore`.
 
 PRE_VOTE = Extension(
     name="pre_vote",
+    optional=True,
+    shown_in=NOT_SHOWN,
     letter="g",
     title="Add PreVote",
     task="""\

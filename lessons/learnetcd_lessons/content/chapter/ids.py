@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from learnetcd.errors import UserError, did_you_mean
-from learnetcd_lessons.checks.exercise import Exercise, Method
+from learnetcd_lessons.checks.exercise import NOT_SHOWN, Exercise, Method
 from learnetcd_lessons.content.chapter.catalog import chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.chapter import Chapter
 from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES, find_retired
@@ -73,6 +73,18 @@ def is_optional(id_: str, route: str = "") -> bool:
         return all(quiz.optional for quiz in chapter_by_id(id_).quizzes)
     exercise = exercise_or_none(id_)
     return exercise is not None and exercise.is_optional_on(route)
+
+
+def place_of(id_: str) -> str:
+    """Return the page that lists an exercise: a chapter's number, an appendix, or `NOT_SHOWN`."""
+    chapter = chapter_by_id(id_)
+    exercise = exercise_or_none(id_)
+    if exercise is None or not exercise.optional:
+        return str(chapter.number)
+    if exercise.shown_in == NOT_SHOWN:
+        return NOT_SHOWN
+    *_, place = chapter.location_of(exercise).split()
+    return place
 
 
 def title_of(id_: str) -> str:

@@ -1,0 +1,1 @@
+"""The appendix on the parts of the full edition."""

@@ -1,0 +1,126 @@
+"""What chapter 17 says about each planted bug: which test finds it, and which tests miss it."""
+
+import shlex
+import shutil
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from learnetcd.checks.raft_lab.servers import Servers
+from learnetcd.checks.tiny import editions, harness, v3_faults, v3_store
+from learnetcd.cli import check_tiny_v3, main
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
+from learnetcd_lessons.grading import folder, my_etcd
+
+TEXT = " ".join(chapter_by_number(17).text("lesson.md").split())
+SMOKE_TEST = "learnetcd check tiny buggy --scenario first-write"
+BUGGY = Path("buggy")
+
+
+@pytest.fixture(autouse=True)
+def _in_a_lessons_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    folder.write(tmp_path / folder.PROGRESS_FILE, folder.NO_PROGRESS)
+    monkeypatch.chdir(tmp_path)
+
+
+def run(command: str) -> int:
+    """Run a command that the chapter shows."""
+    assert command in TEXT
+    return main(shlex.split(command)[1:])
+
+
+def failing_seeds(count: int) -> list[int]:
+    edition = editions.load(BUGGY)
+    return [seed for seed in range(1, count + 1) if harness.run(edition, seed).violation]
+
+
+@pytest.mark.parametrize("name", [name for name in PLANTED_BUGS if name != "no_fsync"])
+def test_the_smoke_test_misses_all_later_bugs(name):
+    assert run(f"learnetcd lesson plant {name}") == 0
+    assert PLANTED_BUGS[name].command in TEXT
+    assert run(SMOKE_TEST) == 0
+
+
+@pytest.mark.parametrize(
+    ("name", "verdict"),
+    [
+        ("no_fsync", "The committed write x=1 is lost: no member has it any more."),
+        (
+            "old_term",
+            "Leader completeness: m1 applied entry 6 of term 1, which is on the disk of m1 and m2. "
+            "After a power failure, m3, whose log ends in term 3, could win an election without it.",
+        ),
+        ("local_read", "A quorum read missed the acknowledged write x=2."),
+    ],
+    ids=["smoke", "random", "regression"],
+)
+def test_a_bugs_command_prints_what_the_chapter_quotes(name, verdict, capsys):
+    run(f"learnetcd lesson plant {name}")
+    assert run(PLANTED_BUGS[name].command) == 1
+    assert verdict in " ".join(capsys.readouterr().out.split())
+    assert verdict in TEXT
+
+
+def test_about_one_seed_in_four_finds_the_commit_of_an_earlier_term():
+    run("learnetcd lesson plant old_term")
+    assert 5 <= len(failing_seeds(30)) <= 10
+
+
+def test_the_first_ten_seeds_miss_the_unconfirmed_read():
+    run("learnetcd lesson plant local_read")
+    assert failing_seeds(10) == []
+
+
+def test_only_the_comparison_of_stores_objects_to_the_create_revision():
+    run("learnetcd lesson plant create_revision")
+    *_, command, expected, found = v3_store.find_difference(BUGGY).split("\n")
+    assert " ".join(f"{command} {expected} {found}".split()) in TEXT
+    edition = editions.load(BUGGY)
+    assert not any(
+        v3_faults.run(edition, seed + 1).violation for seed in range(check_tiny_v3.SEEDS)
+    )
+
+
+@pytest.mark.parametrize(("name", "code"), [("create_revision", 1), ("refused_connection", 0)])
+def test_the_whole_check_finds_no_violation_in_the_last_two_bugs(name, code, capsys):
+    run(f"learnetcd lesson plant {name}")
+    assert run("learnetcd check tiny buggy") == code
+    assert "50 runs with lost messages, partitions and crashes: no" in capsys.readouterr().out
+
+
+@pytest.mark.outside
+def test_a_real_member_exits_when_a_peer_refuses_its_connection(tmp_path):
+    run("learnetcd lesson plant refused_connection")
+    shutil.copytree(BUGGY, "mine")
+    with closing(Servers(tmp_path)) as servers:
+        servers._start("m1")
+        assert servers.processes["m1"].wait(60) != 0
+    assert "error: all attempts to connect to" in (tmp_path / "m1.log").read_text()
+
+
+def test_a_bug_is_planted_beside_the_learners_methods_and_changes_none_of_their_files(tmp_path):
+    chapter = chapter_by_number(8)
+    answer = chapter.attempt(chapter.exercise("safe_commit"), "solution.py")
+    answer = answer.replace(
+        "self.log.term_at(index) == self.term", "self.term == self.log.term_at(index)"
+    )
+    my_etcd.add(tmp_path, "8.6", answer)
+    raft = tmp_path / "my_etcd/raft.py"
+    folder.write(raft, raft.read_text() + "# my note\n")
+    before = raft.read_text()
+    run("learnetcd lesson plant no_fsync")
+    assert (BUGGY / "raft.py").read_text() == before
+    run("learnetcd lesson plant old_term")
+    assert "# my note" in (BUGGY / "raft.py").read_text()
+    assert "os.fsync(file.fileno())" in (BUGGY / "wal.py").read_text()
+    assert run(PLANTED_BUGS["old_term"].command) == 1
+    assert raft.read_text() == before
+
+
+def test_a_folder_of_the_learners_own_is_never_replaced(capsys):
+    folder.write(BUGGY / "notes.txt", "mine")
+    assert run("learnetcd lesson plant no_fsync") == 2
+    assert "Rename it" in capsys.readouterr().err
+    assert (BUGGY / "notes.txt").read_text() == "mine"
