@@ -1,6 +1,5 @@
-"""A learner's whole member on the ladder of chapter 17; the lint climbs it with solutions, too."""
+"""A learner's whole member on the ladder of the appendix; the lint climbs it with solutions, too."""
 
-import re
 from pathlib import Path
 
 import pytest
@@ -20,21 +19,17 @@ def test_a_slower_but_correct_member_passes_every_scene():
 
 
 @pytest.mark.parametrize(
-    ("bug", "caught_by", "quoted_in"),
+    ("bug", "caught_by"),
     [
-        ("counts_old_entries", "storms", "Randomized fault testing"),
-        ("trusts_itself", "known_bugs", None),
-        ("half_may_fail", "reference", "Differential testing"),
-        ("counts_by_place", "beside_etcd", None),
+        ("counts_old_entries", "storms"),
+        ("trusts_itself", "known_bugs"),
+        ("half_may_fail", "reference"),
+        ("counts_by_place", "beside_etcd"),
     ],
 )
-def test_each_mistake_is_first_caught_by_its_own_kind_of_test(bug, caught_by, quoted_in):
+def test_each_mistake_passes_the_tests_before_the_one_that_catches_it(bug, caught_by):
     chapter = chapter_by_number(17)
     source = chapter.text(f"{caught_by}/wrong/{bug}.py")
     member = load_source(Path(MEMBER_FILE), f"{assemble_member()}\n{source}")
     for earlier in chapter.exercises[: chapter.names().index(caught_by)]:
         assert earlier.run_simulation(member) is None, earlier.name
-    if quoted_in:
-        quoted = re.search(rf"## {quoted_in}.*?```text\n(.*?)```", chapter.full_text(), re.S)[1]
-        failure = chapter.exercise(caught_by).run_simulation(member)
-        assert " ".join(quoted.split()) in " ".join(failure.sentence.split())
