@@ -74,6 +74,15 @@ def test_the_chapters_list_every_line_of_rafts_methods():
     assert [line for line in lines if line.strip() not in shown] == []
 
 
+@pytest.mark.parametrize("id_", ["5.7", *my_etcd.methods()])
+def test_a_methods_file_names_every_attribute_that_its_solution_needs(id_):
+    """Otherwise the learner looks it up in `my_etcd/`, beside the answer."""
+    chapter, exercise = exercise_by_id(id_)
+    solution = chapter.attempt(exercise, "solution.py")
+    needed = set(re.findall(r"\b(?:self\.log|self\.store|self|request)\.(\w+)", solution))
+    assert needed - set(re.findall(r"\w+", folder.stub(chapter, exercise))) == set()
+
+
 def test_an_exercise_is_shown_where_it_says_and_names_only_existing_tests():
     for exercise in (each for chapter in chapters() for each in chapter.exercises):
         assert {*getattr(exercise, "only_tests", ())} <= {test.name for test in TESTS}

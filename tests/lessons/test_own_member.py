@@ -1,4 +1,4 @@
-"""A learner's whole member on the ladder of the appendix; the lint climbs it with solutions, too."""
+"""A learner's whole member under the appendix's five tests; the lint runs them on solutions."""
 
 from pathlib import Path
 

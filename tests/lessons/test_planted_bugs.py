@@ -50,7 +50,8 @@ def test_the_smoke_test_misses_all_later_bugs(name):
         (
             "old_term",
             "Leader completeness: m1 applied entry 6 of term 1, which is on the disk of m1 and m2. "
-            "After a power failure, m3, whose log ends in term 3, could win an election without it.",
+            "After a power failure, m3, whose log ends in term 3, could win an election "
+            "without it.",
         ),
         ("local_read", "A quorum read missed the acknowledged write x=2."),
     ],

@@ -33,6 +33,8 @@ class Goal:
     """Whether the command is proposed to a follower."""
     deposed: str = ""
     """An absent member whose last heartbeats keep reaching the members that have a later term."""
+    checks_self_naming: bool = False
+    """Whether to check first that only leaders name themselves. A heartbeat would hide that."""
 
 
 class HealthyNetwork:
@@ -54,6 +56,8 @@ class HealthyNetwork:
 
     def reach_goal(self) -> None:
         """Run until the cluster reaches its goal, or raise `PropertyError`."""
+        if self.goal.checks_self_naming:
+            self._check_self_naming()
         self.cluster.in_flight.clear()
         while True:
             if not self._wait_until(self._agreed_leader, self.election_patience):
@@ -66,6 +70,16 @@ class HealthyNetwork:
             if self.ticks > SETTLING_TICKS:
                 detail = f"{leader.name} lost its leadership of term {term} on a healthy network."
                 raise PropertyError(PROGRESS, detail)
+
+    def _check_self_naming(self) -> None:
+        for member in self.members:
+            if member.leader == member.name and member.role != "leader":
+                raise PropertyError(
+                    PROGRESS,
+                    f"{member.name} is a {member.role} in term {member.term}, but still has "
+                    f"leader={member.leader!r}, so it would forward commands to itself. "
+                    "A new term begins with no known leader.",
+                )
 
     def _try_to_serve(self, leader: Member) -> bool:
         """Commit a command and stay idle. Return False if the leader is deposed meanwhile."""

@@ -20,6 +20,7 @@ ADDED_LAB_TESTS = {
     "a request arrives after a thousand later ones": "0.4.0",
     "a heartbeat also arrives without its entries": "0.15.0",
     "an old request is rejected after the leader's log has shrunk": "0.15.0",
+    "a deposed leader no longer names itself": "0.18.0",
 }
 """Each test that was added to a released stage of the Raft lab, and in which version."""
 

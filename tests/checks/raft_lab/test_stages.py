@@ -54,6 +54,14 @@ def test_the_variations_that_some_mistakes_build_on_are_correct(tmp_path, edits)
     assert first_failure(edited(tmp_path, edits)) == ("", None)
 
 
+def test_the_first_stage_fails_a_deposed_leader_that_still_names_itself(tmp_path):
+    program = edited(
+        tmp_path, {'self.role, self.leader = "follower", ""': 'self.role = "follower"'}
+    )
+    assert first_failure(program)[0] == "elections"
+    assert "still has leader='m1'" in " ".join(feedback(program).split())
+
+
 def test_no_stage_needs_the_work_of_a_later_one(tmp_path):
     assert first_failure(Program.load(SOLUTIONS / "elections_only.py"))[0] == "replication"
     assert first_failure(edited(tmp_path, NO_DISK | NO_SNAPSHOTS))[0] == "persistence"

@@ -150,3 +150,16 @@ def second_leader(run: Driver) -> None:
     run.elect("m1", "m2", "m3")
     run.time_out("m1")
     run.elect("m2", "m3", "m4", "m5")
+
+
+@STAGE.test("a deposed leader no longer names itself", Goal(checks_self_naming=True), seeds=4)
+def _deposed_without_a_successor(run: Driver) -> None:
+    """m1 learns of a later term, from a request or a reply, before it hears of any leader."""
+    first_leader(run)
+    run.campaign("m2", "m3")
+    if variant_of(run, 2) == 0:
+        run.deliver_link("m2", "m1")
+    else:
+        run.deliver_link("m2", "m3")
+        run.time_out("m1")
+        run.exchange("m1", "m3")

@@ -285,8 +285,9 @@ log, even if voters restart. Always reply, and postpone your own election only f
 you support. A request can arrive twice, and a repeat must not cost a candidate your vote.
 
 The request is always from `self.term`, and `self.voted_for` is `""` until you vote in that term.
-Your log ends in `self.log.last`,
-which has an `index` and a `term`.
+Your log ends in `self.log.last`, which has an `index` and a `term`, and the candidate's ends at
+`request.last_index`, in `request.last_term`. To store a vote durably, call
+`self.save(HardState(term, voted_for))`. `self.reset_election_timer()` postpones your election.
 """,
     hints=Hints(
         question="The candidate's log ends at `request.last_index`, in `request.last_term`. What "

@@ -284,7 +284,7 @@ SAFE_COMMIT = Method(
     task="""
 Here is chapter 5's `advance_commit`; paste in your own if you like. This time, the check runs all
 of its tests. Watch it find the paper's Figure 8, and then commit only what no later leader can
-overwrite.
+overwrite. You lead `self.term`, and `self.log.term_at(index)` is the term of an entry.
 """,
     hints=Hints(
         question="In the failing run, which term is the leader in, and which is its entry from?",
@@ -307,7 +307,7 @@ LOOP = Method(
 Check our first attempt, and step through the write that it loses. Then finish it, so that:
 
 - Whatever a member has told a peer or a client still holds after a power failure.
-- The log does not grow forever.
+- The log does not grow forever. `self.take_snapshot()` compacts it if that is due.
 - Tasks that wait for `self.stepped`, such as `submit` and the watchers, wake up after each input.
   A `trio.Event` can be set only once.
 """,

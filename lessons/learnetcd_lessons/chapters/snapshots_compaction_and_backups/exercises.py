@@ -226,7 +226,8 @@ This `compact` assumes that a snapshot replaces the whole log. Check it, and wat
 Then discard what the snapshot covers or proves wrong, and nothing else.
 
 The snapshot is always newer than `self.snapshot`. It may be the member's own, or come from a leader
-whose log is longer than this one, or conflicts with it.
+whose log is longer than this one, or conflicts with it. A snapshot has an `index` and a `term`.
+`self.term_at(index)` is 0 where the log has no entry, and `self.after(index)` lists the later ones.
 """,
     hints=Hints(
         question="Which entries does a snapshot not cover, and when can you still trust them?",
