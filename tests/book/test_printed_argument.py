@@ -117,9 +117,9 @@ def test_no_two_references_to_the_appendix_follow_each_other():
 
 
 def test_code_that_solves_an_exercise_moves_to_the_appendix_with_its_introduction():
-    for text in ("splits this rule", "def no_change_pending", "def check_change"):
-        assert text in files()["14_membership_changes_answers.typ"]
-        assert text not in files()["14_membership_changes.typ"]
+    for text in ("checks only the two conditions", "def _compare"):
+        assert text in files()["10_keys_revisions_and_transactions_v2_answers.typ"]
+        assert text not in files()["10_keys_revisions_and_transactions_v2.typ"]
 
 
 def entry_of(name, title):

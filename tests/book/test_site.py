@@ -138,7 +138,7 @@ def test_the_whole_member_is_assembled_in_the_page(
     lessons_dir: Path, monkeypatch: pytest.MonkeyPatch
 ):
     monkeypatch.setattr(grader_process, "sys", SimpleNamespace(platform="emscripten"))
-    assert "advance_commit" in send_request(exercise="17.1")["error"]
+    assert "lesson full" in send_request(exercise="17.1")["error"]
     for id_ in ("3.3", "4.5"):
         chapter, exercise = exercise_by_id(id_)
         assert send_request(exercise=id_, text=chapter.attempt(exercise, "solution.py"))["done"]

@@ -17,6 +17,7 @@ from learnetcd_lessons.content.chapter import (
     name_of,
     parse_id,
 )
+from learnetcd_lessons.content.chapter.ids import place_of
 from learnetcd_lessons.content.chapter.programs import method_exercises
 from learnetcd_lessons.grading import folder, folder_merge
 from learnetcd_lessons.grading.progress import Progress
@@ -30,11 +31,11 @@ SOLUTION = FIRST.attempt(FIRST.exercise("first_failover"), "solution.txt")
 RELEASED_LETTERS = {
     1: "efcdab",
     9: "abcdfe",
-    10: "bdefac",
-    11: "dbefac",
-    12: "abecdf",
+    10: "bdefacgh",
+    11: "dbefacg",
+    12: "abecdfg",
     13: "abdc",
-    15: "gedfacb",
+    15: "gedfacbh",
     16: "abdc",
     18: "fghabcdei",
 }
@@ -127,10 +128,10 @@ def test_a_released_sheet_that_was_since_reworded_is_untouched_until_it_is_edite
 
 
 def test_a_released_stub_whose_commands_have_a_label_is_untouched(tmp_path: Path):
-    released = folder.initial_text("12.6").replace("12.log_compact", "12.f")
-    assert released != folder.initial_text("12.6")
-    folder.write(folder.path_of(new_folder(tmp_path), "12.6"), released)
-    assert folder.is_untouched(tmp_path, "12.6")
+    released = folder.initial_text("18.3").replace("18.planted_bug", "18.h")
+    assert released != folder.initial_text("18.3")
+    folder.write(folder.path_of(new_folder(tmp_path), "18.3"), released)
+    assert folder.is_untouched(tmp_path, "18.3")
 
 
 @pytest.mark.parametrize(("number", "letters"), RELEASED_LETTERS.items())
@@ -155,7 +156,7 @@ def test_no_text_refers_to_an_exercise_by_its_label():
 
 def test_a_new_folder_lists_its_files_in_reading_order(tmp_path: Path):
     new_folder(tmp_path)
-    ids = [id_ for id_ in all_ids() if id_.startswith("9.")]
+    ids = [id_ for id_ in all_ids() if place_of(id_) == "9"]
     names = [folder.path_of(tmp_path, id_).name for id_ in ids]
     assert names[0] == "a_foo_bar_foo.txt"
     assert names == sorted(names)

@@ -1,18 +1,18 @@
 """What chapter 17 says about each planted bug: which test finds it, and which tests miss it."""
 
 import shlex
-import shutil
 from contextlib import closing
 from pathlib import Path
 
 import pytest
 
-from learnetcd.checks.raft_lab.servers import Servers
 from learnetcd.checks.tiny import editions, harness, v3_faults, v3_store
 from learnetcd.cli import check_tiny_v3, main
+from learnetcd.etcd.server.local.tiny_members import NAMES, TinyMembers
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
 from learnetcd_lessons.grading import folder, my_etcd
+from tests.support.waiting import wait_until
 
 TEXT = " ".join(chapter_by_number(17).text("lesson.md").split())
 SMOKE_TEST = "learnetcd check tiny buggy --scenario first-write"
@@ -92,13 +92,18 @@ def test_the_whole_check_finds_no_violation_in_the_last_two_bugs(name, code, cap
 
 
 @pytest.mark.outside
-def test_a_real_member_exits_when_a_peer_refuses_its_connection(tmp_path):
+def test_killing_a_real_follower_brings_down_the_leader(tmp_path):
     run("learnetcd lesson plant refused_connection")
-    shutil.copytree(BUGGY, "mine")
-    with closing(Servers(tmp_path)) as servers:
-        servers._start("m1")
-        assert servers.processes["m1"].wait(60) != 0
-    assert "error: all attempts to connect to" in (tmp_path / "m1.log").read_text()
+    with closing(TinyMembers(BUGGY, tmp_path, v3=True)) as members:
+        log = members.processes.log
+        refused = "error: all attempts to connect to"
+        members.start()
+        # A member that campaigns before its peers listen meets the same bug even sooner.
+        wait_until(lambda: any("becomes leader" in log(n) or refused in log(n) for n in NAMES))
+        *_, follower = sorted(NAMES, key=lambda name: "becomes leader" not in log(name))
+        members.processes.kill(follower)
+        wait_until(lambda: any(refused in error for error in members.collect_exits().values()))
+    assert refused in TEXT
 
 
 def test_a_bug_is_planted_beside_the_learners_methods_and_changes_none_of_their_files(tmp_path):
