@@ -32,7 +32,7 @@ def program(tmp_path):
     assert psutil.Process().children() == before
 
 
-def test_the_three_runs_end_as_the_text_says(program):
+def test_the_runs_end_as_the_text_says(program):
     names = {}
     cells = code_cells(FAULT_TEST.subfolder())
     with chdir(program.parent):
