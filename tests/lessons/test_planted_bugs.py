@@ -9,7 +9,7 @@ import pytest
 from learnetcd.checks.tiny import editions, harness, v3_faults, v3_store
 from learnetcd.cli import check_tiny_v3, main
 from learnetcd.etcd.server.local.tiny_members import NAMES, TinyMembers
-from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
 from learnetcd_lessons.grading import folder, my_etcd
 from tests.support.waiting import wait_until
@@ -31,15 +31,20 @@ def run(command: str) -> int:
     return main(shlex.split(command)[1:])
 
 
+def plant(name: str, capsys) -> str:
+    """Plant a bug, and return the command that is said to find it."""
+    assert run(f"learnetcd lesson plant {name}") == 0
+    return capsys.readouterr().out.splitlines()[-1].strip()
+
+
 def failing_seeds(count: int) -> list[int]:
     edition = editions.load(BUGGY)
     return [seed for seed in range(1, count + 1) if harness.run(edition, seed).violation]
 
 
 @pytest.mark.parametrize("name", [name for name in PLANTED_BUGS if name != "no_fsync"])
-def test_the_smoke_test_misses_all_later_bugs(name):
-    assert run(f"learnetcd lesson plant {name}") == 0
-    assert PLANTED_BUGS[name].command in TEXT
+def test_the_smoke_test_misses_all_later_bugs(name, capsys):
+    assert plant(name, capsys) in TEXT
     assert run(SMOKE_TEST) == 0
 
 
@@ -58,8 +63,7 @@ def test_the_smoke_test_misses_all_later_bugs(name):
     ids=["smoke", "random", "regression"],
 )
 def test_a_bugs_command_prints_what_the_chapter_quotes(name, verdict, capsys):
-    run(f"learnetcd lesson plant {name}")
-    assert run(PLANTED_BUGS[name].command) == 1
+    assert run(plant(name, capsys)) == 1
     assert verdict in " ".join(capsys.readouterr().out.split())
     assert verdict in TEXT
 
@@ -121,8 +125,15 @@ def test_a_bug_is_planted_beside_the_learners_methods_and_changes_none_of_their_
     run("learnetcd lesson plant old_term")
     assert "# my note" in (BUGGY / "raft.py").read_text()
     assert "os.fsync(file.fileno())" in (BUGGY / "wal.py").read_text()
-    assert run(PLANTED_BUGS["old_term"].command) == 1
     assert raft.read_text() == before
+
+
+def test_the_printed_seed_finds_the_bug_among_other_correct_methods(tmp_path, capsys):
+    for id_ in ("3.6", "7.5", "8.7", "12.6"):
+        chapter, exercise = exercise_by_id(id_)
+        my_etcd.add(tmp_path, id_, chapter.attempt(exercise, "second.py"))
+    assert main(shlex.split(plant("old_term", capsys))[1:]) == 1
+    assert "Leader completeness" in capsys.readouterr().out
 
 
 def test_a_folder_of_the_learners_own_is_never_replaced(capsys):

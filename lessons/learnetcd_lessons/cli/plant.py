@@ -10,10 +10,11 @@ from learnetcd.errors import UserError
 from learnetcd.util.platforms import require_unix, shell_command
 from learnetcd.util.text import read_text
 from learnetcd_lessons.content.chapter.programs import BUGGY_FOLDER, OWN_FOLDER
-from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
+from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS, SEED
 from learnetcd_lessons.fault_test import PASSED_FILE
 from learnetcd_lessons.grading import folder, my_etcd
 
+MAX_SEEDS = 100
 MARKER = ".planted"
 """An empty file that tells our copy from a folder of the learner's with the same name."""
 
@@ -34,10 +35,27 @@ def run_plant(args: argparse.Namespace) -> int:
     left_out = shutil.ignore_patterns("__pycache__", ".git", PASSED_FILE)
     shutil.copytree(lessons_dir / OWN_FOLDER, copy, ignore=left_out, dirs_exist_ok=True)
     folder.write(copy / bug.file, text)
+    command = bug.command
+    if SEED in command:
+        command = command.replace(SEED, str(_first_failing_seed(copy)))
     print(
         f"{BUGGY_FOLDER}/ is now a copy of {OWN_FOLDER}/, with a bug in {bug.file}. To find it:\n"
     )
     if Path.cwd().resolve() != lessons_dir:
         print(f"  cd {shell_command(lessons_dir)}")
-    print(f"  {bug.command}")
+    print(f"  {command}")
     return 0
+
+
+def _first_failing_seed(copy: Path) -> int:
+    from learnetcd.checks.tiny import editions, harness  # they take a while to import
+
+    advice = f"To test it without the bug: learnetcd check tiny {OWN_FOLDER}"
+    try:
+        edition = editions.load(copy)
+        for seed in range(1, MAX_SEEDS + 1):
+            if harness.run(edition, seed).violation:
+                return seed
+    except Exception as error:  # a student's code may raise anything
+        raise UserError(f"Your etcd raised {error!r}. {advice}") from None
+    raise UserError(f"None of {MAX_SEEDS} seeds finds this bug in your etcd. {advice}")

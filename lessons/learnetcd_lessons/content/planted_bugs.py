@@ -9,6 +9,8 @@ from learnetcd_lessons.content import definitions
 from learnetcd_lessons.content.chapter.programs import BUGGY_FOLDER
 from learnetcd_lessons.content.splice import splice
 
+SEED = "<seed>"
+"""In a command: the first seed that finds the bug, which depends on the learner's methods."""
 _CHECK = f"learnetcd check tiny {BUGGY_FOLDER}"
 
 
@@ -50,7 +52,7 @@ PLANTED_BUGS = {
         "raft",
         " and self.log.term_at(index) == self.term:",
         ":",
-        f"{_CHECK} --seed 2",
+        f"{_CHECK} --seed {SEED}",
         method="Raft.advance_commit",
     ),
     "local_read": PlantedBug(
