@@ -110,7 +110,7 @@ def test_an_assigned_exercise_has_a_file_and_is_not_optional(
         assert main(["lesson", *words]) == 0
         lines = capsys.readouterr().out.splitlines()
         headings = [line for line in lines if exercise.title in line]
-        assert len(headings) == (1 if words else 2)  # the overview ends with the assignment
+        assert len(headings) == 1
         assert "optional" not in "".join(headings).lower()
 
 
