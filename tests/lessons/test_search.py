@@ -192,10 +192,26 @@ def test_the_tui_builds_no_index_until_something_is_typed():
     assert course_index.cache_info().currsize == 0
 
 
-@pytest.mark.parametrize(("heading", "has_note"), [("Kubernetes on your etcd", True), ("", False)])
+@pytest.mark.parametrize(
+    ("heading", "has_note"), [("One bug, seen from kubectl", True), ("", False)]
+)
 def test_a_section_says_so_if_the_picture_is_not_its_own(heading, has_note):
     _, guide = open_section(chapter_by_number(20), heading, None)
     assert guide.page.text.startswith(OTHER_SCENE) == has_note
+
+
+@pytest.mark.parametrize(
+    ("heading", "text", "has_alert"),
+    [
+        ("Renewing certificates with kubeadm", "kubeadm also issues", True),
+        ("Kubernetes on your etcd", "Reads at a revision", False),
+    ],
+)
+def test_an_incident_hides_neither_its_own_page_nor_the_next_section(heading, text, has_alert):
+    session, guide = open_section(chapter_by_number(20), heading, None)
+    screen = str(screen_after(Application(Controller(session), guide=guide)))
+    assert text in screen
+    assert ("What clients see" in screen) == has_alert
 
 
 def test_a_scene_of_a_chapter_is_found_by_its_title():
