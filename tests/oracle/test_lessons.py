@@ -1,4 +1,9 @@
-"""The chapters' commands, typed: what they print is what the text says, with ours and with etcd."""
+"""The chapters' commands, typed: what they print is what the text says, with ours and with etcd.
+
+Empty lines are ignored, as is the order of the lines of `member list` and `endpoint health`. In a
+cluster, or after a fault or a `sleep`, a read is repeated until its output matches, and a command
+that fails unexpectedly is retried.
+"""
 
 import json
 import re
