@@ -42,7 +42,7 @@ def failing_seeds(count: int) -> list[int]:
     return [seed for seed in range(1, count + 1) if harness.run(edition, seed).violation]
 
 
-@pytest.mark.parametrize("name", [name for name in PLANTED_BUGS if name != "no_fsync"])
+@pytest.mark.parametrize("name", sorted(PLANTED_BUGS.keys() - {"no_fsync", "blind_txn"}))
 def test_the_smoke_test_misses_all_later_bugs(name, capsys):
     assert plant(name, capsys) in TEXT
     assert run(SMOKE_TEST) == 0
@@ -66,6 +66,15 @@ def test_a_bugs_command_prints_what_the_chapter_quotes(name, verdict, capsys):
     assert run(plant(name, capsys)) == 1
     assert verdict in " ".join(capsys.readouterr().out.split())
     assert verdict in TEXT
+
+
+def test_chapter_20_plants_a_transaction_that_ignores_its_condition(capsys):
+    assert main(["lesson", "plant", "blind_txn"]) == 0
+    command = capsys.readouterr().out.splitlines()[-1].strip()
+    assert command in chapter_by_number(20).text("lesson.md")
+    *_, expected, actual = v3_store.find_difference(BUGGY).splitlines()
+    assert "FAILURE" in expected
+    assert "SUCCESS" in actual
 
 
 def test_about_one_seed_in_four_finds_the_commit_of_an_earlier_term():

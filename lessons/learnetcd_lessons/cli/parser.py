@@ -143,7 +143,7 @@ def _add_exercise_commands(command: _AddCommand) -> None:
     add("id", nargs="?", metavar="NAME", help="such as vote")
     add("--all", action="store_true", help="reset all files and all progress")
 
-    add = command("plant", "copy your etcd with a bug in it, for chapter 17", run_plant)
+    add = command("plant", "copy your etcd with a bug in it", run_plant)
     add("bug", choices=PLANTED_BUGS, help="the bug to plant")
 
     command(

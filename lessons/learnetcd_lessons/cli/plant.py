@@ -1,4 +1,4 @@
-"""`learnetcd lesson plant`: copy the learner's etcd, with one of chapter 17's bugs in it."""
+"""`learnetcd lesson plant`: copy the learner's etcd, with one of the course's bugs in it."""
 
 from __future__ import annotations
 

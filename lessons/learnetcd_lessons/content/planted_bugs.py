@@ -1,4 +1,4 @@
-"""The bugs of chapter 17. Each is planted in a copy of the learner's etcd, for one kind of test."""
+"""The bugs of chapters 17 and 20, which are planted in a copy of the learner's etcd."""
 
 from __future__ import annotations
 
@@ -74,5 +74,12 @@ PLANTED_BUGS = {
         "suppress(OSError, trio.BrokenResourceError, trio.TooSlowError,",
         "suppress(trio.BrokenResourceError, trio.TooSlowError,",
         f"python -m {BUGGY_FOLDER} --v3",
+    ),
+    "blind_txn": PlantedBug(
+        "v3/store",
+        "all(self.holds(compare) for compare in request.compares)",
+        "True",
+        f"learnetcd kubernetes --tiny {BUGGY_FOLDER}",
+        method="Store.txn",
     ),
 }
