@@ -49,8 +49,6 @@ from learnetcd_lessons.terminal.output import Output, answer_with_output, output
 
 EXAMPLE = re.compile(r"`examples/\w+\.py`")
 """The name of an example, which becomes a link to the manual."""
-PROGRESS = re.compile(r"^(?:Your etcd has none of your|\S+ +ours, until you solve).*\n?", re.M)
-"""Lines of output that report which exercises the reader has solved. Stored ones cannot know."""
 NOT_FOR_THE_SITE = re.compile(r"In a notebook,.*?\.(?: |$)", re.M)
 """A sentence, which an opening page must keep on one line."""
 
@@ -98,7 +96,6 @@ def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
     """Convert a part of a lesson to a notebook cell."""
     if isinstance(part, lesson.Cell):
         output = render_graphs_as_images(outputs(chapter)[part])
-        output = replace(output, printed=PROGRESS.sub("", output.printed))
         page_cell = notebook.code_cell(part.code, *notebook.cell_outputs(output))
         if part.is_collapsed:
             page_cell["metadata"]["tags"] = ["remove-input"]
@@ -125,7 +122,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.Cell():
             raise AssertionError("a cell is more than text")
         case lesson.Suggestion():
-            answer = spoiler("Answer", PROGRESS.sub("", answer_with_output(chapter, part)))
+            answer = spoiler("Answer", answer_with_output(chapter, part))
             return f"{part.prompt}\n\n```python\n{part.cell.code}\n```\n\n{answer}"
         case lesson.TerminalPart():
             return terminal_block(chapter, part)

@@ -72,9 +72,10 @@ const answers = {
   async give(id, number, letter) {
     await firstReading;
     addAnswer(id, number, letter);
-    recordWork(isSheetSolved(id) ? id : null);
+    const isSolved = isSheetSolved(id);
+    recordWork(isSolved ? id : null);
     const isStored = !unstored.has(`answer:${id}:${number}`);
-    dispatchEvent(new CustomEvent("learnetcd-answer", { detail: isStored }));
+    dispatchEvent(new CustomEvent("learnetcd-answer", { detail: { isStored, isSolved } }));
   },
 
   /** Hand over the answers that wait, and forget them if `save` reports that they are in the folder.

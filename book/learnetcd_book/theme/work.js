@@ -49,9 +49,9 @@ function saveAnswers() {
   return savingAnswers;
 }
 
-addEventListener("learnetcd-answer", ({ detail: isStored }) => {
-  if (isStored) storageRequest ??= requestPersistentStorage();
-  else reportStorage(false);
+addEventListener("learnetcd-answer", ({ detail: { isStored, isSolved } }) => {
+  if (!isStored) reportStorage(false);
+  else if (isSolved) storageRequest ??= requestPersistentStorage(); // one answer is not worth its notice
   python?.then(saveAnswers, () => {});
 });
 
