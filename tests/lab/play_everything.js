@@ -5,9 +5,9 @@ async (request) => {
   const ask = (request) =>
     new Promise((resolve, reject) => {
       worker.onerror = () => reject(new Error("the worker did not start"));
-      worker.onmessage = ({ data: { reply, ready, failed } }) => {
-        if (ready) return;
-        const { error, shown } = failed ? { error: failed } : JSON.parse(reply);
+      worker.onmessage = ({ data: { reply, state, reason = "a download failed" } }) => {
+        if (state === "loading" || state === "ready") return;
+        const { error, shown } = state === "failed" ? { error: reason } : JSON.parse(reply);
         if (error) reject(new Error(error));
         else resolve(shown.stage);
       };

@@ -121,7 +121,10 @@ async function writeHere(details) {
   };
   const say = ({ done, said, printed, run, contrast, film }) => {
     const text = done === undefined ? said : `${done ? "Done" : "Not yet"}: ${said}`;
-    reply.replaceChildren(element("p", { className: "verdict" }, ...withCode(text)));
+    // Indented lines after a blank one are aligned, like a listing.
+    const blocks = text.split(/\n\n((?: {4}.*\n?)+)/).map((part, index) =>
+      index % 2 ? element("pre", {}, part.replace(/^ {4}/gm, "")) : element("p", { className: "verdict" }, ...withCode(part.trim())));
+    reply.replaceChildren(...blocks);
     if (printed) reply.append(element("pre", {}, printed));
     failure.replaceChildren();
     if (film) {
