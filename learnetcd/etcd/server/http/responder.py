@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING
 import trio
 
 from learnetcd.etcd.api_v2 import responses
-from learnetcd.etcd.api_v2.http import HttpResponse, Result, SlowWork, Submission
+from learnetcd.etcd.api_v2.http import Headers, HttpResponse, Result, SlowWork, Submission
 from learnetcd.etcd.server.http.pending_request import PendingRequest
 from learnetcd.etcd.server.http.reader import ReceivedRequest
 from learnetcd.util.fast_dataclass import fast_dataclass
@@ -44,6 +44,12 @@ class Stream:
     """Whether even the headers may never be sent. If so, the request ends like a watch: when the
     client closes its side, or the server stops.
     """
+
+    def with_headers(self, headers: Headers) -> Stream:
+        """Return a copy with additional headers, unless the component builds its own."""
+        if self.response is None:
+            return self
+        return replace(self, response=self.response.with_headers(headers))
 
 
 class Responder:
