@@ -8,14 +8,9 @@ from learnetcd.stepping.simulator.decisions import Campaign, Crash, FireTimer, R
 from learnetcd.stepping.simulator.invariants import InvariantChecker
 from learnetcd.stepping.simulator.schedule import run
 from learnetcd.stepping.simulator.setup import Setup
-from learnetcd.stepping.simulator.timeline import (
-    BACK_CACHE_SIZE,
-    FRAME_INTERVAL,
-    Branch,
-    Timeline,
-    replay,
-)
+from learnetcd.stepping.simulator.timeline import BACK_CACHE_SIZE, FRAME_INTERVAL, Branch, Timeline
 from learnetcd.stepping.simulator.world import ImpossibleDecisionError, World
+from tests.stepping.simulator.worlds import replay
 
 LONG = 2 * FRAME_INTERVAL + 30
 
