@@ -31,8 +31,8 @@ def test_a_chapters_check_includes_the_appendix_only_once_it_is_begun(
     main(["lesson", "check", "17"])
     assert "raft.py" not in capsys.readouterr().out
     (tmp_path / "raft.py").write_text("def quorum(:\n")
-    main(["lesson", "check", "17"])
-    assert "Pass a smoke test" in capsys.readouterr().out
+    assert main(["lesson", "check", "17"]) == 1
+    assert "Pass a smoke test" in capsys.readouterr().out.partition("not passed yet")[2]
 
 
 def test_ttls_are_set_only_as_a_project_but_a_stored_answer_is_graded(tmp_path, monkeypatch):

@@ -17,6 +17,7 @@ from learnetcd_lessons.assignments.student_check import (
     check_assignment,
     watch_assignment,
 )
+from learnetcd_lessons.checks.exercise import OwnMember
 from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import (
     MEMBER_FILE,
@@ -88,7 +89,7 @@ def run_check(args: argparse.Namespace) -> int:
         _check_size(folder.path_of(lessons_dir, id_), SAVED_WORK)
     failed = [id_ for id_ in ids if not check(lessons_dir, progress, id_, is_alone=len(ids) == 1)]
     if len(ids) > 1:  # an optional exercise affects the exit code only when it is checked alone
-        failed = [id_ for id_ in failed if id_ in progress.required_ids(chapter_by_id(id_))]
+        failed = [id_ for id_ in failed if _affects_exit_code(progress, id_)]
         print(f"\n{wrap_feedback(summarize_checks(failed))}")
     if not failed:
         print(f"\n{messages.next_step_text(progress, after=ids[-1])}")
@@ -99,6 +100,12 @@ def _is_in_chapter_or_begun(lessons_dir: Path, id_: str) -> bool:
     """A chapter's check leaves out the exercises of appendices, until the learner begins them."""
     is_in_chapter = place_of(id_) == str(chapter_by_id(id_).number)
     return is_in_chapter or not folder.is_untouched(lessons_dir, id_)
+
+
+def _affects_exit_code(progress: Progress, id_: str) -> bool:
+    """A learner who has assembled `raft.py` checks their chapter in order to test that file."""
+    is_required = id_ in progress.required_ids(chapter_by_id(id_))
+    return is_required or isinstance(exercise_or_none(id_), OwnMember)
 
 
 def _check_size(path: Path, limit: Limit) -> None:
