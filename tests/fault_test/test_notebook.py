@@ -56,7 +56,9 @@ def test_the_runs_end_as_the_text_says(program):
 def test_the_command_fails_a_transaction_that_ignores_its_condition(program, capsys):
     with chdir(program.parent):
         assert parser.run(["attack", "blind_txn"]) == 1
-    assert "✗ Compare-and-swap is atomic" in capsys.readouterr().out
+    printed = capsys.readouterr().out
+    assert "✗ Compare-and-swap is atomic" in printed
+    assert "acknowledged the append of" in printed
     assert not (program / PASSED_FILE).exists()
 
 

@@ -16,7 +16,7 @@ from learnetcd_lessons.search.index import WEIGHTS, longest_quote, stem_line
 from learnetcd_lessons.search.synonyms import SYNONYMS
 from learnetcd_lessons.search.words import query_words, stems
 from learnetcd_lessons.terminal import menu
-from learnetcd_lessons.terminal.sections import OTHER_SCENE, open_section
+from learnetcd_lessons.terminal.sections import open_section
 from learnetcd_tui.app.application import Application
 from tests.lessons.search_queries import (
     LOG_LINES,
@@ -190,14 +190,6 @@ def test_the_tui_builds_no_index_until_something_is_typed():
     course_index.cache_clear()
     screen_after(new_app(), "s")
     assert course_index.cache_info().currsize == 0
-
-
-@pytest.mark.parametrize(
-    ("heading", "has_note"), [("One bug, seen from kubectl", True), ("", False)]
-)
-def test_a_section_says_so_if_the_picture_is_not_its_own(heading, has_note):
-    _, guide = open_section(chapter_by_number(20), heading, None)
-    assert guide.page.text.startswith(OTHER_SCENE) == has_note
 
 
 @pytest.mark.parametrize(

@@ -68,6 +68,8 @@ class GuidePage:
     """Returns the verdict on an answer."""
     command: str = ""
     """A `learnetcd` command that needs the whole terminal, and that → runs."""
+    is_text_only: bool = False
+    """Whether the text has left the last cluster behind, and gets the whole screen."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -113,6 +115,8 @@ class Guide:
         """The methods that Code folds, each with a note."""
         self.verdict = ""
         """The verdict on the last answer, or on the run."""
+        self.shows_run = not self.page.is_text_only
+        """An answer's run, or a key for the cluster, also brings the picture to a page of text."""
 
     @property
     def page(self) -> GuidePage:
@@ -132,9 +136,20 @@ class Guide:
         position = max(0, min(self.position + by, len(self.pages) - 1))
         if position == self.position:
             return None
+        left = self.page
         self.position = position
         self.verdict = ""
-        return self.page.open_session() if self.page.open_session else None
+        self.shows_run = not self.page.is_text_only
+        opener = self.page.open_session
+        if by < 0 and self.shows_run and (left.open_session or left.is_text_only):
+            opener = self.latest_opener  # a later page may have replaced this one's cluster
+        return opener() if opener else None
+
+    @property
+    def latest_opener(self) -> Callable[[], Session] | None:
+        """Opens the cluster of the open page, or else of the nearest page before it."""
+        pages = reversed(self.pages[: self.position + 1])
+        return next((page.open_session for page in pages if page.open_session), None)
 
     def check_run(self, session: Session) -> None:
         """Check the run after an action."""
@@ -147,4 +162,5 @@ class Guide:
             self.verdict = NO_QUESTION
             return None
         self.verdict, session = self.page.check_answer(text)
+        self.shows_run |= session is not None
         return session

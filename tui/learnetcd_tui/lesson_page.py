@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import suppress
+from textwrap import dedent
 
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
@@ -13,6 +14,7 @@ from textual.content import Content
 from textual.widgets import Markdown, Static
 from textual.widgets.markdown import MarkdownFence
 
+from learnetcd.util.tables import INDENT, format_columns
 from learnetcd.util.text import printable, printable_lines
 from learnetcd_tui.canvas import code_lines
 from learnetcd_tui.drawing import turn_page
@@ -100,7 +102,7 @@ class LessonPage(Vertical):
 
 
 class CodeBlock(MarkdownFence):
-    """Code that wraps, where Textual's block would hide the ends of its lines."""
+    """Code or a table that wraps, where Textual's block would hide the ends of its lines."""
 
     @classmethod
     def highlight(cls, code: str, language: str, ansi: bool = False, dark: bool = False) -> Content:
@@ -110,7 +112,8 @@ class CodeBlock(MarkdownFence):
         return Content(code).highlight_regex(r"(?m)^\w*\$ ", style="bold $accent")
 
     def __init__(self, markdown: Markdown, token: Token, code: str) -> None:
-        self._rows = code.split("\n")
+        self._source = code
+        self._is_table = token.info == "table"
         super().__init__(markdown, token, self._wrap(markdown.size.width))
 
     def on_resize(self) -> None:
@@ -120,7 +123,10 @@ class CodeBlock(MarkdownFence):
             self.set_content(self.highlight(code, self.lexer))
 
     def _wrap(self, width: int) -> str:
-        return "\n".join(line for row in self._rows for line in code_lines(row, width))
+        text = self._source
+        if self._is_table:
+            text = dedent(format_columns(text, width + len(INDENT)))
+        return "\n".join(line for row in text.split("\n") for line in code_lines(row, width))
 
 
 class PageMarkdown(Markdown):

@@ -1,7 +1,7 @@
 """The content of the course: chapters, their text, and the learning paths.
 
 Modules, in reading order: `glossary`, `merge_sources`, `chapter`, `lesson`, `definitions`,
-`markup`, `tables`, `transcripts`, `claims`, `syntax`, `source_file`, `adaptation`, `answer`,
+`markup`, `transcripts`, `claims`, `syntax`, `source_file`, `adaptation`, `answer`,
 `splice`, `worked`, `walk`, `editor`, `course`, `unnumbered`, `endings`, `raft_page`, `offers`,
 `v2_appendix`, `briefing`, `planted_bugs`.
 """

@@ -39,9 +39,9 @@ from itertools import pairwise, takewhile
 from learnetcd.errors import UserError
 from learnetcd.stepping.simulator.language.stage_lines import Goal, parse_goal
 from learnetcd.util.source_lookup import source_of
+from learnetcd.util.tables import format_as_list, format_columns
 from learnetcd.view_model.transcript_format import COMMAND
 from learnetcd_lessons.content import definitions
-from learnetcd_lessons.content.tables import format_as_list, format_columns
 
 FENCE = re.compile(r"^```\{([\w-]+)\}[ \t]*(.*)$")
 """The line that opens a directive. The groups are its kind and its arguments."""

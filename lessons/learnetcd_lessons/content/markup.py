@@ -8,11 +8,18 @@ from collections.abc import Sequence
 
 VERBATIM = 'class="tex2jax_ignore mathjax_ignore" style="white-space: pre-wrap"'
 """Without these classes, Jupyter typesets the text between two prompts' `$` as mathematics."""
+ALIGNED = re.compile(r"^(?:  .*|.*\S  +\S.*)$", re.M)
+"""A line that is indented, or has columns."""
 
 
 def inline_html(text: str) -> str:
     """Convert text to HTML. A pair of backticks within a line becomes a code element."""
     return re.sub("`([^`\n]+)`", r"<code>\1</code>", html.escape(text))
+
+
+def feedback_html(text: str) -> str:
+    """Like `inline_html`, with a fixed-width font for the lines that are laid out with spaces."""
+    return ALIGNED.sub(r'<span style="font-family: monospace">\g<0></span>', inline_html(text))
 
 
 def hints_html(hints: Sequence[str]) -> str:

@@ -4,7 +4,7 @@ The clients, the nemesis and the checks are in the notebook, where the student r
 `chapters/the_tiny_edition/faults/lesson.md`.
 
 Modules, in reading order: `history`, `corruption`, `cluster`, `client`, `runner`, `coverage`,
-`stalls`, `report`, `timeline`, `mutants`, `commands`.
+`stalls`, `report`, `evidence`, `timeline`, `mutants`, `commands`.
 """
 
 PASSED_FILE = ".passed-fault-test"

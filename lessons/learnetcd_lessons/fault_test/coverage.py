@@ -12,6 +12,7 @@ from http import HTTPStatus
 
 from learnetcd_lessons.fault_test.history import History
 
+NO_LOSS = "No acknowledged write is lost"
 NO_CRASH = "No member crashes by itself"
 
 
@@ -22,7 +23,7 @@ def unconfirmed(promises: Iterable[str], history: History) -> dict[str, str]:
 
 def _missing(promise: str, history: History) -> str:
     match promise:
-        case "No acknowledged write is lost" if not _has_final_read(history, history.leader):
+        case _ if promise == NO_LOSS and not _has_final_read(history, history.leader):
             return "never read back"
         case "No read is stale" if not _has_final_read(history):
             return "no final read of a write"

@@ -9,7 +9,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.content.markup import VERBATIM, hints_html, inline_html
+from learnetcd_lessons.content.markup import VERBATIM, feedback_html, hints_html
 from learnetcd_lessons.jupyter.pictures import show_cluster
 from learnetcd_lessons.terminal import messages
 
@@ -35,7 +35,7 @@ class CellOutput:
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         """Return the text and the picture as HTML, for a notebook."""
-        markup = f"<p {VERBATIM}>{inline_html(self.text)}</p>{hints_html(self.hints)}"
+        markup = f"<p {VERBATIM}>{feedback_html(self.text)}</p>{hints_html(self.hints)}"
         if self.figure:
             markup += self.figure.svg
         if self.page:

@@ -7,7 +7,6 @@ import textwrap
 
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.content.tables import format_as_list
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import part_text
 
@@ -17,11 +16,17 @@ INDENTED = re.compile(r"^    .*(?:\n+    .*)*", re.M)
 
 
 def prose_markdown(text: str) -> str:
-    """Remove our own markup, turn tables into lists, and spell out the addresses of links."""
+    """Remove our own markup, fence the tables, and spell out the addresses of links."""
     text = lesson.strip_markup_roles(text)
     text = lesson.without_page_links(text)
     text = lesson.LINK.sub(lambda match: match[1] or f"{match[2]} ({match[3]})", text)
-    return lesson.TABLE.sub(lambda match: format_as_list(match[0]), text)
+    return lesson.TABLE.sub(_fence_table, text)
+
+
+def _fence_table(match: re.Match[str]) -> str:
+    """The page lays it out for its width, as plain text."""
+    table = lesson.EMPHASIS.sub(lambda marked: marked[1] or marked[3], match[0])
+    return f"```table\n{table.replace('`', '')}\n```"
 
 
 def paragraphs(text: str) -> list[str]:
@@ -41,7 +46,7 @@ def part_markdown(chapter: Chapter, part: lesson.Part, progress: Progress | None
 def _fence_all(text: str, language: str) -> str:
     def fence(match: re.Match[str]) -> str:
         code = textwrap.dedent(match[0])
-        if code.startswith("(") and code.endswith(")"):  # a note that stands in for the code
+        if language == "python" and code[0] + code[-1] == "()":  # a note in place of the code
             return code
         return f"```{language}\n{code}\n```"
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
 from functools import partial
 from itertools import dropwhile, takewhile
 from pathlib import Path
@@ -22,7 +21,6 @@ from learnetcd_tui.guide import Guide, GuidePage
 OPENING_SCENES = {HOUR: "web-created", V2: "ttl"}
 DEFAULT_SCENE = "one-write"
 """The scenes on which the unnumbered pages open."""
-OTHER_SCENE = "(This page has no scene. The picture shows another part of the chapter.)"
 
 
 def headings(chapter: Chapter | UnnumberedPage) -> list[str]:
@@ -90,16 +88,9 @@ def open_section(
         pages = unnumbered_guide(chapter, lessons_dir).pages
         name = OPENING_SCENES.get(chapter, DEFAULT_SCENE)
         scene = chapter.subfolder().scene(name) if chapter.owner else load_scene(name)
-    position = find_page(pages, headings(chapter), heading)
-    openers = [page.open_session for page in pages[: position + 1] if page.open_session]
-    page = pages[position]
-    if position > 0 and not (page.open_session or page.command):
-        annotated = replace(page, text=f"{OTHER_SCENE}\n\n{page.text}")
-        pages = (*pages[:position], annotated, *pages[position + 1 :])
-    if position > 0 and openers:
-        open_latest_cluster = openers[-1]
-        return open_latest_cluster(), Guide(pages, position, folds)
-    return played(scene), Guide(pages, position, folds)
+    opened = Guide(pages, find_page(pages, headings(chapter), heading), folds)
+    open_session = opened.latest_opener or partial(played, scene)
+    return open_session(), opened
 
 
 def find_page(pages: Sequence[GuidePage], all_headings: list[str], heading: str) -> int:
