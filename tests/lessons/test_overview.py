@@ -53,7 +53,8 @@ def test_the_overview_counts_the_methods_that_are_in_my_etcd(progress, capsys):
     my_etcd.add(progress.folder, "3.6", chapter.attempt(chapter.exercise("vote"), "solution.py"))
     progress.record("3.6", PASSED)
     screen = printed(capsys)
-    assert f"1 of {len(my_etcd.methods())} methods are yours. Next method: recover" in screen
+    assert f"1 of {len(my_etcd.methods())} methods are yours.\n" in screen
+    assert "Next: Commit on a majority [commit]" in screen
     assert "3 Leader election 1/5" in screen
 
 

@@ -140,4 +140,5 @@ def test_a_deployment_is_scaled_through_failovers_and_restarts(tmp_path):
                 process.wait(TIMEOUT_S)
             process.kill()
     assert "has failed" not in log.read_text()
+    assert "Kubernetes has run on mine." in log.read_text()
     assert not command.kubectl.script.exists()

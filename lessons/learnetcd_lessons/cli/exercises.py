@@ -17,7 +17,7 @@ from learnetcd_lessons.assignments.student_check import (
     check_assignment,
     watch_assignment,
 )
-from learnetcd_lessons.checks.exercise import OwnMember
+from learnetcd_lessons.checks.exercise import Method, OwnMember
 from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import (
     MEMBER_FILE,
@@ -48,14 +48,18 @@ from learnetcd_lessons.terminal.wrap import wrap_feedback
 
 def run_start(args: argparse.Namespace) -> int:
     """Make a folder, and say where to begin."""
+    is_here = args.folder.resolve() == Path.cwd().resolve()
+    place = "this folder" if is_here else args.folder
     if written := folder.start(args.folder):
-        print(f"Created {count(len(written), 'file')} in {args.folder}.")
+        print(f"Created {count(len(written), 'file')} in {place}.")
+    elif not (args.folder / OWN_FOLDER).exists():
+        print(f"Created {OWN_FOLDER} in {place}.")
     else:
-        print(f"{args.folder} is up to date.")
+        print(f"Everything in {place} is up to date.")
     my_etcd.update(args.folder)
     next_id = Progress.read(args.folder).next_id()
     number = chapter_by_id(next_id).number if next_id else 1
-    print(f"\n  cd {shell_command(args.folder)}")
+    print("" if is_here else f"\n  cd {shell_command(args.folder)}")
     print(f"  learnetcd lesson {number:<15} read chapter {number} next to a cluster")
     print("  learnetcd lesson check --watch   check its exercises whenever you save a file")
     return 0
@@ -91,7 +95,7 @@ def run_check(args: argparse.Namespace) -> int:
     if len(ids) > 1:  # an optional exercise affects the exit code only when it is checked alone
         failed = [id_ for id_ in failed if _affects_exit_code(progress, id_)]
         print(f"\n{wrap_feedback(summarize_checks(failed))}")
-    if not failed:
+    if not failed and not my_etcd.is_left_out(lessons_dir, ids[-1]):  # that has its own advice
         print(f"\n{messages.next_step_text(progress, after=ids[-1])}")
     return 1 if failed else 0
 
@@ -140,6 +144,8 @@ def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = T
         print(overview.describe_my_etcd(progress))
         if not my_etcd.methods()[id_].is_v3:  # the TUI does not run those
             print(f"To step through your etcd: learnetcd tui --tiny {OWN_FOLDER}")
+    elif verdict.passed and isinstance(exercise := exercise_or_none(id_), Method):
+        print(wrap_feedback(my_etcd.explain_draft(exercise)))
     if is_best and (tip := messages.solution_tip(id_)):
         print(tip)
     return verdict.passed
@@ -262,31 +268,59 @@ def run_reset(args: argparse.Namespace) -> int:
             "Specify either an exercise, as in `learnetcd lesson reset vote`, or --all."
         )
     progress = Progress.read(lessons_dir)
-    ids = all_ids() if args.all else [resolve_id(args.id, progress)]
-    for id_ in ids:
-        print(reset_files(lessons_dir, id_))
-        with progress.updating():
-            progress.by_id.pop(id_, None)
-            if args.all:
-                progress.skipped_endings.clear()
+    if args.all:
+        reset_course(progress)
+        print(f"\n{messages.next_step_text(progress)}")
+        return 0
+    id_ = resolve_id(args.id, progress)
+    path = folder.path_of(lessons_dir, id_)
+    if path == lessons_dir / MEMBER_FILE:
+        print(f"Reset the progress of {name_of(id_)}. {MEMBER_FILE} is unchanged.")
+    else:
+        names = " and ".join(copy.name for copy in reset_files(lessons_dir, id_))
+        kept = f" Your version is now {names}." if names else ""
+        print(f"Reset {path.relative_to(lessons_dir)}.{kept}")
+    if id_ in my_etcd.methods() and progress.for_exercise(id_).done:
+        print(f"{OWN_FOLDER} keeps your earlier answer until a new one passes.")
+    with progress.updating():
+        progress.by_id.pop(id_, None)
     return 0
 
 
-def reset_files(lessons_dir: Path, id_: str) -> str:
-    """Restore an exercise's file and set its recording aside. Return a report."""
-    path = folder.path_of(lessons_dir, id_)
-    if path == lessons_dir / MEMBER_FILE:
-        return f"Reset the progress of {name_of(id_)}. {MEMBER_FILE} is unchanged."
+def reset_course(progress: Progress) -> None:
+    """Reset every exercise, the learner's etcd and the progress, and say where the work is kept."""
+    lessons_dir = progress.folder
+    member = lessons_dir / MEMBER_FILE
+    copies = set[Path]()
+    for id_ in all_ids():
+        if folder.path_of(lessons_dir, id_) != member:
+            copies.update(reset_files(lessons_dir, id_))
+    if member.is_file():
+        copies.add(folder.back_up(member))
+        member.unlink()
+    program = my_etcd.reset(lessons_dir)
+    with progress.updating():
+        if progress.by_id or progress.incidents:
+            copies.add(folder.back_up(lessons_dir / folder.PROGRESS_FILE))
+        for id_ in all_ids():
+            progress.by_id.pop(id_, None)
+        progress.skipped_endings.clear()
+        progress.incidents.clear()
+    print(f"Reset all exercises, {OWN_FOLDER} and your progress.")
+    if copies:
+        print(f"Your work is kept in {count(len(copies), 'file')}, each named NAME.before.")
+    if program:
+        print(f"Your earlier etcd is now in {program.name}.")
+
+
+def reset_files(lessons_dir: Path, id_: str) -> list[Path]:
+    """Restore an exercise's file and set its recording aside. Return the copies of them."""
     copies = [folder.reset(lessons_dir, id_)]
-    recording = path.with_suffix(RECORDING_SUFFIX)
+    recording = folder.path_of(lessons_dir, id_).with_suffix(RECORDING_SUFFIX)
     if recording.is_file():
         copies.append(folder.back_up(recording))
         recording.unlink()
-    names = " and ".join(copy.name for copy in copies if copy)
-    report = f"Reset {path.relative_to(lessons_dir)}."
-    if names:
-        report += f" Your version is now {names}."
-    return report
+    return [copy for copy in copies if copy]
 
 
 def resolve_id(requested_id: str | None, progress: Progress) -> str:

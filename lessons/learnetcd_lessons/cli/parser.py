@@ -36,11 +36,11 @@ start here:
   learnetcd lesson hour        tour etcd in an hour; a number opens a chapter"""
 
 SECTIONS = {
-    "exercises": ("check", "hint", "solution", "attack"),
-    "find your way": ("list", "search", "path", "placement"),
+    "exercises": ("check", "hint", "solution"),
+    "find your way": ("list", "search", "path"),
     "for teachers": ("assign", "results"),
-    "your folder": ("film", "plant", "skip", "reset", "assemble", "start"),
-    "tests and certificates": ("test", "report", "certificate", "verify"),
+    "your folder": ("attack", "film", "plant", "skip", "reset", "assemble", "start"),
+    "tests and certificates": ("placement", "test", "report", "certificate", "verify"),
     "appendices": ("commands", "claims"),
     "for authors": ("new", "lint"),
 }
@@ -141,7 +141,7 @@ def _add_exercise_commands(command: _AddCommand) -> None:
 
     add = command("reset", "restore an exercise's original file", exercises.run_reset)
     add("id", nargs="?", metavar="NAME", help="such as vote")
-    add("--all", action="store_true", help="reset all files and all progress")
+    add("--all", action="store_true", help="start the course again; your work is kept in copies")
 
     add = command("plant", "copy your etcd with a bug in it", run_plant)
     add("bug", choices=PLANTED_BUGS, help="the bug to plant")

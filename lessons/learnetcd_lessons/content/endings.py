@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from learnetcd.util.edits import RAN_KUBERNETES_FILE
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER, method_exercises
 from learnetcd_lessons.content.unnumbered import FAULT_TEST, UnnumberedPage
+from learnetcd_lessons.fault_test import PASSED_FILE
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,6 +22,8 @@ class Ending:
     """The chapter that it closes."""
     run_command: str
     read_command: str
+    marker: str
+    """The file that a successful run leaves in `my_etcd`."""
     tutorial: UnnumberedPage | None = None
     """The page that describes it, unless its chapter does."""
 
@@ -43,6 +47,7 @@ ETCDCTL = Ending(
     chapter=12,
     run_command="learnetcd lesson attack",
     read_command=f"learnetcd lesson {FAULT_TEST.name}",
+    marker=PASSED_FILE,
     tutorial=FAULT_TEST,
 )
 KUBECTL = Ending(
@@ -51,5 +56,6 @@ KUBECTL = Ending(
     chapter=20,
     run_command=f"learnetcd kubernetes --tiny {OWN_FOLDER}",
     read_command='learnetcd lesson 20 --section "your etcd"',
+    marker=RAN_KUBERNETES_FILE,
 )
 ENDINGS = (ETCDCTL, KUBECTL)

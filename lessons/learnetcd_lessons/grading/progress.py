@@ -20,7 +20,7 @@ from learnetcd.errors import UserError
 from learnetcd.util.input_limits import parse_nested
 from learnetcd.util.platforms import lock_folder, shell_command
 from learnetcd.util.text import read_text
-from learnetcd_lessons.checks.exercise import can_run_here
+from learnetcd_lessons.checks.exercise import LabStage, Method, can_run_here
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (
     Chapter,
@@ -35,11 +35,10 @@ from learnetcd_lessons.content.chapter import (
     name_of,
 )
 from learnetcd_lessons.content.chapter.ids import predecessor_of
-from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER, method_exercises
 from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, PATHS
 from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, Ending
 from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
-from learnetcd_lessons.fault_test import PASSED_FILE
 from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, require_unmoved, write
 from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES
 
@@ -191,11 +190,14 @@ class Progress:
         """Return the ending that comes before the next exercise, if there is one."""
         return next((each for each in ENDINGS if self._is_due(each)), None)
 
+    def has_reached(self, ending: Ending) -> bool:
+        """Whether the learner's etcd has done an ending's job."""
+        return (self.folder / OWN_FOLDER / ending.marker).exists()
+
     def _is_due(self, ending: Ending) -> bool:
         """An ending is due after its chapter, or sooner for one who writes only the methods."""
-        has_passed = ending is ETCDCTL and (self.folder / OWN_FOLDER / PASSED_FILE).exists()
         has_moved_on = self._has_begun(chapter_by_number(ending.chapter + 1))
-        if has_passed or has_moved_on or ending.name in self.skipped_endings:
+        if self.has_reached(ending) or has_moved_on or ending.name in self.skipped_endings:
             return False
         next_id = self.next_id()
         position = chapter_by_id(next_id).number if next_id else inf
@@ -213,10 +215,41 @@ class Progress:
         """The next open exercise: after the given one, or else from the start."""
         ids = self.ids()
         start = ids.index(after) + 1 if after else 0
+        pending = [id_ for id_ in ids[start:] + ids[:start] if not self.is_done_or_skipped(id_)]
+        series = self._series(after)
+        if following := next((id_ for id_ in pending if id_ in series), None):
+            return following
         needed = [each for each in self.chapters() if not self._has_done_alternative(each)]
         required = {id_ for chapter in needed for id_ in self.required_ids(chapter)}
-        pending = (id_ for id_ in ids[start:] + ids[:start] if not self.is_done_or_skipped(id_))
         return next((id_ for id_ in pending if id_ in required), None)
+
+    def _series(self, after: str) -> list[str]:
+        """The exercises that go before all others: the Raft lab's later stages, or the methods."""
+        if after and isinstance(stage := exercise_or_none(after), LabStage):
+            chapter = chapter_by_id(after)
+            later = chapter.exercises[chapter.exercises.index(stage) :]
+            is_in_lab = self.for_exercise(after).done and not stage.has_own_file
+            stages = [each for each in later if isinstance(each, LabStage) and is_in_lab]
+            return [chapter.id_of(each) for each in stages if not each.has_own_file]
+        if not self.follows_methods():
+            return []
+        methods = {chapter.id_of(each): each for each, chapter in method_exercises().items()}
+        written = {
+            each.qualified_name
+            for id_, each in methods.items()
+            if each.is_final and self.is_done_or_skipped(id_)
+        }
+        return [
+            id_
+            for id_, each in methods.items()
+            if can_run_here(each) and each.qualified_name not in written
+        ]
+
+    def follows_methods(self) -> bool:
+        """Whether the learner has solved more methods than other exercises."""
+        methods = {chapter.id_of(each) for each, chapter in method_exercises().items()}
+        solved = {id_ for id_, state in self.by_id.items() if state.done}
+        return self._has_tutorials() and len(solved & methods) > len(solved - methods)
 
     def _has_done_alternative(self, chapter: Chapter) -> bool:
         """Whether another chapter has replaced this one, which the selected path does not list."""
@@ -261,7 +294,12 @@ class Progress:
             return PAGES[exercise.shown_in]
         chapter = chapter_by_id(id_)
         page = tutorial_after(chapter.number - 1)
-        if page is None or page.has_exercise or page is ETCDCTL.page:
+        if (
+            page is None
+            or page.has_exercise
+            or page is ETCDCTL.page
+            or isinstance(exercise, Method)
+        ):
             return None
         return page if self._has_tutorials() and not self._has_begun(chapter) else None
 

@@ -167,7 +167,7 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
     text = f"**{headline}**\n\n{LINE_BREAK.join(rows)}"
     ending = progress.next_ending() if lessons_dir else None
     if ending and chapter.number <= ending.chapter:
-        text += f"\n\n**Next: {ending.title},** in “{ending.page.title}”."
+        text += f"{LINE_BREAK}○ **{ending.title},** in “{ending.page.title}”"
     return text
 
 

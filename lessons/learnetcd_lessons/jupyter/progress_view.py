@@ -16,6 +16,7 @@ from uuid import uuid4
 from learnetcd.errors import UserError
 from learnetcd.stepping.cluster.notebook import running_shell
 from learnetcd.views.widgets.still import publish
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading.folder import PROGRESS_FILE
 from learnetcd_lessons.grading.progress import Progress
 
@@ -59,7 +60,9 @@ class ProgressView:
     def _refresh(self) -> None:
         assert self._lessons_dir is not None
         with suppress(OSError, UserError):  # the next check reports an unreadable file
-            saved_at = (self._lessons_dir / PROGRESS_FILE).stat().st_mtime_ns
+            # An ending leaves a file in the learner's etcd.
+            paths = self._lessons_dir / PROGRESS_FILE, *self._lessons_dir.glob(OWN_FOLDER)
+            saved_at = max(path.stat().st_mtime_ns for path in paths)
             if saved_at != self._saved_at:
                 self._saved_at = saved_at
                 publish(self._bundle(), display_id=self._display_id, update=True)

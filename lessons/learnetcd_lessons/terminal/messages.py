@@ -35,6 +35,7 @@ from learnetcd_lessons.content.chapter import (
     is_scene_exercise,
     name_of,
     suffix,
+    title_of,
 )
 from learnetcd_lessons.content.course import INSIDE_ROUTE, PATHS
 from learnetcd_lessons.content.endings import Ending
@@ -86,18 +87,34 @@ def next_step_text(progress: Progress | None, first: int = 1, after: str = "") -
         return f"You have completed the course.{optional_route_note(progress)}"
     path = PATHS.get(progress.path)
     is_over = path is not None and progress.next_id() not in path.ids()
+    is_over = is_over and not progress.follows_methods()  # the last method is beyond the path
     done = f"You have completed the {progress.path} path.\n" if is_over else ""
-    if page := progress.tutorial_before(next_id):
-        relation = "with" if page.has_exercise else "and then"
-        lead = f"the notebook {page.file_name}, {relation} {heading_of(next_id)}"
+    page = progress.tutorial_before(next_id)
+    if page and not page.has_exercise:
         commands = {"learnetcd lab": "run it", f"learnetcd lesson {page.name}": "read it"}
-        return done + _format_step(lead, commands)
+        return done + _format_step(f"the notebook {page.file_name}", commands)
+    commands = {f"learnetcd lesson {chapter_by_id(next_id).number}": "read the chapter"}
+    if page:
+        commands = {
+            "learnetcd lab": f"run {page.file_name}",
+            f"learnetcd lesson {page.name}": "or read it here",
+        }
+    commands[f"learnetcd lesson check {name_of(next_id)} --watch"] = "check it on every save"
     file = path_of(progress.folder, next_id).relative_to(progress.folder)
-    commands = {
-        f"learnetcd lesson {chapter_by_id(next_id).number}": "read the chapter",
-        f"learnetcd lesson check {name_of(next_id)} --watch": "check it on every save",
-    }
     return done + _format_step(f"{heading_of(next_id)}, in {file}", commands)
+
+
+def next_step_in_notebook(progress: Progress, after: str) -> str:
+    """The next thing to do, with the notebook that has it."""
+    if ending := progress.next_ending():
+        return f"Next: {ending.title}, in {ending.page.slug}.ipynb."
+    next_id = progress.next_id(after)
+    if next_id is None:
+        return "You have completed the course."
+    page = progress.tutorial_before(next_id)
+    if page and not page.has_exercise:
+        return f"Next: the notebook {page.file_name}."
+    return f"Next: {title_of(next_id)}, in {(page or chapter_by_id(next_id)).slug}.ipynb."
 
 
 def _ending_step(ending: Ending) -> str:
@@ -141,12 +158,9 @@ def solution_tip(id_: str) -> str:
     """Suggest what to do after solving an exercise."""
     if id_.endswith("quiz"):
         return ""
-    chapter, exercise = exercise_by_id(id_)
-    if isinstance(exercise, OwnMember):
+    _, exercise = exercise_by_id(id_)
+    if isinstance(exercise, OwnMember) or _shares_solution(exercise):
         return ""
-    if _shares_solution(exercise):
-        following = chapter.exercises[chapter.exercises.index(exercise) + 1]
-        return f"Next: {following.title}, with learnetcd lesson check {chapter.name_of(following)}"
     return f"To compare with the reference solution: learnetcd lesson solution {name_of(id_)}"
 
 

@@ -28,6 +28,7 @@ from learnetcd_lessons.content.course import (
     exercise_minutes,
     listed_routes,
 )
+from learnetcd_lessons.content.endings import KUBECTL
 from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
 from learnetcd_lessons.terminal.messages import format_aside, optional_note
@@ -65,16 +66,17 @@ def _chapter_cell(chapter: Chapter, progress: Progress | None) -> str:
 
 
 def describe_my_etcd(progress: Progress | None) -> str:
-    """Say in one line how many methods are the learner's, and which one is next."""
+    """Say in one line how many methods are the learner's, and which ones they have changed."""
     methods = my_etcd.methods()
     if progress is None:
         return f"You build an etcd, in {len(methods)} methods, and end by running kubectl on it."
     statuses = my_etcd.statuses(progress.folder / OWN_FOLDER)
-    others = [id_ for id_ in methods if statuses[id_] not in ("answered", "edited", "outdated")]
-    text = f"{OWN_FOLDER}: {len(methods) - len(others)} of {len(methods)} methods are yours."
-    if not others:
-        return text
-    return f"{text} Next method: {name_of(others[0])} (chapter {chapter_by_id(others[0]).number})."
+    own = sum(status in my_etcd.OWN_STATUSES for status in statuses.values())
+    text = f"{OWN_FOLDER}: {own} of {len(methods)} methods are yours."
+    changed = [id_ for id_ in methods if statuses[id_] not in ("answered", "unsolved", "broken")]
+    if changed:
+        return shorten(f"{text} Unchecked changes: {', '.join(map(name_of, changed))}.", WIDTH)
+    return f"{text} Kubernetes has run on it." if progress.has_reached(KUBECTL) else text
 
 
 # --- every exercise -------------------------------------------------------------------------------

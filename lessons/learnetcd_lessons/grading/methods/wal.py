@@ -12,6 +12,8 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
+from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.checks.tiny import editions
 from learnetcd.stepping.tiny_frames.drawing import Animation
 from learnetcd.stepping.tiny_frames.journal import Journal, Status
@@ -45,15 +47,20 @@ def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
     raft = editions.load(path.parent).raft
     module = import_module(f"{raft.__package__}.wal")
     entries = [raft.Entry(index, 1, f"x={index}") for index in range(1, ENTRIES + 1)]
+    program = Program(module)
     with (
+        program.watchdog(),
         patch("os.fsync"),
         closing(module.Wal(path.parent / "data")) as wal,
         patch.object(wal, "replace", wraps=wal.replace),  # to count its calls
     ):
-        restarts = _Restarts(module, wal, entries)
+        restarts = _Restarts(module, wal, entries, program)
         for case in _cases(b"".join(map(restarts.line_of, entries))):
-            with muted():  # only the filmed run may print
-                problem = restarts.check(case)
+            try:
+                with muted():  # only the filmed run may print
+                    problem = restarts.check(case)
+            except PropertyError as error:  # such as an endless loop
+                return Mistake(f"{case.story}\n{error.detail}{_quote('The file was:', case.data)}")
             if problem:
                 text = f"{case.story} {problem}{_quote('The file was:', case.data)}"
                 if wal.path.exists() and wal.path.read_bytes() != case.data:
@@ -94,6 +101,7 @@ class _Restarts:
     module: Any
     wal: Any
     entries: list[Any]
+    program: Program
 
     def line_of(self, entry: object) -> bytes:
         return bytes(self.module.with_checksum(self.module.encode(entry))) + b"\n"
@@ -169,7 +177,10 @@ class _Restarts:
             self.wal.path.write_bytes(case.data)
 
     def _recover(self) -> object:
-        """Return the records, or the exception."""
+        """Return the records, or the exception. Raise `PropertyError` if it never returns."""
+        return self.program.call(self._recover_unguarded)
+
+    def _recover_unguarded(self) -> object:
         try:
             return self.wal.recover()
         except Exception as error:  # a student's code may raise anything
