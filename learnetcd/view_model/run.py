@@ -137,10 +137,10 @@ def nearest_mark(view: StageView, direction: int) -> int | None:
 class Film(Run):
     """A run without actions: its beats are fixed."""
 
-    def __init__(self, title: str, beats: Sequence[Beat]) -> None:
+    def __init__(self, title: str, beats: Sequence[Beat], number: int = 0) -> None:
         self._title = title
         self._beats = tuple(beats)
-        self._number = 0
+        self._number = number
 
     def view(self) -> StageView:
         """The current beat and its context."""

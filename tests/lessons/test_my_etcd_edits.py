@@ -244,7 +244,7 @@ def test_an_answer_that_waits_behind_an_edit_says_what_to_do(raft, tmp_path):
     my_etcd.build(tmp_path, {})
     for text in my_etcd.describe(tmp_path), my_etcd.summarize(tmp_path):
         assert re.search(r"voter” is not in .* delete `handle_vote_request`", text)
-        assert not re.search("yours|Your methods", text)
+    assert my_etcd.statuses(raft.parent)[VOTE] == "waiting"
     edit(raft, "print(); ", "")
     my_etcd.build(tmp_path, {})
     assert result_of(raft, VOTE) == 1

@@ -6,12 +6,13 @@ from learnetcd.cli import main
 from learnetcd.tiny.v3 import store
 from learnetcd.util.edits import FOLDER, RAN_KUBERNETES_FILE
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import exercise_by_id, name_of, parse_id
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id, name_of, parse_id
 from learnetcd_lessons.content.endings import ETCDCTL, KUBECTL
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.grader_process import grade_in_process
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.cells import Lesson
+from learnetcd_lessons.jupyter.notebook_file import NotebookFile
 from learnetcd_lessons.terminal import messages
 
 PASSED = ExerciseResult(True, "")
@@ -131,6 +132,39 @@ def test_an_edited_method_has_one_status_and_one_piece_of_advice(home, capsys):
     assert status in out
     assert "Next" not in out
     assert "Your methods: Store.txn." in my_etcd.summarize(home)
+
+
+def test_an_edit_of_my_etcd_is_kept_by_copying_it_into_the_answer(home, capsys):
+    answer = write_solution(home, "txn")
+    my_etcd.add(home, parse_id("txn"), answer)
+    module = home / "my_etcd/v3/store.py"
+    edit = "succeeded = ", "succeeded = True and "
+    module.write_text(module.read_text().replace(*edit))
+    assert "copy it into your answer" in " ".join(printed(capsys, "check", "txn").split())
+    folder.write(folder.path_of(home, parse_id("txn")), answer.replace(*edit))
+    assert "Unchecked" not in printed(capsys, "check", "txn")
+    assert edit[1] in module.read_text()
+
+
+def test_a_failing_check_says_if_my_etcd_keeps_an_earlier_answer(home, capsys):
+    def check():
+        assert main(["lesson", "check", "txn"]) == 1
+        return capsys.readouterr().out
+
+    assert "earlier answer" not in check()
+    my_etcd.add(home, parse_id("txn"), write_solution(home, "txn"))
+    folder.write(folder.path_of(home, parse_id("txn")), "def txn(self, request):\n    1 / 0\n")
+    out = check()
+    assert "my_etcd keeps your earlier answer" in out
+    assert "1 / 0" in out
+
+
+def test_reset_all_sets_the_notebooks_aside(home, capsys):
+    notebook = NotebookFile(home, chapter_by_number(10)).path
+    folder.write(notebook, "my answers")
+    assert "learnetcd lab" in printed(capsys, "reset", "--all")
+    assert not notebook.exists()
+    assert notebook.with_suffix(".before.ipynb").read_text() == "my answers"
 
 
 def test_reset_all_starts_again_and_loses_nothing(home, capsys):

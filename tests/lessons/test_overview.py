@@ -35,7 +35,7 @@ def printed(capsys, *words: str) -> str:
 def test_every_step_of_the_course_fits_on_one_screen_and_both_endings_come_up(progress, capsys):
     screen = printed(capsys)
     assert all(chapter.title in screen for chapter in chapters())
-    height = len(overview.format_overview(progress).split("\n")) + 1
+    height = len(overview.format_overview(progress).split("\n"))
     endings = []
     while id_ := progress.next_id():
         step = messages.next_step_text(progress).split("\n")

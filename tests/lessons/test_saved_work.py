@@ -86,7 +86,7 @@ def test_running_the_notebook_again_keeps_a_solution_from_the_editor(
     path.write_text(SOLUTION)
     result = repr(run_cell(f"{WRONG}{CHECK}"))
     assert result.startswith("Done")
-    assert "3_grant_vote.py is newer than this cell" in result
+    assert "the result of 3_grant_vote.py, which you have edited" in result
     assert "copy it from the file" in result
     assert path.read_text() == SOLUTION
 

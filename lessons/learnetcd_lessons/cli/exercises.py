@@ -146,6 +146,8 @@ def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = T
             print(f"To step through your etcd: learnetcd tui --tiny {OWN_FOLDER}")
     elif verdict.passed and isinstance(exercise := exercise_or_none(id_), Method):
         print(wrap_feedback(my_etcd.explain_draft(exercise)))
+    elif kept := my_etcd.describe_kept_answer(lessons_dir, id_):
+        print(kept)
     if is_best and (tip := messages.solution_tip(id_)):
         print(tip)
     return verdict.passed
@@ -165,7 +167,7 @@ def watch(lessons_dir: Path, progress: Progress, requested_id: str | None) -> in
         before = file_watch.file_signature(path)
         done = check(lessons_dir, progress, id_)
         keys = "[Enter] next" if done else "[Enter] check again   [h] hint   [n] next"
-        print(f"\nWatching {path.relative_to(lessons_dir)}.   {keys}   [q] quit", flush=True)
+        print(f"\nWatching {path.relative_to(lessons_dir)}.\n{keys}   [q] quit", flush=True)
         match file_watch.wait(path, before):
             case "q":
                 return 0
@@ -280,8 +282,8 @@ def run_reset(args: argparse.Namespace) -> int:
         names = " and ".join(copy.name for copy in reset_files(lessons_dir, id_))
         kept = f" Your version is now {names}." if names else ""
         print(f"Reset {path.relative_to(lessons_dir)}.{kept}")
-    if id_ in my_etcd.methods() and progress.for_exercise(id_).done:
-        print(f"{OWN_FOLDER} keeps your earlier answer until a new one passes.")
+    if kept := my_etcd.describe_kept_answer(lessons_dir, id_):
+        print(kept)
     with progress.updating():
         progress.by_id.pop(id_, None)
     return 0
@@ -289,6 +291,8 @@ def run_reset(args: argparse.Namespace) -> int:
 
 def reset_course(progress: Progress) -> None:
     """Reset every exercise, the learner's etcd and the progress, and say where the work is kept."""
+    from learnetcd_lessons.jupyter.notebook_file import notebook_files  # checks start without it
+
     lessons_dir = progress.folder
     member = lessons_dir / MEMBER_FILE
     copies = set[Path]()
@@ -298,6 +302,8 @@ def reset_course(progress: Progress) -> None:
     if member.is_file():
         copies.add(folder.back_up(member))
         member.unlink()
+    notebooks = [file for file in notebook_files(lessons_dir) if file.path.exists()]
+    copies.update(filter(None, [file.remove() for file in notebooks]))
     program = my_etcd.reset(lessons_dir)
     with progress.updating():
         if progress.by_id or progress.incidents:
@@ -308,9 +314,11 @@ def reset_course(progress: Progress) -> None:
         progress.incidents.clear()
     print(f"Reset all exercises, {OWN_FOLDER} and your progress.")
     if copies:
-        print(f"Your work is kept in {count(len(copies), 'file')}, each named NAME.before.")
+        print(f"Your work is kept in {count(len(copies), 'file')}, each with .before in its name.")
     if program:
         print(f"Your earlier etcd is now in {program.name}.")
+    if notebooks:
+        print("For new notebooks, stop JupyterLab if it is running, and run: learnetcd lab")
 
 
 def reset_files(lessons_dir: Path, id_: str) -> list[Path]:

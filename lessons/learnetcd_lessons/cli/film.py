@@ -41,8 +41,9 @@ def run_film(args: Namespace) -> int:
     id_ = parse_id(args.id, ["walk"]) if args.id else ""
     exercise = exercise_or_none(id_) if id_ else None
     film: Film | Mistake | None
+    opening = 0
     if isinstance(exercise, Method):
-        film = _film_method(exercise, folder.path_of(lessons_dir, id_))
+        film, opening = _film_method(exercise, folder.path_of(lessons_dir, id_))
     else:
         film = _film_first_failure(lessons_dir, args.id)
     if film is None:
@@ -52,11 +53,12 @@ def run_film(args: Namespace) -> int:
         for number, beat in enumerate(film.beats):
             print(wrap_feedback(f"{number}. {beat.caption}\n    {beat.why}".rstrip()))
         return 0
-    return _show_beats(film.title, film.beats, light=args.light)
+    return _show_beats(film.title, film.beats, light=args.light, opening=opening)
 
 
-def _film_method(exercise: Method, path: Path) -> Mistake | None:
-    from learnetcd_lessons.grading.methods.check import find_mistake
+def _film_method(exercise: Method, path: Path) -> tuple[Mistake | None, int]:
+    """Return the failure, and the step on which its film opens."""
+    from learnetcd_lessons.grading.methods.check import find_mistake, opening_step
 
     with muted():
         mistake = find_mistake(exercise, path)
@@ -65,7 +67,7 @@ def _film_method(exercise: Method, path: Path) -> Mistake | None:
             "This failure has no film. To step through it, add `breakpoint()` to your method, and "
             f"check it again.\n{mistake.text}"
         )
-    return mistake
+    return mistake, opening_step(mistake, path.name) if mistake else 0
 
 
 def _film_first_failure(lessons_dir: Path, requested: str | None) -> Film | None:
@@ -111,11 +113,11 @@ def play_walk(*, light: bool) -> int:
     return _show_beats(walk.TITLE, walk.beats(), light=light)
 
 
-def _show_beats(title: str, beats: Sequence[Beat], *, light: bool) -> int:
+def _show_beats(title: str, beats: Sequence[Beat], *, light: bool, opening: int = 0) -> int:
     from learnetcd.view_model import run
     from learnetcd_tui.main import show_run  # the TUI takes a while to import
 
-    return show_run(run.Film(title, beats), light=light)
+    return show_run(run.Film(title, beats, opening), light=light)
 
 
 def has_terminal() -> bool:

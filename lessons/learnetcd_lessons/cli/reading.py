@@ -17,7 +17,7 @@ from learnetcd_lessons.terminal import menu, messages, overview, placement, sect
 def show_overview() -> int:
     """Show the chapters and the next step, on one screen."""
     progress = _current_progress()
-    print(f"{overview.format_overview(progress)}\n")
+    print(overview.format_overview(progress))
     print(describe_assignment(folder.find_current()) or messages.next_step_text(progress))
     return 0
 

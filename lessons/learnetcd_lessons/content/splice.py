@@ -120,7 +120,10 @@ def _version_in(file: SourceFile, versions: Sequence[Answer]) -> Answer:
         if version.method not in changes:
             changed = changes[0]
     name = changed.name
-    raise UserError(f"You have edited `{name}` there. Undo that, or delete `{name}`.")
+    raise UserError(
+        f"You have edited `{name}` there, and no exercise has tested that edit. To test and "
+        f"keep it, copy it into your answer. To drop it, delete `{name}` there."
+    )
 
 
 # --- adding ---------------------------------------------------------------------------------------

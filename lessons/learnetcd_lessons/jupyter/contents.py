@@ -19,6 +19,7 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import prose, workspace
 from learnetcd_lessons.jupyter.layout import file_name, resolve_links
 from learnetcd_lessons.terminal import pages
+from learnetcd_lessons.terminal.overview import describe_my_etcd
 
 LINE_BREAK = "  \n"
 
@@ -43,7 +44,7 @@ def index_page() -> str:
 
 def course_contents(progress: Progress | None) -> str:
     """List the chapters and tutorials by part, below the next step."""
-    paragraphs = [_next_step(progress)] if progress else []
+    paragraphs = [f"{_next_step(progress)} {describe_my_etcd(progress)}"] if progress else []
     hour, run = unnumbered.OPENING_PAGES
     tour = f"New to etcd? Start with **{hour.link()}**. {hour.summary}"
     tour += f" After that, {run.link()} has the commands for real members."

@@ -110,6 +110,12 @@ class NotebookFile:
         folder.write(self.path, text)
         return backup if backup and _is_edited(backup) else None
 
+    def remove(self) -> Path | None:
+        """Delete the notebook, so that it is written anew. Return a backup, if it had any work."""
+        backup = None if _is_as_written(self.path) else folder.back_up(self.path, ".ipynb")
+        self.path.unlink()
+        return backup
+
     def describe_moved_work(self, earlier: bytes) -> list[str]:
         """Say where each begun exercise is that the earlier notebook had, and this one lacks."""
         if isinstance(self.chapter, UnnumberedPage):

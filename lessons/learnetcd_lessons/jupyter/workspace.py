@@ -147,7 +147,7 @@ def save_and_grade(
     elif is_stub and _was_being_debugged(path, last_save):  # the learner has removed a breakpoint
         result = _SaveResult(copy_and_replace(path, text))
     elif is_stub or folder.checksum(text) == last_save.checksum:  # only the file changed
-        note = f"{path.name} is newer than this cell, so the file was checked instead."
+        note = f"That is the result of {path.name}, which you have edited, and not of this cell."
         result = _SaveResult(f"{note} To edit that code here, copy it from the file into the cell.")
     else:
         result = _save_changed_cell(

@@ -43,7 +43,7 @@ TITLE_WIDTH = 51
 
 
 def format_overview(progress: Progress | None) -> str:
-    """The chapters in two columns, the state of the learner's etcd, and the paths."""
+    """The chapters in two columns, the paths, and the state of the learner's etcd."""
     cells = []
     for route in listed_routes():
         cells += [route.heading, *(_chapter_cell(each, progress) for each in route.chapters())]
@@ -52,7 +52,7 @@ def format_overview(progress: Progress | None) -> str:
     lines = [f"{left:<{COLUMN_WIDTH}}{right}".rstrip() for left, right in rows]
     paths = ", ".join(f"{path.name} ({path.time})" for path in SUGGESTED_PATHS)
     suggestion = f"Paths: {paths}: learnetcd lesson path"
-    return "\n".join([*lines, "", describe_my_etcd(progress), suggestion])
+    return "\n".join([*lines, suggestion, "", describe_my_etcd(progress)])
 
 
 def _chapter_cell(chapter: Chapter, progress: Progress | None) -> str:

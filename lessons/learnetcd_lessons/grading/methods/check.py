@@ -36,7 +36,7 @@ def grade_method(exercise: Method, path: Path, name: str) -> ExerciseResult:
     if not mistake.beats:
         return ExerciseResult(False, mistake.text + note)
     film = build_film_script(mistake.title, list(mistake.beats))
-    film |= {"is_guided": True, "number": _opening(mistake, path.name)}
+    film |= {"is_guided": True, "number": opening_step(mistake, path.name)}
     if not any(beat.after.last_index for beat in mistake.beats):
         film["layers"] = ["votes"]
     text = f"{mistake.text}{note}\nWatch it: learnetcd lesson film {name}"
@@ -66,7 +66,8 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
     try:
         spliced = splice(ours, exercise.class_name, exercise.function, answer)
     except SyntaxError as error:
-        return Mistake(f"Syntax error on line {error.lineno or 1}: {error.msg}.")
+        code = f"\n    {error.text.strip()}" if error.text else ""
+        return Mistake(f"Syntax error on line {error.lineno or 1}: {error.msg}.{code}")
     with TemporaryDirectory(prefix="learnetcd-method-") as directory:
         write_released(Path(directory))
         copy = Path(directory, f"{exercise.module}.py").resolve()
@@ -113,14 +114,15 @@ def _run_tests(exercise: Method, copy: Path, own_lines: Container[int]) -> Mista
         return Mistake(str(error))
     except Exception as error:  # a student's code may raise anything
         frames = traceback.extract_tb(error.__traceback__)
-        lines = [frame.lineno for frame in frames if frame.filename == str(copy)]
-        lines = [line for line in lines if line in own_lines]
-        place = f"{copy.name}, line {lines[-1]}: " if lines else ""
-        return Mistake(f"{place}{type(error).__name__}: {error}")
+        own = [each for each in frames if each.filename == str(copy) and each.lineno in own_lines]
+        text = f"{type(error).__name__}: {error}"
+        if own:
+            text = f"{copy.name}, line {own[-1].lineno}: {text}\n    {own[-1].line}"
+        return Mistake(text)
     return mistake
 
 
-def _opening(mistake: Mistake, file_name: str) -> int:
+def opening_step(mistake: Mistake, file_name: str) -> int:
     """The step on which the player opens: the mistake, or the student's last before any crash."""
     own = []
     for number, beat in enumerate(mistake.beats):
