@@ -62,8 +62,8 @@ def test_correct_code_never_diverges_from_the_reference():
         ),
         (
             files.COMPARES_NOTHING,
-            "yours wrote '3', but the reference returned error 100 (Key not found), because /x "
-            "does not exist, and the command is update '3'.",
+            "yours deleted the key, but the reference returned error 100 (Key not found), "
+            "because /x does not exist, and the command is delete.",
         ),
         (
             files.HALF_IS_ENOUGH,
