@@ -304,7 +304,8 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     expect(projector.locator(".sentence")).to_contain_text("partition")
 
     click("Return to the lecture")
-    expect(phone.locator("#card button")).to_have_count(3)
+    expect(phone.locator("#card")).to_contain_text("Voting has closed")  # by the typed counts
+    expect(phone.locator("#card button")).to_have_count(0)
     expect(projector.locator("#answers")).to_be_visible()
     expect(projector.locator("#answers")).to_have_text("25 answers")
     expect(projector.locator(".candidate .name")).to_have_text("S2")

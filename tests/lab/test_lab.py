@@ -62,6 +62,7 @@ def test_notebook_steps_simulated_and_live_clusters(lab: str, page: Page):
     page.keyboard.press("ArrowLeft")  # the notebook does not take it for one of its own
     expect(stage.get_by_role("button", name="S2, follower, term 0")).to_be_visible()
 
+    stage.press("$")
     prompt = stage.get_by_role("textbox", name="etcdctl command")
     prompt.press_sequentially("add")  # in the notebook, these keys add and delete cells
     expect(prompt).to_have_value("add")
