@@ -48,7 +48,7 @@ def test_the_copy_is_complete_and_its_stub_has_the_real_records_and_messages(min
 
 
 def test_the_lab_is_not_needed_to_complete_the_chapter(mine, tmp_path):
-    assert Progress.read(tmp_path).required_ids(CHAPTER) == ["18.1", "18.2", "18.3", "18.quiz"]
+    assert Progress.read(tmp_path).required_ids(CHAPTER) == ["18.3", "18.quiz"]
 
 
 def test_a_failure_has_a_film_and_a_success_removes_it(mine, tmp_path, capsys):

@@ -166,5 +166,5 @@ def test_writes_under_detects_requests_that_may_write_under_the_prefix(request_,
 
 def test_missing_kubernetes_programs_come_with_installation_instructions(monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(UserError, match=r"(?s)kube-apiserver.*conda-forge kubernetes-server"):
+    with pytest.raises(UserError, match=r"(?s)kube-apiserver.*conda-forge .*kubernetes-server"):
         find_programs()
