@@ -66,7 +66,8 @@ def check_user_access(port, name):
 def test_users_survive_switching_between_etcd_and_ours(tmp_path, stop_signal):
     names = []
     for turn, command in enumerate((REAL, OURS, REAL, OURS, OURS, REAL)):
-        server = Process(command, tmp_path / "data", "--snapshot-count=25")
+        rare_commits = ["--backend-batch-interval=1h"] if command == OURS else []
+        server = Process(command, tmp_path / "data", "--snapshot-count=25", *rare_commits)
         try:
             server.wait_until_serving()
             if not turn:
