@@ -64,7 +64,8 @@ def test_an_action_follows_once_python_has_loaded_after_failed_downloads(site: s
     button.click()
     expect(page.locator(".crashed .name")).to_have_text("S1", timeout=PYTHON_MS)
     expect(page.locator(".notices")).to_be_empty()
-    assert PAGE_ERRORS == []
+    # Pyodide starts this download long before it awaits it, so its failure may be unhandled.
+    assert [error for error in PAGE_ERRORS if "python_stdlib.zip" not in error] == []
 
 
 def test_after_a_stalled_download_the_reader_can_return_to_the_recording(site: str, page: Page):
