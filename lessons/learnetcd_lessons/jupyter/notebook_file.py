@@ -6,8 +6,8 @@
 A notebook's metadata records its *edition*: learnetcd's version, and a checksum of the text from
 which it was made. A new edition makes it outdated, and so does a link that misses one of the
 course's notebooks. The learner's other edits do not. Two more checksums describe the file as it was
-written. That of its whole contents shows whether an update must keep a copy. That of its cells'
-text shows whether the copy has more than output.
+written. One, of all its contents, shows whether an update must keep a copy. The other, of its
+cells' text, shows whether the copy has more than output.
 
 Left out: merging. Notes, and code that was never checked, remain in the earlier notebook.
 """
@@ -111,7 +111,7 @@ class NotebookFile:
         return backup if backup and _is_edited(backup) else None
 
     def remove(self) -> Path | None:
-        """Delete the notebook, so that it is written anew. Return a backup, if it had any work."""
+        """Delete the notebook, so that it is written again. Return a backup, if it had any work."""
         backup = None if _is_as_written(self.path) else folder.back_up(self.path, ".ipynb")
         self.path.unlink()
         return backup

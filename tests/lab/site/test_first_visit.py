@@ -65,7 +65,8 @@ def test_an_action_follows_once_python_has_loaded_after_failed_downloads(site: s
     expect(page.locator(".crashed .name")).to_have_text("S1", timeout=PYTHON_MS)
     expect(page.locator(".notices")).to_be_empty()
     # Pyodide starts this download long before it awaits it, so its failure may be unhandled.
-    assert [error for error in PAGE_ERRORS if "python_stdlib.zip" not in error] == []
+    expected = f"Failed to load '{site}/_static/python/python_stdlib.zip': request failed."
+    assert set(PAGE_ERRORS) <= {expected}
 
 
 def test_after_a_stalled_download_the_reader_can_return_to_the_recording(site: str, page: Page):

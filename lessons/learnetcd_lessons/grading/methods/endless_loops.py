@@ -1,4 +1,4 @@
-"""Find an endless loop in a simulation: the code computes, but trio's clock stands still."""
+"""Find an endless loop in a simulation: the code computes, but trio's clock never advances."""
 
 from __future__ import annotations
 
