@@ -1,5 +1,5 @@
-# `make tui`, `make lab`, `make class` and `make test` need only Python 3.11 or newer.
-# To choose the Python: `make tui PYTHON=python3.12`. To leave .venv as it is, add VENV=.venv-3.12.
+# `make tui`, `make lab`, `make class` and `make test` need only Python 3.14 or newer.
+# To choose the Python: `make tui PYTHON=python3.14`. To leave .venv as it is, add VENV=.venv-3.14.
 
 VENV = .venv
 BIN = $(VENV)/bin
@@ -150,7 +150,7 @@ webkit-test: $(VENV)/installed-dev
 	$(INSTALL) selenium
 	xvfb-run --auto-servernum $(PYTEST) -n 0 tests/hosts/test_webkit.py $(ARGS)
 
-# Some tests for each required package, and for those of the extra `widgets`. Use Python 3.11,
+# Some tests for each required package, and for those of the extra `widgets`. Use Python 3.14,
 # because the oldest versions have no wheels for later ones.
 lowest-test: $(VENV)/installed
 	$(NEEDS_UV) venv --quiet --clear --python $(BIN)/python build/lowest

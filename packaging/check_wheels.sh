@@ -21,9 +21,9 @@ check() {
     done
 }
 
-check x86_64-manylinux_2_28 3.11 3.15
-check aarch64-manylinux_2_28 3.11 3.15
-check x86_64-apple-darwin 3.11 3.15
-check aarch64-apple-darwin 3.11 3.15
-check x86_64-pc-windows-msvc 3.11 3.15
-check aarch64-pc-windows-msvc 3.12 3.15 # PyYAML has no wheel for 3.11 there
+check x86_64-manylinux_2_28 3.14 3.15
+check aarch64-manylinux_2_28 3.14 3.15
+check x86_64-apple-darwin 3.14 3.15
+check aarch64-apple-darwin 3.14 3.15
+check x86_64-pc-windows-msvc 3.14 3.15
+check aarch64-pc-windows-msvc 3.14 3.15

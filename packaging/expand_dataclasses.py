@@ -46,7 +46,7 @@ from {HELPERS} import Slots as _Slots, dataclass_repr as _dataclass_repr
 REPLACEMENTS = {
     # A compiled object has no `__dict__`, and can't inherit from an interpreted class.
     r"\b(\w+)\.__dict__": r"getattr(\1, '__getstate__')()",
-    r"^(class \w+)\(ABC\):": r"\1:",
+    r"^(class \w+(?:\[.*\])?)\(ABC\):": r"\1:",
     # An int annotated as `float` would be converted, giving 1.0 instead of 1. A last argument, as
     # in `isinstance(x, float)`, is not an annotation.
     r"(?<=[\[:>|,] )float\b(?!(?<=, float)\))|(?<=[\[\"])float\b": "_Any",

@@ -27,7 +27,7 @@ has_uv() { command -v uv >/dev/null; }
 # Prints a Python's version and location. Fails if it is too old or does not run.
 describe() {
     "$1" -I -c 'import os, sys
-assert sys.version_info >= (3, 11)
+assert sys.version_info >= (3, 14)
 print(sys.version_info[:2], os.path.realpath(sys.base_prefix))' 2>/dev/null
 }
 
@@ -35,14 +35,14 @@ print(sys.version_info[:2], os.path.realpath(sys.base_prefix))' 2>/dev/null
 find_python() {
     previous=$("$venv/bin/python" -I -c 'import os, sys
 print(os.path.realpath(sys._base_executable))' 2>/dev/null) || true
-    for candidate in "$PYTHON" "$previous" python3 python3.15 python3.14 python3.13 python3.12 python3.11; do
+    for candidate in "$PYTHON" "$previous" python3 python3.15 python3.14; do
         if describe "$candidate" >/dev/null; then
             echo "$candidate"
             return
         fi
     done
-    fail "learnetcd needs Python 3.11 or newer, but found none on the PATH." \
-        "Install one, or name it once, as in: make tui PYTHON=/opt/python/bin/python3.12"
+    fail "learnetcd needs Python 3.14 or newer, but found none on the PATH." \
+        "Install one, or name it once, as in: make tui PYTHON=/opt/python/bin/python3.15"
 }
 
 # An environment's scripts contain its absolute path, so it cannot be moved or copied.
@@ -133,7 +133,7 @@ install_packages() {
 }
 
 if [ -n "$PYTHON" ] && ! describe "$PYTHON" >/dev/null; then
-    fail "PYTHON is $PYTHON, which is missing or older than 3.11. Name a newer Python, or unset PYTHON."
+    fail "PYTHON is $PYTHON, which is missing or older than 3.14. Name a newer Python, or unset PYTHON."
 fi
 problem=$(find_problem)
 if [ -z "$problem" ] && is_installed; then exit 0; fi

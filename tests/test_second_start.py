@@ -150,14 +150,14 @@ def test_a_missing_venv_module_is_named_before_anything_is_created(clone: Clone)
 
 
 def test_a_newer_python_is_found(clone: Clone):
-    (clone.programs / "python3").rename(clone.programs / "python3.12")
+    (clone.programs / "python3").rename(clone.programs / "python3.15")
     clone.add_program("python3", TOO_OLD)
     assert clone.make("tui").endswith(clone.started("tui"))
 
 
 def test_a_python_that_was_named_once_stays_in_use(clone: Clone):
     clone.add_program("python3", TOO_OLD)
-    assert "needs Python 3.11" in clone.make("tui")
+    assert "needs Python 3.14" in clone.make("tui")
     clone.make("tui", f"PYTHON={sys._base_executable}")
     assert clone.make("lab").endswith(clone.started("lab"))
     clone.path = clone.path.rename(clone.path.with_name("elsewhere"))

@@ -27,7 +27,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 45 }}
     container:
-      image: node:22-bookworm # Debian 12, which has etcd 3.4
+      image: node:26-bookworm # Debian 12, which has etcd 3.4
       options: --init --privileged --shm-size=2g # for orphaned processes, bubblewrap and Chromium
     permissions:
       contents: read
@@ -76,7 +76,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - run: python -m pip install -e ".[lab]" pytest
       - run: python -m pytest --noconftest tests/platforms/portable.py -k "not kernel or 3"
 

@@ -96,10 +96,7 @@ def download_pyodide(folder: Path) -> Path:
 
 
 def unpack_files(path: Path, folder: Path, names: Container[str] | None = None) -> None:
-    """Copy an npm package's files, or only those named, into one flat folder.
-
-    The `filter` that makes `TarFile.extract` safe is missing from Debian 12's Python 3.11.2.
-    """
+    """Copy an npm package's files, or only those named, into one flat folder."""
     folder.mkdir(parents=True, exist_ok=True)
     with tarfile.open(path) as archive:
         for member in archive:

@@ -21,7 +21,7 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, suppress
 from functools import partial
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 import trio
 
@@ -36,7 +36,6 @@ from learnetcd.client.results import (
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.net.http_client import HandshakeError, NoResponseError, NotConnectedError
 
-ResultT = TypeVar("ResultT")
 FORM_HEADERS = {"Content-Type": "application/x-www-form-urlencoded"}
 RETRY_DELAY_S = 0.1
 """The delay before trying all members again after none has responded."""
@@ -115,7 +114,7 @@ class Members:
         response = await self.transport.request(url, method, path, FORM_HEADERS, body)
         return parse_response(url, response)
 
-    async def try_members(
+    async def try_members[ResultT](
         self, send_to: Callable[[str], Awaitable[ResultT]], timeout_s: float, *, idempotent: bool
     ) -> ResultT:
         """Try each member in turn until one responds or the timeout expires.
@@ -154,7 +153,7 @@ def _may_be_temporary(error: ClientError) -> bool:
     return not isinstance(cause, HandshakeError | NotEtcdError)
 
 
-async def retry_through_outage(attempt: Callable[[], Awaitable[ResultT]]) -> ResultT:
+async def retry_through_outage[ResultT](attempt: Callable[[], Awaitable[ResultT]]) -> ResultT:
     """Repeat an idempotent action until the cluster responds."""
     while True:
         with suppress(OutcomeUnknownError, ClusterUnreachableError):
@@ -172,7 +171,7 @@ def require_trio() -> None:
         )
 
 
-async def try_member(url: str, send_to: Callable[[str], Awaitable[ResultT]]) -> ResultT:
+async def try_member[ResultT](url: str, send_to: Callable[[str], Awaitable[ResultT]]) -> ResultT:
     """Send a request to one member, converting transport failures to `ClientError`."""
     try:
         return await send_to(url)
@@ -192,7 +191,7 @@ def parse_response(url: str, response: HttpResponse) -> Change:
         raise OutcomeUnknownError(f"{response.status}: {text}")
     try:
         return parse_change(response.body, etcd_index(response))
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         text = response.body[:80].decode(errors="replace").strip()
         raise NotEtcdError(
             f"{url} does not serve etcd's v2 API: it responded with {response.status} {text!r}"

@@ -71,7 +71,7 @@ class Renewal:
         try:
             with trio.fail_at(deadline):
                 ttl_s = await renew()
-        except (ClientError, trio.TooSlowError):
+        except ClientError, trio.TooSlowError:
             return min(deadline, trio.current_time() + RETRY_DELAY_S)
         if ttl_s <= 0:
             self.has_ended = True

@@ -118,7 +118,7 @@ class Presence:
                 return await self._refresh()
             except CompareFailedError:
                 raise taken from None
-            except (KeyNotFoundError, OutcomeUnknownError):
+            except KeyNotFoundError, OutcomeUnknownError:
                 return None
 
     async def _refresh(self) -> Node:
@@ -156,7 +156,7 @@ class Presence:
         """Reset the TTL and return it, or return 0 if the key is gone."""
         try:
             await self._refresh()
-        except (KeyNotFoundError, CompareFailedError):
+        except KeyNotFoundError, CompareFailedError:
             return 0
         return self.ttl_s
 

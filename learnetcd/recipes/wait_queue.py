@@ -83,7 +83,7 @@ class WaitQueueEntry(Presence):
                 queue = await self._etcd.get(self._prefix, prefix=True, order_by="create_revision")
             except v3.LeaseNotFoundError:
                 return False
-            except (OutcomeUnknownError, ClusterUnreachableError):
+            except OutcomeUnknownError, ClusterUnreachableError:
                 await trio.sleep(RETRY_DELAY_S)
                 continue
             keys = [pair.key for pair in queue]

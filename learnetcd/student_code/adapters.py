@@ -43,7 +43,6 @@ from learnetcd.etcd.tracing.replication import (
     EntriesRemoved,
     EntryCommitted,
 )
-from learnetcd.etcd.tracing.rule import Facts
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.student_code.disk import StudentDisk
 from learnetcd.student_code.feedback import first_difference
@@ -103,7 +102,7 @@ def with_student_code(
     return replace(setup, parts=tuple((member, parts) for member in members))
 
 
-def build_delegated_rule(
+def build_delegated_rule[Facts](
     rule: Rule[Facts], name: str, holds: Callable[[Facts], bool]
 ) -> Rule[Facts]:
     """Return a copy of `rule` whose clauses are replaced by your function's result."""

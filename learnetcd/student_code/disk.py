@@ -201,7 +201,7 @@ class StudentDisk(BaseDisk):
             if isinstance(value, Entry) and isinstance(value.payload, bytes) and value.payload:
                 decode_command(value.payload)  # reject commands that can't be decoded
             return value
-        except (MalformedMessageError, KeyError, ValueError, AssertionError):
+        except MalformedMessageError, KeyError, ValueError, AssertionError:
             raise InvalidRecordError(
                 f"read_log found a record of type {record.type} with invalid data"
             ) from None

@@ -71,7 +71,6 @@ def count_steps(file: str, line: int) -> Iterator[StepCounter]:
     if find_editor() or (outer and find_console()):  # a debugger needs the trace function
         yield steps
         return
-    sys._getframe().f_trace_opcodes = True  # Python 3.12 needs one such frame before `settrace`
     set_trace(steps.trace)
     try:
         yield steps
@@ -93,7 +92,7 @@ class StepCounter:
         if frame.f_code.co_filename != self.file:
             return None
         if event == "call":
-            frame.f_trace = self.trace  # without it, Python 3.13 ignores the next line
+            frame.f_trace = self.trace  # without it, Python ignores the next line
             frame.f_trace_opcodes = True  # a one-line loop generates no line events
         elif event == "line":
             self.last = frame.f_lineno

@@ -13,8 +13,6 @@ from traceback import walk_stack, walk_tb
 from types import FrameType
 from typing import Any, NamedTuple
 
-from learnetcd.util.trace_function import set_trace
-
 MODULES = ("bdb", "pdb", "IPython.core.debugger", "pydevd", "_pydevd_bundle.pydevd_frame")
 
 
@@ -52,17 +50,11 @@ class Console(NamedTuple):
 
     def enable(self) -> None:
         """Trace this thread."""
-        if hasattr(self.bdb, "start_trace"):  # from Python 3.14, it may use `sys.monitoring`
-            self.bdb.start_trace()
-        else:
-            set_trace(self.bdb.trace_dispatch)
+        self.bdb.start_trace()
 
     def disable(self) -> None:
         """Stop tracing this thread."""
-        if hasattr(self.bdb, "stop_trace"):
-            self.bdb.stop_trace()
-        else:
-            set_trace(None)
+        self.bdb.stop_trace()
 
 
 class Editor(NamedTuple):

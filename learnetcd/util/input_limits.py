@@ -10,11 +10,9 @@ Left out: the limits of etcd's protocols and file formats, which are next to the
 """
 
 from collections.abc import Callable
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from learnetcd.errors import UserError
-
-Document = TypeVar("Document")
 
 MB = 1_000_000
 MIB = 1 << 20
@@ -87,7 +85,7 @@ SUBMITTED_FOLDERS = Limit("folders in a submission", 16, "levels")
 SUBMITTED_ARCHIVES = Limit("archives in a submission", 3, "levels")
 
 
-def parse_nested(parse: Callable[[str], Document], text: str, name: object) -> Document:
+def parse_nested[Document](parse: Callable[[str], Document], text: str, name: object) -> Document:
     """Parse JSON or TOML, and check its `NESTING` before any other code walks the result."""
     try:
         document = parse(text)

@@ -17,11 +17,8 @@ from collections.abc import Callable, Iterable, Iterator, Sized
 from contextlib import contextmanager
 from contextvars import ContextVar
 from itertools import count
-from typing import TypeVar
 
 from learnetcd.errors import UserError
-
-Item = TypeVar("Item")
 
 ERASE = "\x1b[K"
 """Clears the rest of the line."""
@@ -58,7 +55,9 @@ class ProgressLine:
             draw("")
 
 
-def with_progress(label: str, items: Iterable[Item], total: int | None = None) -> Iterator[Item]:
+def with_progress[Item](
+    label: str, items: Iterable[Item], total: int | None = None
+) -> Iterator[Item]:
     """Yield the items, showing how many are done. An iterator needs its `total`."""
     if total is None:
         assert isinstance(items, Sized), "an iterator has no length"

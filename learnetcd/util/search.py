@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 
 class Searchable(Protocol):
@@ -23,10 +23,9 @@ class Searchable(Protocol):
         """Additional search terms for the item."""
 
 
-Item = TypeVar("Item", bound=Searchable)
-
-
-def search(query: str, items: Iterable[Item], describe: Callable[[Item], str]) -> list[Item]:
+def search[Item: Searchable](
+    query: str, items: Iterable[Item], describe: Callable[[Item], str]
+) -> list[Item]:
     """Return the matching items, best first. An empty query matches everything."""
     query = query.lower().strip()
     if not query:

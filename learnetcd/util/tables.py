@@ -59,7 +59,7 @@ def _format_row(row: list[str], widths: list[int]) -> str:
     wrapped = [wrap(cell, width, break_on_hyphens=False) for cell, width in sized_cells]
     lines = []
     for fragments in zip_longest(*wrapped, fillvalue=""):
-        line = INDENT + GAP.join(map(str.ljust, fragments, widths))
+        line = INDENT + GAP.join(map(str.ljust, fragments, widths, strict=False))
         lines.append(line.rstrip())
     return "\n".join(lines)
 
@@ -67,7 +67,7 @@ def _format_row(row: list[str], widths: list[int]) -> str:
 def format_as_list(table: str) -> str:
     """Format a table as a list, for a pane that is too narrow for columns."""
     heading, *rows = parse_rows(table)
-    items = ("; ".join(map(label_cell, heading, row)) for row in rows)
+    items = ("; ".join(map(label_cell, heading, row, strict=False)) for row in rows)
     return "\n".join(f"- {item}" for item in items)
 
 

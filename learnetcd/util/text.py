@@ -19,16 +19,11 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import wraps
 from pathlib import Path
-from typing import ParamSpec, TypeVar
 from unicodedata import category
 
 from learnetcd.errors import UserError
 from learnetcd.util.graphemes import EMOJI, NON_JOINER, graphemes, head
 from learnetcd.util.input_limits import FILE_LIMITS, MIB, TEXT_FILE
-
-Params = ParamSpec("Params")
-Item = TypeVar("Item")
-
 
 # --- from a file ----------------------------------------------------------------------------------
 
@@ -129,7 +124,9 @@ def join_with_and(items: Iterable[str]) -> str:
     return leading or last
 
 
-def join_truncated(items: Sequence[Item], limit: int, describe: Callable[[Item], str] = str) -> str:
+def join_truncated[Item](
+    items: Sequence[Item], limit: int, describe: Callable[[Item], str] = str
+) -> str:
     """Join the first few items, and count the rest: "a, b and 3 more"."""
     more = f" and {len(items) - limit} more" if len(items) > limit else ""
     return ", ".join(map(describe, items[:limit])) + more
@@ -237,7 +234,7 @@ def escape_terminal_codes(text: str) -> str:
     return "".join(map(escape, graphemes(text)))
 
 
-def returns_printable(function: Callable[Params, str]) -> Callable[Params, str]:
+def returns_printable[**Params](function: Callable[Params, str]) -> Callable[Params, str]:
     """Decorate a function so that its result is passed through `printable`."""
 
     @wraps(function)

@@ -24,13 +24,11 @@ import math
 import re
 from base64 import b64decode
 from collections.abc import Callable, Collection, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 import yaml
 
 from learnetcd.util.input_limits import MANIFEST, NESTING
-
-ResultT = TypeVar("ResultT")
 
 KEYWORDS = {
     r"y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON": True,
@@ -195,7 +193,7 @@ def _plain_value(text: str) -> object:
     return text
 
 
-def _with_tabs_as_spaces(scan: Callable[..., ResultT]) -> Callable[..., ResultT]:
+def _with_tabs_as_spaces[ResultT](scan: Callable[..., ResultT]) -> Callable[..., ResultT]:
     """Adapt a method of PyYAML's scanner that takes only spaces for white space."""
 
     def scan_with_tabs(loader: _TabAwareLoader, *arguments: object) -> ResultT:

@@ -118,7 +118,7 @@ class ClassRecord:
             return record
         except OSError as error:
             raise UserError(f"{path} cannot be read: {error.strerror}.") from None
-        except (ValueError, TypeError, KeyError, AttributeError):  # not JSON, or the wrong shape
+        except ValueError, TypeError, KeyError, AttributeError:  # not JSON, or the wrong shape
             raise UserError(f"{path} is not a class record written by `learnetcd class`.") from None
 
     def check(self) -> None:

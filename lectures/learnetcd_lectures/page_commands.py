@@ -93,7 +93,7 @@ def parse_page_command(body: bytes) -> PageCommand:
     """Parse the body of a request, or raise `UserError`."""
     try:
         fields = {"target": "", "words": ""} | json.loads(body)
-    except (ValueError, TypeError, RecursionError):  # not JSON, not an object, or nested too deep
+    except ValueError, TypeError, RecursionError:  # not JSON, not an object, or nested too deep
         raise UserError('Expected a JSON object, such as {"do": "heal"}.') from None
     match fields:
         case {"do": str(action), "target": str(target), "words": str(words)} if action in TARGETS:

@@ -21,7 +21,6 @@ questions hide the whole picture (`QuestionPart.hides_picture`).
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TypeVar
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
@@ -44,8 +43,6 @@ from learnetcd.view_model.model.board import (
 from learnetcd_lectures.evidence import with_evidence
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
-
-_Colored = TypeVar("_Colored", Tile, Line, BoardArrow)
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +137,7 @@ def _tile_without_warning(tile: Tile) -> Tile:
     return _recolor(tile, "muted" if tile.style == "dashed" else "good")
 
 
-def _recolor(item: _Colored, tone: Tone) -> _Colored:
+def _recolor[Colored: (Tile, Line, BoardArrow)](item: Colored, tone: Tone) -> Colored:
     """Give an item another tone if it is red."""
     return replace(item, tone=tone) if item.tone == "bad" else item
 

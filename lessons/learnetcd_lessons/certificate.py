@@ -342,7 +342,7 @@ def read(path: Path, text: str) -> CertificateData:
     """Extract the work embedded in a certificate; raise `UserError` if there is none."""
     try:
         return _parse_embedded_data(text)
-    except (ValueError, TypeError, AttributeError, LookupError):
+    except ValueError, TypeError, AttributeError, LookupError:
         version = re.search(r'"version": "([^"]*)"', text)
         if version and (advice := upgrade_advice(version[1])):
             raise UserError(f"Cannot read {path}. {advice}") from None

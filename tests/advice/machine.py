@@ -34,7 +34,7 @@ class Machine:
         )
         assert self._namespace.stdout.readline() == b"up\n", "needs `ip`, and user namespaces"
 
-    def open_terminal(self) -> "Terminal":
+    def open_terminal(self) -> Terminal:
         enter = ["nsenter", f"--target={self._namespace.pid}", "--user", "--net"]
         path = f"{self._programs}:{os.environ['PATH']}"
         log = self.folder / f".terminal-{len(self._terminals)}"

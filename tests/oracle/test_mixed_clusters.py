@@ -117,7 +117,7 @@ class Writer(threading.Thread):
                 response = self.cluster.request(
                     member, "PUT", f"/v2/keys{key}", form={"value": "1"}, timeout_s=2
                 )
-            except (OSError, ConnectionClosedError, ReadTimeoutError):
+            except OSError, ConnectionClosedError, ReadTimeoutError:
                 continue  # it may have been done: nobody knows
             if response.status == 201:
                 self.acknowledged.add(key)

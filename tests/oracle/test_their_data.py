@@ -35,7 +35,7 @@ def killed_etcd_data(folder, start_etcd):
         while True:
             try:
                 response = etcd.request("PUT", f"/keys/{number}", value=f"value {number}")
-            except (OSError, HTTPException):
+            except OSError, HTTPException:
                 return  # it is dead
             assert response.body["action"] == "set"
             acknowledged.append((f"value {number}", response))

@@ -12,9 +12,9 @@ export WINEPREFIX=$PWD/build/wine/prefix WINEPATH="Z:$python;Z:$python/Library/b
 export WINEDEBUG=-all WINEDLLOVERRIDES=mscoree,mshtml,winedbg.exe= LC_ALL=C.UTF-8
 
 if [[ ! build/wine/installed -nt pyproject.toml ]]; then
-    micromamba create -y -q -p "$python" --platform win-64 -c conda-forge python=3.11
+    micromamba create -y -q -p "$python" --platform win-64 -c conda-forge python=3.14
     # Later versions of bcrypt, numpy and rpds-py call functions that Wine 8 lacks.
-    uv pip install --quiet --target "$packages" --python-platform windows --python-version 3.11 \
+    uv pip install --quiet --target "$packages" --python-platform windows --python-version 3.14 \
         --requirements pyproject.toml --extra lab pytest bcrypt==4.1.2 numpy==1.26.4 rpds-py==0.18.0
     printf 'Z:%s\n' "$PWD"/{,tui,lessons,lectures,book} >"$packages/learnetcd.pth"
     wine64 wineboot --init

@@ -17,7 +17,7 @@ CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 
 
 @contextmanager
-def apiserver(folder: Path, etcd_urls: Sequence[str], *flags: str) -> Iterator["Kubectl"]:
+def apiserver(folder: Path, etcd_urls: Sequence[str], *flags: str) -> Iterator[Kubectl]:
     """Run kube-apiserver on these members."""
     plane = ControlPlane(folder, etcd_urls, flags)
     try:

@@ -97,12 +97,12 @@ class Process:
 
     # -- its life ---------------------------------------------------------------------------------
 
-    def wait_until_ready(self) -> "Process":
+    def wait_until_ready(self) -> Process:
         """It has a leader, and listens."""
         self.wait_for_log("ready to serve client requests")
         return self
 
-    def wait_until_serving(self) -> "Process":
+    def wait_until_serving(self) -> Process:
         """It says that it is healthy. (Each such question becomes an entry of the log.)"""
         self._wait_while_running(self._is_healthy)
         return self

@@ -11,7 +11,7 @@ import asyncio
 import inspect
 import time
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 import trio
 
@@ -21,7 +21,6 @@ TIMEOUT_S = 180
 FIRST_INTERVAL_S, LAST_INTERVAL_S = 0.002, 0.05
 MAX_EXPLANATION = 6000
 
-Value = TypeVar("Value")
 Explanation = str | Callable[[], object]
 Errors = type[BaseException] | tuple[type[BaseException], ...]
 
@@ -30,7 +29,7 @@ class WaitTimeoutError(AssertionError):
     """A condition did not become true in time."""
 
 
-def wait_until(
+def wait_until[Value](
     condition: Callable[[], Value],
     explain: Explanation = "",
     *,

@@ -23,7 +23,7 @@ class KeyDriver:
         self.output: list[str] = []
         self.do(*lines)
 
-    def do(self, *lines: str) -> "KeyDriver":
+    def do(self, *lines: str) -> KeyDriver:
         for line in lines:
             execute_line(self.controller, line, self.output.append)
         return self

@@ -73,7 +73,7 @@ def test_narration_ends_at_q_or_at_the_end_of_input():
     assert narration_output("q", "n") == narration_output()
 
 
-def run(arguments: list[str], text: str) -> "subprocess.CompletedProcess[str]":
+def run(arguments: list[str], text: str) -> subprocess.CompletedProcess[str]:
     command = [sys.executable, "-m", "learnetcd", "tui", *arguments]
     return subprocess.run(command, input=text, capture_output=True, text=True, timeout=TIMEOUT_S)
 

@@ -82,7 +82,7 @@ def load_recording(source: str) -> Session:
 def _is_lecture_file(path: Path) -> bool:
     try:
         text = read_text(path, "lecture")
-    except (OSError, UserError):  # a share code, for example
+    except OSError, UserError:  # a share code, for example
         return False
     return not text.startswith(HEADER) and LECTURE_LINE.search(text) is not None
 

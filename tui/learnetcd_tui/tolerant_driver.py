@@ -50,7 +50,7 @@ class TolerantDriver(LinuxDriver):
         """Turn the terminal's input into events, until the application ends."""
         try:
             self._read_tolerantly()
-        except (AttributeError, TypeError):  # a later Textual has changed its private parser
+        except AttributeError, TypeError:  # a later Textual has changed its private parser
             super().run_input_thread()
 
     def _read_tolerantly(self) -> None:
@@ -64,7 +64,7 @@ class TolerantDriver(LinuxDriver):
                 try:
                     for event in parser.feed(character):
                         self.process_message(event)
-                except (ValueError, ArithmeticError):
+                except ValueError, ArithmeticError:
                     parser = XTermParser()
             for event in parser.tick():  # a lone Esc is a key only after a delay
                 self.process_message(event)

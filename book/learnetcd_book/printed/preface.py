@@ -40,7 +40,7 @@ name above them are excerpts of learnetcd. Other Python code is a *cell*, which 
 that its chapter has defined so far. Its output follows in a frame. In a cell, `lesson.my_cluster()`
 is your own etcd; here, it runs our solutions. A `↪` continues a line that is too long for the page.
 
-To run the examples, you need Python 3.11 or newer, and a clone of the repository with which this
+To run the examples, you need Python 3.14 or newer, and a clone of the repository with which this
 book is distributed. There, `make lab` installs learnetcd, and opens these chapters in JupyterLab.
 To work in a terminal:
 

@@ -106,7 +106,7 @@ def connect(address: str) -> Iterator[Client]:
     gc.collect()
     try:
         client = Client(address, timeout=CONNECT_TIMEOUT_S)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise UserError(
             f"No scheduler is responding at {address}. `dask scheduler` starts one and prints its "
             "address, such as tcp://127.0.0.1:8786."
@@ -115,7 +115,7 @@ def connect(address: str) -> Iterator[Client]:
         wait_for_worker(client, address, CONNECT_TIMEOUT_S)
         try:
             yield client
-        except (OSError, CancelledError):
+        except OSError, CancelledError:
             raise UserError(f"The scheduler at {address} has stopped responding.") from None
 
 

@@ -56,4 +56,4 @@ def draw_unlucky_member(world: World, rng: RandomStream) -> UnluckyMember:
 
 def with_room_for_faults(bounds: Bounds) -> Bounds:
     """Raise each bound to that of the breadth-first search."""
-    return Bounds(*map(max, astuple(bounds), astuple(Bounds())))
+    return Bounds(*map(max, astuple(bounds), astuple(Bounds()), strict=False))

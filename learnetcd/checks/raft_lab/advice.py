@@ -18,7 +18,7 @@ def find_cause(history: History, failure: Failure, healed_at: int) -> Finding | 
             finding = first_forbidden_event(history)
         if failure.goal and not finding:
             finding = explain_stall(history, healed_at)
-    except (AttributeError, TypeError, ValueError):  # a field holds something unforeseen
+    except AttributeError, TypeError, ValueError:  # a field holds something unforeseen
         return None
     if _suggests_timing(failure, finding) and (line := history.cluster.program.find_clock()):
         return Finding(None, f"{line}\n{CLOCK}")

@@ -18,7 +18,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from itertools import count
 from pathlib import Path
 from types import CodeType, FrameType, ModuleType
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.errors import UserError
@@ -46,7 +46,6 @@ MAX_CALLERS = 3
 """How many callers the report of an exception lists."""
 NAMES = ("Raft", "Message", "HardState", "Entry", "Snapshot")
 
-Result = TypeVar("Result")
 _module_numbers = count()
 
 
@@ -86,9 +85,7 @@ class Program:
         self._code: CodeType | None = None
 
     @staticmethod
-    def load(
-        path: Path, *, limits_loops: bool = False, names: tuple[str, ...] = NAMES
-    ) -> "Program":
+    def load(path: Path, *, limits_loops: bool = False, names: tuple[str, ...] = NAMES) -> Program:
         """Import a file; raise `UserError` if that fails."""
         module = ModuleType(f"lab_raft_{next(_module_numbers)}")
         module.__file__ = str(path)
@@ -115,7 +112,7 @@ class Program:
         assert self._code
         self.call(exec, self._code, vars(self.module))
 
-    def call(self, function: Callable[..., Result], *arguments: object) -> Result:
+    def call[Result](self, function: Callable[..., Result], *arguments: object) -> Result:
         """Call a function that runs the student's code."""
         was_collecting = gc.isenabled()
         gc.disable()  # the timer would take a long collection for an endless loop

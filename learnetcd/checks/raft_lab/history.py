@@ -66,7 +66,7 @@ class View(NamedTuple):
         """Whether the log has this very entry, or the snapshot covers it."""
         return entry.index <= self.snapshot.index or entry in self.entries
 
-    def shared_with(self, other: "View") -> int:
+    def shared_with(self, other: View) -> int:
         """The last index up to which two logs are the same."""
         shared = [entry.index for entry in self.entries if entry in other.entries]
         for ours, theirs in ((self, other), (other, self)):
@@ -79,7 +79,7 @@ class View(NamedTuple):
 class Sent:
     """A message, and the moment that sent it."""
 
-    origin: "Moment"
+    origin: Moment
     receiver: str
     term: int
     kind: str

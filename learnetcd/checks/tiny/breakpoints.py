@@ -6,11 +6,9 @@ The runs skip it. After the verdict, one of them is repeated, and only that one 
 from collections.abc import Callable
 from contextlib import suppress
 from types import FrameType
-from typing import TypeVar
 
 from learnetcd.util.debuggers import handling_breakpoints
 
-Result = TypeVar("Result")
 Rerun = tuple[str, Callable[[], object]]
 """The option that selects a run, and a function that repeats it."""
 
@@ -22,7 +20,7 @@ class Breakpoints:
         self._first: Rerun | None = None
         self._latest: Rerun | None = None
 
-    def skip(self, option: str, run: Callable[[], Result]) -> Result:
+    def skip[Result](self, option: str, run: Callable[[], Result]) -> Result:
         """Perform a run without stopping."""
 
         def remember(_frame: FrameType) -> None:

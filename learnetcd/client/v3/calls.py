@@ -17,7 +17,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from typing import Generic, TypeVar
 
 from learnetcd.client.failover import Body, Members
 from learnetcd.client.results import (
@@ -43,8 +42,6 @@ from learnetcd.etcd.wire.rpcpb.errors import (
     USER_EMPTY,
 )
 
-MessageT = TypeVar("MessageT", bound=Message)
-
 JSON_HEADERS = {"Content-Type": "application/json"}
 REQUIRE_LEADER_HEADERS = {"Grpc-Metadata-hasleader": "true"}
 """Asks the member to end the call if it loses its leader, since it would send no more events."""
@@ -66,7 +63,7 @@ class Caller:
         self._token: str | None = None
         """The authentication token: None if not yet requested, or "" if none is required."""
 
-    async def call(
+    async def call[MessageT: Message](
         self,
         path: str,
         request: Message,
@@ -91,7 +88,7 @@ class Caller:
                     raise
                 self._token = None
 
-    async def _send(
+    async def _send[MessageT: Message](
         self,
         path: str,
         request: Message,
@@ -108,7 +105,7 @@ class Caller:
 
         return await members.try_members(send_to, members.timeout_s, idempotent=idempotent)
 
-    async def open_stream(
+    async def open_stream[MessageT: Message](
         self, url: str, path: str, request: Message, response_type: type[MessageT]
     ) -> Stream[MessageT]:
         """Start a streaming call to one member. The caller must close the stream."""
@@ -141,7 +138,7 @@ class Caller:
         return response.token
 
 
-class Stream(Generic[MessageT]):
+class Stream[MessageT: Message]:
     """The responses to a streaming call."""
 
     def __init__(self, url: str, status: int, body: Body, response_type: type[MessageT]) -> None:
@@ -176,14 +173,16 @@ class Stream(Generic[MessageT]):
         self._body.close()
 
 
-def parse_message(url: str, status: int, body: bytes, response_type: type[MessageT]) -> MessageT:
+def parse_message[MessageT: Message](
+    url: str, status: int, body: bytes, response_type: type[MessageT]
+) -> MessageT:
     """Parse a response. Raise a `ClientError` if it describes an error."""
     try:
         fields = json.loads(body)
         if status == 200 and "error" not in fields:
             message = fields.get("result", fields)  # only streams wrap their responses
             return read_message(response_type, message, response_type.__name__)
-    except (ValueError, TypeError, AttributeError):
+    except ValueError, TypeError, AttributeError:
         pass  # the response did not come from etcd
     raise error_for_response(url, status, body)
 

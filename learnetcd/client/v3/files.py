@@ -27,7 +27,6 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import Self
 
-from learnetcd.client.failover import ResultT
 from learnetcd.client.results import (
     ERROR_CLASSES,
     Change,
@@ -181,7 +180,7 @@ class Files:
             raise v2_error(KEY_NOT_FOUND, path, result.revision)
         return _change_for_delete(path, result.revision)
 
-    async def _with_lease(
+    async def _with_lease[ResultT](
         self, ttl_s: int | None, write: Callable[[int], Awaitable[ResultT]]
     ) -> ResultT:
         """Write one file with a new lease. If the write fails, the lease simply expires."""

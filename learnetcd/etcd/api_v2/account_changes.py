@@ -90,7 +90,7 @@ def parse_object(body: bytes) -> JsonObject:
     """Parse the JSON object at the start of a body."""
     try:
         value, _ = json.JSONDecoder().raw_decode(body.decode("utf-8", "replace").lstrip(" \t\r\n"))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise AuthHttpError(400, INVALID) from None
     return as_object(value)
 

@@ -80,7 +80,7 @@ def handle_log_level(call: Call) -> HttpResponse:
     """PUT /config/local/log."""
     try:
         document = json.loads(call.request.body)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return json_error(400, "Invalid json body")
     level = document.get("Level", "") if isinstance(document, dict) else None
     if not isinstance(level, str):

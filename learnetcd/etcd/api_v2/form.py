@@ -91,8 +91,7 @@ def quote_raw(text: str) -> str:
 # -- media types ------------------------------------------------------------------------------
 
 # These patterns match in linear time: character repeats are possessive (`*+`, `++`), and each group
-# starts with a character that the preceding part cannot consume. (The groups themselves are not
-# possessive, because Python before 3.11.5 matches those incorrectly.)
+# starts with a character that the preceding part cannot consume.
 _TOKEN = r"[!#$%&'*+\-.^_`|~0-9A-Za-z]++"
 _QUOTED = r'''" [^"\\\r\n]*+ (?: \\. [^"\\\r\n]*+ )* "'''
 _PARAMETER = rf"; \s*+ {_TOKEN} \s*+ = \s*+ (?: {_TOKEN} | {_QUOTED} ) \s*+"

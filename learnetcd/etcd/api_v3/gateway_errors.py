@@ -28,7 +28,7 @@ def parse_status(body: bytes) -> Status | None:
             fields = fields["error"]
         message = fields["message"]
         code = Code(fields.get("grpc_code", fields.get("code")))
-    except (ValueError, LookupError, TypeError, AttributeError):
+    except ValueError, LookupError, TypeError, AttributeError:
         return None  # the body is not JSON, or has none of the three forms
     if message == "connection closed":
         return Status(code, f"{message} {CERTIFICATE_HINT}")

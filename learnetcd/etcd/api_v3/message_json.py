@@ -22,7 +22,7 @@ from base64 import b64decode, b64encode
 from collections.abc import Iterator
 from enum import IntEnum
 from functools import cache
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from learnetcd.etcd.store_v2.event_json import encode_object, encode_string
 from learnetcd.etcd.wire.proto3 import (
@@ -36,8 +36,6 @@ from learnetcd.etcd.wire.proto3 import (
     Presence,
     Row,
 )
-
-MessageT = TypeVar("MessageT", bound=Message)
 
 # --- writing ------------------------------------------------------------------------------------
 
@@ -112,12 +110,12 @@ NOT_SPACE = re.compile(r"[^ \t\r\n]")
 DECODER = json.JSONDecoder(parse_int=parse_integer, parse_constant=reject_constant)
 
 
-def from_json(message: type[MessageT], body: bytes) -> MessageT:
+def from_json[MessageT: Message](message: type[MessageT], body: bytes) -> MessageT:
     """Parse the first message in a body. An empty body is an empty message."""
     return next(all_from_json(message, body), message())
 
 
-def all_from_json(message: type[MessageT], body: bytes) -> Iterator[MessageT]:
+def all_from_json[MessageT: Message](message: type[MessageT], body: bytes) -> Iterator[MessageT]:
     """Parse each message in a body. A streaming request may contain several."""
     text = body.decode("utf-8", "replace")
     offset = 0
@@ -135,7 +133,7 @@ def all_from_json(message: type[MessageT], body: bytes) -> Iterator[MessageT]:
             raise InvalidJsonError(f"the body is not JSON: {error}") from None
 
 
-def read_message(
+def read_message[MessageT: Message](
     message: type[MessageT], document: object, field_name: str, depth: int = 0
 ) -> MessageT:
     """Convert a JSON object at the given nesting depth to a message."""
@@ -203,7 +201,7 @@ def read_bytes(text: str, field_name: str) -> bytes:
     """Decode padded base64, ignoring line breaks."""
     try:
         return b64decode(re.sub(r"[\r\n]", "", text), validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         raise mismatch_error("padded base64", text, field_name) from None
 
 

@@ -225,5 +225,5 @@ def send_request(
         return result
     except RequestError as error:
         raise plain_error(error) from None
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         raise plain_error(NotEtcdServerError()) from None

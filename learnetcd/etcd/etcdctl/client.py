@@ -268,7 +268,7 @@ def parse_client_urls(response: Response) -> list[str]:
     try:
         members = json.loads(response.body)["members"] or []
         return [url for member in members for url in member.get("clientURLs") or []]
-    except (ValueError, LookupError, TypeError, AttributeError):
+    except ValueError, LookupError, TypeError, AttributeError:
         raise RequestError("the response is not a member list") from None
 
 

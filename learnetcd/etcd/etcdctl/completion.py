@@ -149,7 +149,7 @@ def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
     try:
         client = EndpointClient(settings({**flags, **overrides}, os.environ))
         listing = keys.send_request(client, keys.get(directory, sort=True)).node
-    except (RequestError, CommandEnded):
+    except RequestError, CommandEnded:
         return []
     paths = []
     for node in listing.nodes or ():

@@ -239,7 +239,7 @@ def connect(endpoint: Endpoint, limit: float | None) -> socket.socket:
         raise ConnectionFailedError(f"dial tcp: address {port}: invalid port")
     try:
         sock = socket.create_connection((host, port), time_left(limit))
-    except (socket.gaierror, UnicodeError):
+    except socket.gaierror, UnicodeError:
         raise ConnectionFailedError(f"dial tcp: lookup {host}: no such host") from None
     except TimeoutError:
         raise
@@ -258,7 +258,7 @@ def read_chunks(
     response: http.client.HTTPResponse, sock: socket.socket, deadline: float | None, idle_s: float
 ) -> Iterator[bytes]:
     """Read the body, piece by piece, up to the deadline."""
-    while not response.isclosed():  # since Python 3.13, reading the last byte closes it
+    while not response.isclosed():  # reading the last byte closes it
         sock.settimeout(time_left(earliest_deadline(idle_s, deadline)))
         if chunk := response.read1(65536):
             yield chunk

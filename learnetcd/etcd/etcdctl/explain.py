@@ -114,7 +114,7 @@ def extract_trace(response: Response) -> list[str]:
     try:
         events = json.loads(response.headers.get("x-learnetcd-trace", "[]"))
         lines = [f"{event['sentence']}   [{event['citation']}]" for event in events]
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return []  # the header was not set by learnetcd
     return [printable(sentence) for sentence in lines]
 

@@ -93,5 +93,5 @@ def check_health(call: Call, url: str) -> bool:
         return json.loads(response.body)["health"] in ("true", True)
     except InvalidUrlError as failure:
         raise RequestError(str(failure)) from None
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         raise RequestError("not an etcd response") from None

@@ -184,7 +184,7 @@ def parse_result(response: Response) -> Result:
             prev_node,
             int(response.headers.get("x-etcd-index", "0")),
         )
-    except (ValueError, LookupError, TypeError, AttributeError):
+    except ValueError, LookupError, TypeError, AttributeError:
         raise NotEtcdServerError from None
 
 

@@ -171,7 +171,7 @@ def list_members(client: EndpointClient) -> list[Member]:
     message = parse_response(client.send_request(Request("GET", MEMBERS)), HTTPStatus.OK)
     try:
         return [parse_member(member) for member in message["members"] or []]
-    except (LookupError, TypeError):
+    except LookupError, TypeError:
         raise NotEtcdServerError from None
 
 
@@ -195,7 +195,7 @@ def parse_response(
         if response.status in expected:
             return message
         raise RequestError(message["message"])
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         raise NotEtcdServerError from None
 
 
@@ -205,7 +205,7 @@ def parse_member(message: Mapping[str, Any]) -> Member:
         peers = message.get("peerURLs") or ()
         clients = message.get("clientURLs") or ()
         return Member(message["id"], message.get("name", ""), tuple(peers), tuple(clients))
-    except (LookupError, TypeError, AttributeError):
+    except LookupError, TypeError, AttributeError:
         raise NotEtcdServerError from None
 
 

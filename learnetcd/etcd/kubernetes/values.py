@@ -72,7 +72,7 @@ def decode(value: bytes) -> Object | Encrypted | None:
             obj = json.loads(value)
         else:
             return None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     required = {"apiVersion": str, "kind": str, "metadata": dict}
     is_object = all(isinstance(obj.get(name), kind) for name, kind in required.items())

@@ -145,7 +145,7 @@ def publish(store: Store, request: ClusterRequest) -> Event | EtcdError | None:
         return store.set(request.path, value)
     except EtcdError as error:
         return error.with_traceback(None)
-    except (ValueError, AttributeError, TypeError):  # not JSON, or the wrong structure
+    except ValueError, AttributeError, TypeError:  # not JSON, or the wrong structure
         return EtcdError(INVALID_FIELD, value, store.etcd_index)
 
 

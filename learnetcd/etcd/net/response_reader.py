@@ -22,10 +22,7 @@ import httptools
 from learnetcd.etcd.api_v2.http import END_OF_HEAD
 
 HEADER = re.compile(r"\n([^:\r\n]+):[ \t]*+((?:[ \t]*+[^ \t\r\n]++)*)")
-"""Captures a name, and a value without the blanks around it. `*+` and `++` never backtrack.
-
-The group has a plain `*`, because Debian 12's Python 3.11.2 matches too much with `(...)*+`.
-"""
+"""Captures a name, and a value without the blanks around it. `*+` and `++` never backtrack."""
 LENGTH = re.compile(r"\ncontent-length:[ \t]*([0-9]{1,18})", re.IGNORECASE)
 
 

@@ -13,16 +13,13 @@ Items are addressed by an absolute index, which does not change when the front i
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Generic, TypeVar
-
-Item = TypeVar("Item")
 
 SHIFT = 6
 SIZE = 1 << SHIFT
 MASK = SIZE - 1
 
 
-class Chunks(Generic[Item]):
+class Chunks[Item]:
     """Items `start` to `end - 1`, in order."""
 
     __slots__ = ("_base", "_chunks", "_tail", "end", "start")

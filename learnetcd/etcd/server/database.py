@@ -17,7 +17,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import trio
 
@@ -34,8 +34,6 @@ if TYPE_CHECKING:
 COMMIT_INTERVAL_S = 0.1
 """The default of `--backend-batch-interval` (mvcc/backend/backend.go, defaultBatchInterval). etcd
 also commits after 10,000 operations, which is more than we do in that time."""
-
-Result = TypeVar("Result")
 
 
 class V3Database:
@@ -102,7 +100,9 @@ class V3Database:
         await self._commit()
         return self._storage.backend.read()
 
-    async def _write(self, work: Callable[[], Result], meter: Histogram | None = None) -> Result:
+    async def _write[Result](
+        self, work: Callable[[], Result], meter: Histogram | None = None
+    ) -> Result:
         """Run a disk write in a thread, recording its duration in `meter` or as a commit."""
         began = time.perf_counter()
         try:

@@ -16,12 +16,8 @@ Servers and both simulated disks decide with this class. `installation` has the 
 
 from __future__ import annotations
 
-from typing import Generic, TypeVar
 
-Marker = TypeVar("Marker")
-
-
-class PendingMarkers(Generic[Marker]):
+class PendingMarkers[Marker]:
     """The markers that are neither valid nor abandoned yet, as the WAL is read in order."""
 
     __slots__ = ("_pending",)

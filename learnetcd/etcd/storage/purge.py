@@ -20,8 +20,6 @@ Source: etcd 3.4 pkg/fileutil/purge.go, etcdserver/server.go purgeFile (every 30
 
 from __future__ import annotations
 
-from typing import TypeVar
-
 from learnetcd.etcd.storage import directory as names
 from learnetcd.etcd.storage.directory import Directory, SegmentName, SnapshotName
 from learnetcd.etcd.storage.errors import FileLockedError
@@ -31,10 +29,9 @@ MAX_WALS = 5
 MAX_SNAPSHOTS = 5
 
 
-Name = TypeVar("Name", SegmentName, SnapshotName)
-
-
-def _excess_files(oldest_first: list[Name], keep: int) -> list[Name]:
+def _excess_files[Name: (SegmentName, SnapshotName)](
+    oldest_first: list[Name], keep: int
+) -> list[Name]:
     """All but the newest `keep` files. As with `--max-wals` and `--max-snapshots`, 0 keeps all."""
     if keep == 0:
         return []

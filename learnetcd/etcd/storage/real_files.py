@@ -103,7 +103,7 @@ class RealFile:
         whole_file = struct.pack("hhqqi0q", fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0)
         try:
             fcntl.fcntl(self._descriptor, set_lock, whole_file)
-        except (BlockingIOError, PermissionError):
+        except BlockingIOError, PermissionError:
             raise FileLockedError(self.path) from None
 
     def flock(self) -> None:

@@ -28,7 +28,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from itertools import takewhile
-from typing import TypeVar
 
 from learnetcd.etcd.raft.configuration import Configuration
 from learnetcd.etcd.raft.entry import Entry, Snapshot, StoredState
@@ -47,8 +46,6 @@ from learnetcd.etcd.store_v2.snapshot_json import InvalidStoreSnapshotError
 from learnetcd.etcd.wire import etcdserverpb, raftpb, walpb
 from learnetcd.etcd.wire.protobuf import MalformedMessageError, Protobuf
 from learnetcd.util.fast_dataclass import fast_dataclass
-
-ProtobufT = TypeVar("ProtobufT", bound=Protobuf)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -329,7 +326,7 @@ def _replay_record(directory: Directory, record: LocatedRecord, replay: Replay) 
         raise CorruptDataError(path, record.at.offset, str(error)) from None
 
 
-def decode_record(
+def decode_record[ProtobufT: Protobuf](
     directory: Directory, record: LocatedRecord, message: type[ProtobufT]
 ) -> ProtobufT:
     """Decode a record's data as the given message type."""

@@ -23,7 +23,6 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import TypeVar
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Command
 from learnetcd.etcd.member.command import decode_command, is_v3
@@ -35,8 +34,6 @@ from learnetcd.etcd.storage.errors import CorruptDataError, V3DataLostError
 from learnetcd.etcd.storage.files import File, Files
 from learnetcd.etcd.store_v3.mvcc import Mvcc
 from learnetcd.util.fast_dataclass import fast_dataclass
-
-ResultT = TypeVar("ResultT")
 
 MAX_ATTEMPTS = 20
 """The maximum number of attempts to read a file that is being modified."""
@@ -142,7 +139,9 @@ def _read(files: Files, path: str) -> Mvcc | None:
     return _read_consistently(files, path, load_store) if files.exists(path) else None
 
 
-def _read_consistently(files: Files, path: str, read: Callable[[File], ResultT]) -> ResultT:
+def _read_consistently[ResultT](
+    files: Files, path: str, read: Callable[[File], ResultT]
+) -> ResultT:
     """Read a file consistently even if it is being modified, as when backing up a live member."""
     file = files.open(path)
     try:

@@ -34,7 +34,7 @@ def find_release(files: Files, directory: Directory) -> Release:
     try:
         with closing(files.open(directory.db)) as file:
             return read_release(ReadTransaction(file, file.path, newest_meta(file)))
-    except (OSError, CorruptDataError):
+    except OSError, CorruptDataError:
         return UNKNOWN
 
 

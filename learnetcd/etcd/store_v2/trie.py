@@ -24,7 +24,7 @@ was once large keeps its branches after its keys are deleted.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Generic, TypeAlias, TypeVar
+from typing import TypeAlias, TypeVar
 from zlib import crc32
 
 Value = TypeVar("Value")
@@ -41,7 +41,7 @@ Leaf: TypeAlias = dict[str, Value]
 Tree: TypeAlias = "dict[str, Value] | tuple[Tree[Value], ...]"
 
 
-class HashTrie(Generic[Value]):
+class HashTrie[Value]:
     """An immutable dictionary with string keys. `with_item` and `without` return new ones."""
 
     __slots__ = ("_root", "count")
@@ -80,7 +80,9 @@ def hash_key(key: str) -> int:
     return crc32(key.encode("utf-8", "surrogatepass"))
 
 
-def _with_item(tree: Tree[Value], key_hash: int, depth: int, key: str, value: Value) -> Tree[Value]:
+def _with_item[Value](
+    tree: Tree[Value], key_hash: int, depth: int, key: str, value: Value
+) -> Tree[Value]:
     """Return a subtree with `key` set. `key_hash` holds the bits that no level above has used."""
     if isinstance(tree, tuple):
         slot = key_hash & MASK
@@ -90,7 +92,7 @@ def _with_item(tree: Tree[Value], key_hash: int, depth: int, key: str, value: Va
     return leaf if len(leaf) <= LEAF_KEYS or depth == MAX_DEPTH else _split(leaf, depth)
 
 
-def _split(leaf: Leaf[Value], depth: int) -> Tree[Value]:
+def _split[Value](leaf: Leaf[Value], depth: int) -> Tree[Value]:
     """Split a full leaf into a branch, distributing keys by the next five bits of their hash."""
     branch: list[Leaf[Value]] = [{} for _ in range(BRANCHES)]
     for key, value in leaf.items():
@@ -99,7 +101,7 @@ def _split(leaf: Leaf[Value], depth: int) -> Tree[Value]:
     return tuple(branch)
 
 
-def _without(tree: Tree[Value], key_hash: int, key: str) -> Tree[Value]:
+def _without[Value](tree: Tree[Value], key_hash: int, key: str) -> Tree[Value]:
     if isinstance(tree, tuple):
         slot = key_hash & MASK
         child = _without(tree[slot], key_hash >> BITS, key)
@@ -109,7 +111,7 @@ def _without(tree: Tree[Value], key_hash: int, key: str) -> Tree[Value]:
     return leaf
 
 
-def _items(tree: Tree[Value]) -> Iterator[tuple[str, Value]]:
+def _items[Value](tree: Tree[Value]) -> Iterator[tuple[str, Value]]:
     if isinstance(tree, tuple):
         for child in tree:
             yield from _items(child)

@@ -24,7 +24,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 
 class Sortable(Protocol):
@@ -33,13 +33,10 @@ class Sortable(Protocol):
     def __lt__(self, other: Any, /) -> bool: ...  # noqa: ANN401 (keys of one map share a type)
 
 
-Key = TypeVar("Key", bound=Sortable)
-Value = TypeVar("Value")
-
 MAX_ROW_LENGTH = 256
 
 
-class Row(Generic[Key, Value]):
+class Row[Key: Sortable, Value]:
     """A run of consecutive keys and their values."""
 
     __slots__ = ("keys", "owner", "values")
@@ -51,7 +48,7 @@ class Row(Generic[Key, Value]):
         self.owner = owner
 
 
-class SortedMap(Generic[Key, Value]):
+class SortedMap[Key: Sortable, Value]:
     """A dictionary ordered by key.
 
     Invariants: the keys ascend within a row and from row to row; no row is empty, unless the map

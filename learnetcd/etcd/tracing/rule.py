@@ -14,16 +14,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Generic, TypeVar
 
 from learnetcd.old_files.names import CLAUSES
 from learnetcd.util.fast_dataclass import fast_dataclass
 
-Facts = TypeVar("Facts")
-
 
 @fast_dataclass(frozen=True, slots=True)
-class Clause(Generic[Facts]):
+class Clause[Facts]:
     """One condition of a rule, with an explanation for each outcome."""
 
     name: str
@@ -40,7 +37,7 @@ class Clause(Generic[Facts]):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Verdict(Generic[Facts]):
+class Verdict[Facts]:
     """The result of evaluating a rule on some facts, clause by clause."""
 
     rule: Rule[Facts]
@@ -81,7 +78,7 @@ class Verdict(Generic[Facts]):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Rule(Generic[Facts]):
+class Rule[Facts]:
     """A rule, which allows an action only if all of its clauses hold."""
 
     name: str

@@ -34,7 +34,7 @@ import dataclasses
 import sys
 from collections.abc import Callable, Iterator
 from enum import Enum, IntEnum
-from typing import Any, Generic, Self, TypeVar, overload
+from typing import Any, Self, overload
 
 from learnetcd.etcd.wire import varint
 from learnetcd.etcd.wire.protobuf import LENGTH_DELIMITED, VARINT, MalformedMessageError
@@ -45,11 +45,9 @@ MAX_NESTING = 300
 
 # --- declaring fields ---------------------------------------------------------------------------
 
-Value = TypeVar("Value")
-
 
 @fast_dataclass(frozen=True, slots=True)
-class Scalar(Generic[Value]):
+class Scalar[Value]:
     """A type other than a message or enum. Its two expressions are used in generated code."""
 
     name: str
@@ -104,16 +102,12 @@ def declare_field(number: int, kind: object, presence: Presence, default: object
     return dataclasses.field(default=default, metadata={"row": (number, kind, presence)})
 
 
-EnumT = TypeVar("EnumT", bound=IntEnum)
-MessageT = TypeVar("MessageT", bound="Message")
-
-
 @overload
-def field(number: int, kind: Scalar[Value]) -> Value: ...
+def field[Value](number: int, kind: Scalar[Value]) -> Value: ...
 @overload
-def field(number: int, kind: type[EnumT]) -> EnumT: ...
+def field[EnumT: IntEnum](number: int, kind: type[EnumT]) -> EnumT: ...
 @overload
-def field(number: int, kind: type[MessageT]) -> MessageT | None: ...
+def field[MessageT: "Message"](number: int, kind: type[MessageT]) -> MessageT | None: ...
 def field(number: int, kind: Any) -> Any:
     """Declare a field. Its default is the type's zero value, or None for a message."""
     if isinstance(kind, Scalar):
@@ -123,9 +117,9 @@ def field(number: int, kind: Any) -> Any:
 
 
 @overload
-def union(number: int, kind: Scalar[Value]) -> Value | None: ...
+def union[Value](number: int, kind: Scalar[Value]) -> Value | None: ...
 @overload
-def union(number: int, kind: type[MessageT]) -> MessageT | None: ...
+def union[MessageT: "Message"](number: int, kind: type[MessageT]) -> MessageT | None: ...
 @overload
 def union(number: int, kind: str) -> Any: ...  # noqa: ANN401
 def union(number: int, kind: Any) -> Any:
@@ -134,9 +128,9 @@ def union(number: int, kind: Any) -> Any:
 
 
 @overload
-def repeated(number: int, kind: Scalar[Value]) -> tuple[Value, ...]: ...
+def repeated[Value](number: int, kind: Scalar[Value]) -> tuple[Value, ...]: ...
 @overload
-def repeated(number: int, kind: type[Value]) -> tuple[Value, ...]: ...
+def repeated[Value](number: int, kind: type[Value]) -> tuple[Value, ...]: ...
 def repeated(number: int, kind: Any) -> Any:
     """Declare a field that may occur any number of times."""
     return declare_field(number, kind, Presence.REPEATED, ())

@@ -46,7 +46,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from enum import Enum, IntEnum
-from typing import Any, ClassVar, Self, TypeVar
+from typing import Any, ClassVar, Self
 
 from learnetcd.etcd.wire import varint
 from learnetcd.etcd.wire.codegen import generate_reader, generate_writer
@@ -261,14 +261,12 @@ class Protobuf:
         if cls.TABLE.fast_read is not None:
             try:
                 values = cls.TABLE.fast_read(data, len(data))
-            except (IndexError, ValueError):
+            except IndexError, ValueError:
                 values = None  # `_Reader` will report what is wrong, and where
             if values is not None:
                 return cls(*values)
         return _Reader(data).message(cls, start=0, end=len(data), path="")
 
-
-ProtobufT = TypeVar("ProtobufT", bound=Protobuf)
 
 # --- reading ------------------------------------------------------------------------------------
 
@@ -309,7 +307,9 @@ class _Reader:
         self._data = data
         self._spans = collected
 
-    def message(self, message: type[ProtobufT], start: int, end: int, path: str) -> ProtobufT:
+    def message[ProtobufT: Protobuf](
+        self, message: type[ProtobufT], start: int, end: int, path: str
+    ) -> ProtobufT:
         """Decode the message between two offsets. `path` is the prefix of its spans' names."""
         data = self._data
         by_key = message.TABLE.by_key

@@ -15,7 +15,7 @@ Requests that the demo itself depends on are retried until they get a response (
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 import trio
 
@@ -29,7 +29,6 @@ from learnetcd.errors import unwrap_exception_group
 from learnetcd.recipes.demo.link import DelayedBody as DelayedBody  # also importable from here
 from learnetcd.recipes.demo.link import Link as Link
 
-ResultT = TypeVar("ResultT")
 FAULTS = ("killed", "paused", "cut", "leader")
 RETRY_DELAY_S = 0.1
 """The delay before restarting a program that gave up."""
@@ -114,13 +113,13 @@ class Program:
         self.connection.resume()
 
 
-async def retry(send: Callable[[], Awaitable[ResultT]]) -> ResultT:
+async def retry[ResultT](send: Callable[[], Awaitable[ResultT]]) -> ResultT:
     """Retry a request until it gets a response. The request must be idempotent."""
     results: list[ResultT] = []
     while not results:
         try:
             results.append(await send())
-        except* (ClusterUnreachableError, OutcomeUnknownError):
+        except* ClusterUnreachableError, OutcomeUnknownError:
             await trio.sleep(RETRY_DELAY_S)
     return results[0]
 

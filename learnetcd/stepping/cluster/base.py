@@ -13,7 +13,7 @@ from learnetcd.events import Event, HttpRequestReceived, InvariantViolated
 from learnetcd.stepping.cluster import arguments, commands, explanations, leaders, notebook
 from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.client import ClientMethods
-from learnetcd.stepping.cluster.common.cluster import CommonCluster, Filter, Value
+from learnetcd.stepping.cluster.common.cluster import CommonCluster, Filter
 from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest
 from learnetcd.stepping.cluster.guesses.errors import corrects_guesses, with_advice
 from learnetcd.stepping.cluster.hooks import (
@@ -81,7 +81,7 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
         with self._runner.move():
             self._runner.run_to(self.now_ms + ms, lambda: None)
 
-    def _run_until(
+    def _run_until[Value](
         self, predicate: Callable[[], Value | None], limit_ms: int, failure: str
     ) -> Value:
         return self._runner.run_until(predicate, limit_ms, failure)

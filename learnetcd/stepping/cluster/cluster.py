@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping
 from copy import copy
 from pathlib import Path
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, ClassVar, Self, TypeVarTuple, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
@@ -15,7 +15,7 @@ from learnetcd.events import Event
 from learnetcd.stepping.cluster import arguments, commands, explanations, membership
 from learnetcd.stepping.cluster.arguments import Duration
 from learnetcd.stepping.cluster.base import BaseCluster
-from learnetcd.stepping.cluster.common.cluster import SomeEvent, Value, check_filter
+from learnetcd.stepping.cluster.common.cluster import check_filter
 from learnetcd.stepping.cluster.common.request import LIMIT_MS
 from learnetcd.stepping.cluster.guesses.errors import corrects_guesses
 from learnetcd.stepping.cluster.hooks import parse_event_types
@@ -30,8 +30,6 @@ from learnetcd.stepping.simulator.log_tables.table import parse_table
 
 if TYPE_CHECKING:
     from learnetcd.stepping.cluster.programs.client import SimulatedClient
-
-Arguments = TypeVarTuple("Arguments")
 
 
 class Cluster(BaseCluster):
@@ -177,7 +175,7 @@ class Cluster(BaseCluster):
     @overload
     def play(self) -> None: ...
     @overload
-    def play(
+    def play[SomeEvent: Event](
         self, *, until: type[SomeEvent], where: Callable[[SomeEvent], object] | None = None
     ) -> SomeEvent: ...
     def play(
@@ -223,7 +221,7 @@ class Cluster(BaseCluster):
             endpoints = [first, *(other for other in endpoints if other != first)]
         return SimulatedClient(self._runner, name, endpoints, latency_ms)
 
-    def run_program(
+    def run_program[*Arguments, Value](
         self,
         function: Callable[[*Arguments], Awaitable[Value]],
         *args: *Arguments,

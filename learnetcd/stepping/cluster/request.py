@@ -17,7 +17,7 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.errors import NO_SPACE
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
-from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest, Result
+from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest
 from learnetcd.stepping.cluster.decoding import decode_change
 from learnetcd.stepping.cluster.entry import Change
 from learnetcd.stepping.cluster.literals import Status
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from learnetcd.stepping.cluster.runner import Runner
 
 
-class Request(CommonRequest[Result]):
+class Request[Result](CommonRequest[Result]):
     """A request that a client has sent, which may still be waiting for its response."""
 
     __slots__ = ("_runner", "_sent")

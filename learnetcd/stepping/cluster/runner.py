@@ -16,7 +16,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from learnetcd.errors import TimeLimitError, UserError
 from learnetcd.events import Event
@@ -36,7 +36,6 @@ if TYPE_CHECKING:
     from learnetcd.stepping.cluster.programs.program import Program
     from learnetcd.stepping.cluster.script import Script
 
-Value = TypeVar("Value")
 
 MAX_STEPS_AT_ONE_TIME = 100_000
 """A time limit cannot end a run whose clock stands still, so this limit does."""
@@ -157,7 +156,7 @@ class Runner:
             for decision in decisions:
                 self.stepper.execute(decision)
 
-    def run_until(
+    def run_until[Value](
         self, predicate: Callable[[], Value | None], limit_ms: int, failure: str
     ) -> Value:
         """Return the predicate's first true value. `failure` begins the message if it has none."""
@@ -168,7 +167,7 @@ class Runner:
             reason = leaders.describe_leadership(self.world)
         raise TimeLimitError(f"{failure} within {limit_ms:,} ms. {reason}")
 
-    def run_to(self, deadline: int, predicate: Callable[[], Value | None]) -> Value | None:
+    def run_to[Value](self, deadline: int, predicate: Callable[[], Value | None]) -> Value | None:
         """During a move, run until the predicate is true or the clock reads `deadline`."""
         self.forbid_running()
         timeline = self.cursor.timeline

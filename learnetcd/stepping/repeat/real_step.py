@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TypeVar
 
 from learnetcd.etcd.member.effects import Effect, SendMessage
 from learnetcd.etcd.member.inputs import Input, MessageReceived
@@ -13,8 +12,6 @@ from learnetcd.etcd.tracing import TraceEvent, member_name
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
 from learnetcd.view_model.code.view import TracedStep
-
-Event = TypeVar("Event", bound=TraceEvent)
 
 READS_BY_LOG = "sends such a read through the log"
 CHECK_QUORUM = "check on a leader's majority"
@@ -118,7 +115,7 @@ class RealStep:
         """Whether the member has emitted such an event."""
         return bool(self.all(kind))
 
-    def all(self, kind: type[Event]) -> list[Event]:
+    def all[Event: TraceEvent](self, kind: type[Event]) -> list[Event]:
         """The member's events of one kind."""
         return [event for event in self.events if isinstance(event, kind)]
 

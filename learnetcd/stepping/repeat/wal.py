@@ -42,7 +42,7 @@ def _temporary_wal() -> Iterator[_TracedWal]:
     try:
         with TemporaryDirectory() as folder, closing(_TracedWal(Path(folder))) as wal:
             yield wal
-    except (ImportError, OSError):  # Windows has no `fcntl`
+    except ImportError, OSError:  # Windows has no `fcntl`
         raise CannotRepeatError("cannot write its WAL on this machine") from None
 
 

@@ -16,10 +16,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import wraps
 from threading import RLock
-from typing import Concatenate, ParamSpec, Protocol, TypeVar
-
-Parameters = ParamSpec("Parameters")
-Result = TypeVar("Result")
+from typing import Concatenate, Protocol
 
 
 class Locked(Protocol):
@@ -28,10 +25,7 @@ class Locked(Protocol):
     lock: RLock
 
 
-Owner = TypeVar("Owner", bound=Locked)
-
-
-def locked(
+def locked[Owner: Locked, **Parameters, Result](
     method: Callable[Concatenate[Owner, Parameters], Result],
 ) -> Callable[Concatenate[Owner, Parameters], Result]:
     """Decorate a method so that it holds its object's lock while it runs."""

@@ -14,7 +14,6 @@ under trio, and the exercises as scene commands.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TypeVar
 
 from learnetcd.etcd.member.api_v3.v3_reads import is_serializable
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
@@ -24,9 +23,6 @@ from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, TxnRequest
 from learnetcd.stepping.simulator.decisions import Cancel, Decision, PassTime, Submit
 from learnetcd.stepping.simulator.server import routing
 from learnetcd.stepping.simulator.world import World
-
-Name = TypeVar("Name", int, str)
-"""A member's ID or name."""
 
 
 class NoResponseError(Exception):
@@ -96,7 +92,7 @@ def lacks_first_entry(world: World, leader: int) -> bool:
     return raft.log.last_term != raft.term
 
 
-def fail_over(member: Name, candidates: Sequence[Name]) -> Name:
+def fail_over[Name: (int, str)](member: Name, candidates: Sequence[Name]) -> Name:
     """The member to try after one that has failed: the next candidate, or else the first."""
     for candidate in candidates:
         if candidate > member:

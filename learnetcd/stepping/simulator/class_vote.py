@@ -51,7 +51,7 @@ class ClassVote:
         try:
             text = line.removeprefix(f"{KEYWORD} ")
             return ClassVote.from_dict(parse_nested(json.loads, text, "A class vote"))
-        except (ValueError, TypeError, KeyError, AttributeError):
+        except ValueError, TypeError, KeyError, AttributeError:
             raise UserError(f"{line[:60]!r} is not a valid class vote.") from None
 
     @staticmethod

@@ -213,7 +213,7 @@ def decode_message(data: str) -> Message:
         if database and isinstance(message, InstallSnapshot):
             v3 = backend.read(backend.MemoryDatabase(bytes.fromhex(database)))
             message = replace(message, snapshot=replace(message.snapshot, v3=v3))
-    except (ValueError, InvalidStoreSnapshotError, CorruptDataError):
+    except ValueError, InvalidStoreSnapshotError, CorruptDataError:
         message = None
     if message is None:
         raise ImpossibleDecisionError(f"{data[:20]!r} is not a valid Raft message.")

@@ -125,7 +125,7 @@ def _unpack(code: str) -> list[str] | None:
         _, _, steps = data.partition(b"\nrun")
         SHARED_STEPS.check(steps.count(b"\n"), "This run")
         text = data.decode()
-    except (ValueError, binascii.Error, zlib.error):
+    except ValueError, binascii.Error, zlib.error:
         return None
     return text.split("\n") if unpacker.eof else None
 

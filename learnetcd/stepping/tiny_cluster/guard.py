@@ -221,6 +221,3 @@ def _blocking_lines(sources: Sources) -> Iterator[Place]:
                 case ast.Expr(ast.Call(called)) | ast.Assign(value=ast.Call(called)):
                     if path not in sources.paths.values() and ast.unparse(called) in SLEEPS:
                         yield Place(path, number)
-                case ast.While(ast.Constant(value), [ast.Pass(lineno=line)]) if line == number:
-                    if value:  # `while True: pass`, whose iterations Python 3.11 does not trace
-                        yield Place(path, number)

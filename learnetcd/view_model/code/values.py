@@ -169,7 +169,7 @@ class Reader:
                 return any(values) if isinstance(op, ast.Or) else all(values)
             case ast.Compare(left=left, ops=ops, comparators=others):
                 # `a < b < c` means `a < b and b < c`.
-                return all(map(self._apply, ops, [left, *others], others))
+                return all(map(self._apply, ops, [left, *others], others, strict=False))
         raise LookupError(node)
 
     def _apply(self, op: ast.AST, left: ast.expr, right: ast.expr) -> object:

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from functools import lru_cache
-from typing import Literal, NamedTuple, Self, TypeVar, cast
+from typing import Literal, NamedTuple, Self, cast
 
 from learnetcd.util.graphemes import head, tail
 from learnetcd.util.text import printable, text_to_bytes
@@ -40,9 +40,6 @@ PackedLabel = tuple[str, tuple[tuple[str, Role, str | None], ...]]
 """A label's verb and parts. Public views hold these, since YAML rejects a subclass of `str`."""
 
 NO_LABEL: PackedLabel = ("", ())
-
-
-LabelType = TypeVar("LabelType", bound="Label")
 
 
 class Label(str):
@@ -100,7 +97,9 @@ def _shared_label(parts: tuple[Part, ...], verb: str) -> Label:
     return _new_label(Label, parts, verb)
 
 
-def _new_label(kind: type[LabelType], parts: tuple[Part, ...], verb: str) -> LabelType:
+def _new_label[LabelType: "Label"](
+    kind: type[LabelType], parts: tuple[Part, ...], verb: str
+) -> LabelType:
     label = str.__new__(kind, "".join(part.text for part in parts))
     label.parts = parts
     label.verb = verb

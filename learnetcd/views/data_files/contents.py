@@ -216,7 +216,7 @@ class DataFiles:
                 self.members_source = f"the snapshot at index {snapshot.metadata.index:,}"
                 self.names = {member.id: member.name for member in self.members if member.name}
                 self.release = versions.decode_release(text_to_bytes(cluster.version(store)))
-        except (snapshots.UnknownSnapshotFormatError, InvalidStoreSnapshotError):
+        except snapshots.UnknownSnapshotFormatError, InvalidStoreSnapshotError:
             self.damage.append(Damage.undecodable(path, None, "the snapshot"))
         except snapshots.UnreadableSnapshotError as error:
             self.damage.append(Damage("corruption", path, None, str(error), SKIP_SNAPSHOT))

@@ -14,7 +14,7 @@ from dataclasses import replace
 from functools import partial
 from hashlib import sha256
 from pathlib import Path
-from typing import BinaryIO, TypeVar
+from typing import BinaryIO
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.member.cluster import ClusterMember
@@ -32,8 +32,6 @@ from learnetcd.views.data_files.findings import Damage, ReadingProgress
 from learnetcd.views.data_files.key_index import KeyIndex
 from learnetcd.views.data_files.membership import parse_member
 from learnetcd.views.data_files.records import INVALID_CONTENT, check_trees, decode_version
-
-Result = TypeVar("Result")
 
 BATCH_BYTES = 128 * 1024
 MAX_ATTEMPTS = 1000
@@ -239,7 +237,7 @@ def _symptom(file: ReadOnlyFile, error: CorruptDataError) -> str:
     return "" if flags & PAGE_TYPES else "freepages: failed to get all reachable pages"
 
 
-def _read_consistently(
+def _read_consistently[Result](
     file: ReadOnlyFile, read: Callable[[ReadTransaction], Result], attempts: int = MAX_ATTEMPTS
 ) -> Result:
     """Repeat `read` until no commit overlaps it. Only then does its result or its error count."""

@@ -53,7 +53,7 @@ def decode_request(entry: raftpb.Entry) -> object:
         return None
     try:
         command = decode_uncached(entry.data)
-    except (MalformedMessageError, KeyError):
+    except MalformedMessageError, KeyError:
         return None
     if isinstance(command, V3Command):
         return command.request.message

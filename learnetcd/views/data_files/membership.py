@@ -26,7 +26,7 @@ def parse_member(member_id: int, text: bytes) -> ClusterMember:
         fields = json.loads(text)
         name = str(fields.get("name", ""))
         urls = tuple(map(str, fields.get("peerURLs") or ()))
-    except (ValueError, AttributeError, TypeError, RecursionError):
+    except ValueError, AttributeError, TypeError, RecursionError:
         return ClusterMember(member_id)
     return ClusterMember(member_id, name, urls, is_learner=fields.get("isLearner") is True)
 

@@ -14,7 +14,6 @@ import json
 import re
 import struct
 from collections.abc import Callable, Iterator
-from typing import TypeVar
 
 from learnetcd.etcd.storage import backend
 from learnetcd.etcd.storage.bolt.page import BRANCH, LEAF, Child, Page, Pair
@@ -30,8 +29,6 @@ from learnetcd.etcd.wire.rpcpb.auth import Role, User
 from learnetcd.etcd.wire.rpcpb.lease import Lease
 from learnetcd.etcd.wire.rpcpb.maintenance import AlarmMember
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
-
-Record = TypeVar("Record", bound=Message)
 
 INVALID_CONTENT = (ValueError, struct.error)
 """The exceptions that decoding a damaged record may raise."""
@@ -113,7 +110,7 @@ def _is_valid(bucket: bytes, pair: Pair) -> bool:
         return False
 
 
-def _decode(kind: type[Record], data: bytes) -> Record:
+def _decode[Record: Message](kind: type[Record], data: bytes) -> Record:
     """Decode a record, or raise `ValueError` if it does not encode to the same bytes again."""
     # The round trip reveals a field of the wrong type, which our decoder skips but etcd's rejects.
     record = kind.decode(data)

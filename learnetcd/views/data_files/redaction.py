@@ -13,13 +13,11 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass, fields, is_dataclass, replace
-from typing import TypeVar, cast
+from typing import cast
 
 from learnetcd.etcd.kubernetes.keys import parse_key
 from learnetcd.etcd.kubernetes.values import ENCRYPTED, decode
 from learnetcd.etcd.store_v3.key_range import end_of_prefix
-
-Part = TypeVar("Part")
 
 HIDDEN = "(hidden)"
 
@@ -55,7 +53,7 @@ class Redaction:
         metadata = {"namespace": name.namespace, "name": name.name}
         return json.dumps({"apiVersion": HIDDEN, "kind": name.kind, "metadata": metadata}).encode()
 
-    def request(self, part: Part) -> Part:
+    def request[Part](self, part: Part) -> Part:
         """Return a redacted copy of a v3 request or, recursively, of any part of one."""
         if isinstance(part, tuple):
             return cast(Part, tuple(map(self.request, part)))

@@ -50,7 +50,7 @@ This folder belongs to {student}. Edit the files below, and hand in the whole fo
 |---|---|---|
 {rows}
 
-You need Python 3.11 or later, and your teacher's version of learnetcd, {version}:
+You need Python 3.14 or later, and your teacher's version of learnetcd, {version}:
 
 ```
 python3 -m venv .venv && source .venv/bin/activate

@@ -132,7 +132,7 @@ def parse_with_helpers(path: Path, seen: set[Path]) -> Iterator[ast.Module]:
     seen.add(path)
     try:
         tree = ast.parse(path.read_bytes())
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         return
     yield tree
     # Any part of an imported name could be a module or a package next to this file.
@@ -286,7 +286,7 @@ def own_code(id_: str, source: bytes) -> Fingerprint:
     words = set(re.findall(r"\w+", ast.unparse(given)))
     try:
         return node_sequences(ast.parse(source), words) - node_sequences(given, words)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return set()
 
 

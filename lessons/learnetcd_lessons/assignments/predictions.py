@@ -18,7 +18,6 @@ import textwrap
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.seeded_random import draw
@@ -30,8 +29,6 @@ from learnetcd_lessons.checks.exercise import Option, Round
 from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.grading.command_summary import summarize_commands
-
-Item = TypeVar("Item")
 
 QUESTIONS = 5
 """The number of questions on a sheet."""
@@ -55,7 +52,7 @@ class Dice:
         self._count += 1
         return low + draw(self._seed, member=1, counter=self._count, below=high - low + 1)
 
-    def sample(self, items: Sequence[Item], count: int) -> list[Item]:
+    def sample[Item](self, items: Sequence[Item], count: int) -> list[Item]:
         """Return some of the items, in random order."""
         remaining = list(items)
         return [remaining.pop(self.roll(0, len(remaining) - 1)) for _ in range(count)]

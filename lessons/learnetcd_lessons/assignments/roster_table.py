@@ -198,7 +198,7 @@ def infer_layout(path: Path, rows: list[Row]) -> Layout:
         foreign_kinds = [column_kind(cell, FOREIGN_HEADINGS) for cell in above.cells]
         if email_column >= len(foreign_kinds) or foreign_kinds[email_column] != "email":
             return Layout(rows, no_header, kinds)
-        return Layout(rows, above, list(map(combine_kinds, kinds, foreign_kinds)))
+        return Layout(rows, above, list(map(combine_kinds, kinds, foreign_kinds, strict=False)))
     raise UserError(
         f"{path} has no column named Email, Username, Student ID or Name. Rename or add a heading."
     )

@@ -116,5 +116,5 @@ def parse_reports(output: str, token: str) -> Iterator[tuple[str, CheckedExercis
             report = json.loads(line.removeprefix(token))
             result = ExerciseResult(**report["result"])
             yield report["id"], CheckedExercise.from_result(result, tuple(report["flags"]))
-        except (ValueError, TypeError, KeyError):
+        except ValueError, TypeError, KeyError:
             return  # the process was killed in the middle of the line

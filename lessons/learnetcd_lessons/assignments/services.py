@@ -28,13 +28,15 @@ set -euo pipefail
 cd "$(dirname "$0")"
 [ -f assignment.toml ] || cd /autograder/source
 
-# learnetcd needs Python 3.11, and Ubuntu 22.04 comes with 3.10.
+# learnetcd needs Python 3.14, and Ubuntu 22.04 comes with 3.10.
 apt-get update
 apt-get install -y bubblewrap python3-venv
 python=/usr/bin/python3
-if ! "$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))'; then
-    apt-get install -y python3.11-venv
-    python=/usr/bin/python3.11
+if ! "$python" -c 'import sys; sys.exit(sys.version_info < (3, 14))'; then
+    apt-get install -y software-properties-common
+    add-apt-repository -y ppa:deadsnakes/ppa
+    apt-get install -y python3.15-venv
+    python=/usr/bin/python3.15
 fi
 "$python" -m venv venv
 venv/bin/pip install -r requirements.txt

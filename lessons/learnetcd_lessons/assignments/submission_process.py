@@ -85,7 +85,7 @@ def main() -> None:
     for position, id_ in enumerate(job.ids):
         try:
             review = review_exercise(job, id_)
-        except (RecursionError, MemoryError):
+        except RecursionError, MemoryError:
             review = Review()
             result = unchecked_result("The program is nested too deeply.")
         else:
@@ -281,7 +281,7 @@ def parse_result(passed: bool, details: bytes, is_program: bool) -> ExerciseResu
     """Read what follows the token. A program may have changed it, so it cannot carry points."""
     try:
         sentence, acts, score, is_inconclusive = json.loads(details)
-    except (ValueError, TypeError, RecursionError):
+    except ValueError, TypeError, RecursionError:
         return ExerciseResult(False, "The program interfered with its check.")
     result = ExerciseResult(
         passed, str(sentence)[:MAX_FEEDBACK_CHARS], unchecked=bool(is_inconclusive)

@@ -44,7 +44,7 @@ class Answers:
         try:
             data = parse_nested(json.loads, read_text(path, "answer file"), path)
             by_form = {form: dict(answers) for form, answers in data.items()}
-        except (ValueError, TypeError, AttributeError):
+        except ValueError, TypeError, AttributeError:
             raise UserError(
                 f"{path} is not a valid answer file. Move it away to start over."
             ) from None

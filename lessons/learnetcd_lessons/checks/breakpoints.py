@@ -75,7 +75,7 @@ def has_breakpoint(text: str) -> bool:
     """Whether some code has a call that starts a debugger."""
     try:
         nodes = ast.walk(ast.parse(text))
-    except (SyntaxError, ValueError):  # the check reports it
+    except SyntaxError, ValueError:  # the check reports it
         return False
     called = {ast.unparse(node.func) for node in nodes if isinstance(node, ast.Call)}
     return bool(called & {"breakpoint", "pdb.set_trace"})

@@ -16,7 +16,6 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Generic, TypeVar
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.member.command import Expiry, decode_command
@@ -43,9 +42,6 @@ from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd.util.text import read_text
 
-Kind = TypeVar("Kind", bound=TraceEvent)
-DecisionType = TypeVar("DecisionType", bound=Decision)
-
 REJECTION_EVENTS = (VoteRefused, CandidateIgnored, ProposalDropped, CommitHeldBack)
 """The trace events in which a rule rejected something."""
 REJECTIONS_HEADING = "Raft's rules got in the way here:"
@@ -61,7 +57,7 @@ WAITING_COMMANDS = ("elect ", "settle", "run until ")
 
 
 @dataclass(frozen=True, slots=True)
-class TimedEvent(Generic[Kind]):
+class TimedEvent[Kind: TraceEvent]:
     """A trace event, with the step, time and member at which it occurred."""
 
     step: int
@@ -132,7 +128,7 @@ class Run:
             self._events.append(TimedEvent(self.world.step, self.world.now, member, event))
         self._pending_events.clear()
 
-    def events(self, *kinds: type[Kind]) -> list[TimedEvent[Kind]]:
+    def events[Kind: TraceEvent](self, *kinds: type[Kind]) -> list[TimedEvent[Kind]]:
         """All trace events of some kinds, in order."""
         # Each one is rebuilt, so that the type checker knows its narrower type.
         return [
@@ -141,7 +137,9 @@ class Run:
             if isinstance(timed.event, kinds)
         ]
 
-    def decisions_of_type(self, kind: type[DecisionType]) -> list[DecisionType]:
+    def decisions_of_type[DecisionType: Decision](
+        self, kind: type[DecisionType]
+    ) -> list[DecisionType]:
         """All decisions of a kind, in order."""
         return [decision for decision in self.decisions if isinstance(decision, kind)]
 

@@ -209,7 +209,7 @@ def _read_states(servers: Sequence[Server]) -> list[tuple[Server, RecoveredState
             continue
         try:
             state = recover(RealFiles(), Directory(str(server.data_dir)), with_v3=False)
-        except (OSError, UserError):
+        except OSError, UserError:
             continue
         if not server.has_exited:
             states.append((server, state))

@@ -183,7 +183,7 @@ def grade_class(
     """Grade several submissions at a time, and return their reports in the given order.
 
     Only the sandboxed processes run in parallel. The threads take turns for everything else,
-    because `ast.parse` is not thread-safe in Python 3.11 (CPython issue 106905).
+    so the rest of grading need not be thread-safe.
     """
     lock = threading.Lock()
     sandbox = replace(sandbox, caller_lock=lock)

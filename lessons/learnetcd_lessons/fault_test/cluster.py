@@ -26,7 +26,6 @@ from random import Random
 from subprocess import Popen
 from tempfile import TemporaryDirectory
 from textwrap import shorten
-from typing import TypeVar
 from urllib.parse import urlencode
 
 import trio
@@ -52,8 +51,6 @@ MAX_ERROR_LENGTH = 100
 FATAL_SIGNALS = (signal.SIGABRT, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV)
 """A process causes these itself. Any other signal may have come from outside."""
 
-Result = TypeVar("Result")
-
 
 class StallError(UserError):
     """The cluster has stopped making progress."""
@@ -65,7 +62,7 @@ class _Interrupt(KeyboardInterrupt):
         return [str(self)]
 
 
-def run_cluster(
+def run_cluster[Result](
     program: str | Path, main: Callable[[ProcessCluster], Awaitable[Result]], *, v3: bool = False
 ) -> Result:
     """Call `main` with a cluster whose members have yet to be started, and return its result."""

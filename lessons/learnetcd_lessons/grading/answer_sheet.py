@@ -25,7 +25,6 @@ import unicodedata
 from collections.abc import Collection, Sequence
 from functools import cache
 from string import ascii_uppercase
-from typing import TypeVar
 from zlib import crc32
 
 from learnetcd.errors import UserError
@@ -39,8 +38,6 @@ from learnetcd_lessons.checks.exercise import Option, Predict, Quiz, Right, Roun
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.grading.command_summary import summarize_commands
 from learnetcd_lessons.grading.state_table import format_state
-
-OptionType = TypeVar("OptionType")
 
 WIDTH = 96
 ANSWER = re.compile(
@@ -290,7 +287,7 @@ def shuffled_options(quiz: Quiz) -> tuple[Right | Wrong, ...]:
     return shuffle_by_name(quiz.options, quiz.name)
 
 
-def shuffle_by_name(options: Sequence[OptionType], name: str) -> tuple[OptionType, ...]:
+def shuffle_by_name[OptionType](options: Sequence[OptionType], name: str) -> tuple[OptionType, ...]:
     """Shuffle options, using the question's name as the seed."""
     seed = crc32(name.encode())
     remaining = list(options)

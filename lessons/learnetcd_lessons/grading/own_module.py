@@ -30,7 +30,7 @@ def read(path: Path) -> str:
     try:
         with tokenize.open(path) as file:
             text = file.read()
-    except (SyntaxError, UnicodeError):
+    except SyntaxError, UnicodeError:
         raise UserError("The file is not valid UTF-8. Save it as UTF-8.") from None
     try:
         compile(text, path.name, "exec", dont_inherit=True)

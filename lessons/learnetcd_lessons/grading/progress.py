@@ -108,7 +108,7 @@ class Progress:
             self.path = str(self.later.pop("path", ""))
             self.gathered = str(self.later.pop("gathered", ""))
             self.by_id = {id_: parse_exercise_progress(data) for id_, data in stored.items()}
-        except (ValueError, TypeError, AttributeError):  # not JSON, or JSON of the wrong shape
+        except ValueError, TypeError, AttributeError:  # not JSON, or JSON of the wrong shape
             raise UserError(
                 f"{path} is corrupt. Delete it and run "
                 f"`learnetcd lesson start {shell_command(self.folder)}`, "

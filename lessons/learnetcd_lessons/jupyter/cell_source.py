@@ -192,7 +192,7 @@ def is_literal(value: object) -> bool:
     """Whether a value's `repr` is a literal of the same type."""
     try:
         return type(ast.literal_eval(repr(value))) is type(value)
-    except (ValueError, SyntaxError, TypeError):
+    except ValueError, SyntaxError, TypeError:
         return False
 
 

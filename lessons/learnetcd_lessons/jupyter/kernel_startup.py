@@ -43,7 +43,7 @@ class _NoLesson:
             "In a chapter, it is the first code cell."
         )
 
-    def __getitem__(self, number: int) -> "_NoLesson":
+    def __getitem__(self, number: int) -> _NoLesson:
         return self
 
 

@@ -90,7 +90,7 @@ class NotebookFile:
             edition: object = json.loads(self.path.read_bytes())["metadata"][EDITION_KEY]
         except OSError:
             return False
-        except (ValueError, LookupError, TypeError):  # it is corrupt, or records no edition
+        except ValueError, LookupError, TypeError:  # it is corrupt, or records no edition
             return True
         text = _sources(self.path.read_bytes())
         return edition != self._current_edition() or text != self._resolve_links(text)
@@ -210,7 +210,7 @@ def _is_as_written(path: Path) -> bool:
     try:
         contents = json.loads(path.read_bytes())
         recorded: object = contents["metadata"].pop(CONTENTS_KEY)
-    except (ValueError, LookupError, TypeError, AttributeError):  # it is corrupt, or has none
+    except ValueError, LookupError, TypeError, AttributeError:  # it is corrupt, or has none
         return False
     return recorded == _contents_checksum(contents)
 
@@ -228,7 +228,7 @@ def _is_edited(path: Path) -> bool:
         for cell in contents["cells"]:
             if cell.get("attachments") or cell["metadata"].get("tags"):  # ours have neither
                 return True
-    except (ValueError, LookupError, TypeError, AttributeError):  # it is corrupt
+    except ValueError, LookupError, TypeError, AttributeError:  # it is corrupt
         return True
     return _cells_checksum(text) != recorded
 
@@ -247,7 +247,7 @@ def _sources(text: str | bytes) -> str:
     """Return what is written in a notebook's cells, or "" if it is corrupt."""
     try:
         return "".join("".join(cell["source"]) for cell in json.loads(text)["cells"])
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return ""
 
 
@@ -274,7 +274,7 @@ def saved_code(lessons_dir: Path, chapter: Chapter, exercise: Code | Commands) -
         if folder.is_untouched(lessons_dir, id_):
             return ""
         text = read_text(folder.path_of(lessons_dir, id_), "solution")
-    except (OSError, UserError):  # the next check of the exercise reports the error
+    except OSError, UserError:  # the next check of the exercise reports the error
         return ""
     code = folder.strip_task_comment(text).strip()
     if isinstance(exercise, Code):

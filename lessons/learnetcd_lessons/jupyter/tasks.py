@@ -10,16 +10,13 @@ import linecache
 from collections.abc import Awaitable, Callable
 from inspect import CORO_CREATED, getcoroutinestate, iscoroutine
 from traceback import walk_tb
-from typing import TypeVar
 
 import trio
 
 from learnetcd.errors import unwrap_exception_group
 
-Result = TypeVar("Result")
 
-
-def run_tasks(
+def run_tasks[Result](
     main: Callable[..., Awaitable[Result]], *args: object, clock: trio.abc.Clock | None = None
 ) -> Result:
     """Like `trio.run`, but raise only the first error, and point out a missing `await`."""

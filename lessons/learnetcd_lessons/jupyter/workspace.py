@@ -106,7 +106,7 @@ def saved_answers(lessons_dir: Path | None, id_: str) -> dict[int, str]:
         return {}
     try:
         text = read_text(folder.path_of(lessons_dir, id_), "answer")
-    except (OSError, UserError):
+    except OSError, UserError:
         return {}
     numbers = {int(label) for label, _ in answer_sheet.ANSWER.findall(text)}
     answers = {}

@@ -29,7 +29,7 @@ def write_until_server_dies(server: Process, key: str, acknowledged: dict[str, i
     while True:
         try:
             call(server, "kv/put", key=to_base64(key), value=to_base64("x" * 50))
-        except (OSError, HTTPException, ValueError):
+        except OSError, HTTPException, ValueError:
             return
         acknowledged[key] += 1
 

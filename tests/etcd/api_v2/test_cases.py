@@ -75,7 +75,7 @@ class DirectCallServer:
         assert client.is_finished, "no answer in time"
         return to_response(client, client.body if method != "HEAD" else b"")
 
-    def watch(self, target: str) -> "DirectCallWatch":
+    def watch(self, target: str) -> DirectCallWatch:
         return DirectCallWatch(self, self.send("GET", target, [], b""))
 
     def send(

@@ -150,7 +150,7 @@ class Connection:
         self._socket.settimeout(timeout_s)
         try:
             data = self._socket.recv(1 << 20)
-        except (TimeoutError, BlockingIOError):
+        except TimeoutError, BlockingIOError:
             raise ReadTimeoutError("the server says nothing (more)") from None
         except OSError as error:
             raise ConnectionClosedError(str(error)) from None

@@ -52,8 +52,7 @@ class ResponseNormaliser:
         return self.json(value, is_sorted=is_sorted)
 
     def _is_valid_expiration(self, expiration: str, ttl: int | None) -> bool:
-        # Python 3.11 reads no more than six digits of a second.
-        moment = datetime.fromisoformat(re.sub(r"(\.\d{1,6})\d*Z", r"\1+00:00", expiration))
+        moment = datetime.fromisoformat(expiration)
         at_s = moment.timestamp()
         if ttl is None:
             return self.started_s - WITHOUT_TTL_S <= at_s <= self.now_s + WITHOUT_TTL_S

@@ -68,7 +68,7 @@ class SocketServer:
             if self._connection is None:
                 self._connection = Connection(self.process.port)
             response = self._connection.request(method, target, headers, body, TIMEOUT_S)
-        except (ConnectionClosedError, ReadTimeoutError):
+        except ConnectionClosedError, ReadTimeoutError:
             self.close()
             raise
         if response.headers.get("connection") == "close":
@@ -93,7 +93,7 @@ class SocketServer:
             self._connection.close()
         self._connection = None
 
-    def watch(self, target: str) -> "SocketWatch":
+    def watch(self, target: str) -> SocketWatch:
         return SocketWatch(Connection(self.process.port), target)
 
     def raw(self, step: dict[str, Any], texts: list[str]) -> dict[str, Any]:

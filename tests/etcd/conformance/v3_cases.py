@@ -104,7 +104,7 @@ class Stream:
             self.status = response.status
             while line := response.readline():
                 self.messages.append(json.loads(line))
-        except (OSError, HTTPException):
+        except OSError, HTTPException:
             return  # closed by us
 
     def close(self) -> None:

@@ -16,7 +16,6 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Iterable
 from dataclasses import replace
-from typing import TypeVar
 
 from learnetcd.etcd.raft import (
     NO_MEMBER,
@@ -51,9 +50,6 @@ from learnetcd.etcd.tracing import TraceEvent
 PAPER = PROFILES["paper"]
 ETCD = replace(PROFILES["etcd-3.3"], check_quorum=False)
 """etcd's behaviour without the lease: a candidate is heard at any time."""
-
-Kind = TypeVar("Kind", bound=Message)
-EventKind = TypeVar("EventKind", bound=TraceEvent)
 
 
 def make_entries(*terms: int, first: int = 1) -> tuple[Entry, ...]:
@@ -289,7 +285,7 @@ class Host:
         """The payloads that its store has seen, but for empty ones."""
         return [entry.payload for entry in self.store if entry.payload]
 
-    def events_of(self, kind: type[EventKind]) -> list[EventKind]:
+    def events_of[EventKind: TraceEvent](self, kind: type[EventKind]) -> list[EventKind]:
         """The trace events of a kind."""
         return [event for event in self.events if isinstance(event, kind)]
 
@@ -335,7 +331,7 @@ class Network:
             self._posted[member] = len(host.sent)
         return self.in_flight
 
-    def find(self, kind: type[Kind], *, sender: int = 0, to: int = 0) -> list[Kind]:
+    def find[Kind: Message](self, kind: type[Kind], *, sender: int = 0, to: int = 0) -> list[Kind]:
         """What is on its way, of one kind."""
         return [
             message
@@ -350,7 +346,7 @@ class Network:
         for message in self.take(kind, sender=sender, to=to):
             self._deliver(message)
 
-    def take(self, kind: type[Kind], *, sender: int = 0, to: int = 0) -> list[Kind]:
+    def take[Kind: Message](self, kind: type[Kind], *, sender: int = 0, to: int = 0) -> list[Kind]:
         """Take messages off the wire: to lose them, or to deliver them later."""
         matching = self.find(kind, sender=sender, to=to)
         self.in_flight = [message for message in self.in_flight if message not in matching]
@@ -423,14 +419,14 @@ def append_ack(sender: int, to: int, term: int, index: int) -> AppendEntriesRepl
     return AppendEntriesReply(sender, to, term, index)
 
 
-def only(kind: type[Kind], messages: Iterable[Message]) -> Kind:
+def only[Kind: Message](kind: type[Kind], messages: Iterable[Message]) -> Kind:
     """The one message of a kind."""
     matching = [message for message in messages if isinstance(message, kind)]
     assert len(matching) == 1, f"expected one {kind.__name__}, found {matching}"
     return matching[0]
 
 
-def all_of(kind: type[Kind], messages: Iterable[Message]) -> list[Kind]:
+def all_of[Kind: Message](kind: type[Kind], messages: Iterable[Message]) -> list[Kind]:
     return [message for message in messages if isinstance(message, kind)]
 
 

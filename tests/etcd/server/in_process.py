@@ -1,7 +1,6 @@
 """A server in the process of the test, on a port of its own, and the clients of the test."""
 
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 import trio
 
@@ -29,10 +28,7 @@ class InProcessServer:
             stream.socket.close()
 
 
-Server = TypeVar("Server", bound=InProcessServer)
-
-
-def server_test_decorator(
+def server_test_decorator[Server: InProcessServer](
     start: Callable[[trio.Nursery], Server],
 ) -> Callable[[Callable[[Server], Awaitable[None]]], Callable[[], None]]:
     """A decorator that makes a test of a coroutine: it is given a server of this kind."""

@@ -46,7 +46,7 @@ class RecordingFiles:
                 self.log.append(operation)
             return result
 
-    def open(self, path: str, **options: Any) -> "RecordingFile":
+    def open(self, path: str, **options: Any) -> RecordingFile:
         with self._lock:
             file = self._files.open(path, **options)
             self.log.append(Operation("open", path, (options.get("create", False),)))

@@ -105,7 +105,7 @@ def test_a_write_that_is_under_way_at_sigterm_is_done_or_was_never_acknowledged(
             try:
                 if server.put(f"/n/{number}", str(number)).get("action") != "set":
                     return
-            except (OSError, HTTPException):  # the server has gone
+            except OSError, HTTPException:  # the server has gone
                 return
             acknowledged.append(number)
 

@@ -6,11 +6,12 @@ import asyncio
 from pathlib import Path
 
 from learnetcd.views.controller.keys import SAVE_PROMPT
-from learnetcd_tui.app.stage_app import PlayerType, StageApp
+from learnetcd_tui.app.stage_app import StageApp
+from learnetcd_tui.players.player import Player
 from learnetcd_tui.recovery import EXIT_CODES
 
 
-class SavingApp(StageApp[PlayerType]):
+class SavingApp[PlayerType: Player](StageApp[PlayerType]):
     """Subclasses say whether there is anything to save, and save it. A film has nothing."""
 
     recovery_file: Path | None = None

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TypeVar
-
 from textual import events
 from textual.binding import Binding
 from textual.containers import Vertical
@@ -14,8 +12,6 @@ from learnetcd.util.text import printable
 from learnetcd_tui.canvas import width_of
 from learnetcd_tui.terminal import FULL_HEIGHT
 
-Result = TypeVar("Result")
-
 FRAME_COLUMNS = 6
 """What the border, the padding and a scroll bar take of a dialog's width."""
 
@@ -24,7 +20,7 @@ HINT_COLUMN = 3
 KEY_NAMES = {"Esc": "escape", "Enter": "enter", "Tab": "tab", "↑↓": "down"}
 
 
-class Dialog(ModalScreen[Result | None]):
+class Dialog[Result](ModalScreen[Result | None]):
     """A frame in the middle of the screen. Its result is None if the user closes it.
 
     With the class `-floating`, it leaves the title and the cards in sight.

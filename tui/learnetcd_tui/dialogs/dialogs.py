@@ -25,7 +25,7 @@ from learnetcd.views.pages.places import TINY_EDITION
 from learnetcd_tui.canvas import tabular
 from learnetcd_tui.dialogs import course
 from learnetcd_tui.dialogs.comparison import comparison_text
-from learnetcd_tui.dialogs.dialog import Dialog, Result
+from learnetcd_tui.dialogs.dialog import Dialog
 from learnetcd_tui.dialogs.glossary import find_examples, glossary_rows
 from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.dialogs.menu import MenuDialog
@@ -56,7 +56,7 @@ class Dialogs:
         self.search = search
         self._table: TableDialog | None = None
 
-    def _ask(self, dialog: Dialog[Result], then: Callable[[Result], None]) -> None:
+    def _ask[Result](self, dialog: Dialog[Result], then: Callable[[Result], None]) -> None:
         def on_close(result: Result | None) -> None:
             if result is not None:
                 with self.app.working():

@@ -16,7 +16,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import Generic
 
 from textual.app import ComposeResult
 from textual.binding import Binding
@@ -25,12 +24,12 @@ from textual.content import Content
 from textual.widgets import Input, OptionList, Static
 from textual.widgets.option_list import Option
 
-from learnetcd_tui.dialogs.dialog import Dialog, Result
+from learnetcd_tui.dialogs.dialog import Dialog
 from learnetcd_tui.shell_input import ShellInput
 
 
 @dataclass(frozen=True, slots=True)
-class DialogChoice(Generic[Result]):
+class DialogChoice[Result]:
     """One item of the list."""
 
     result: Result
@@ -39,7 +38,7 @@ class DialogChoice(Generic[Result]):
     """The group under which it is listed until the user types."""
 
 
-class PickerDialog(Dialog[Result]):
+class PickerDialog[Result](Dialog[Result]):
     """The field and the list. A subclass says what matches, and how it looks."""
 
     DEFAULT_CSS = """

@@ -9,7 +9,6 @@ member's JSON gateway.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TypeVar
 
 import trio
 
@@ -55,7 +54,6 @@ CALLS: dict[type[Request], tuple[str, type[Response]]] = {
     DeleteRangeRequest: ("kv/deleterange", DeleteRangeResponse),
     TxnRequest: ("kv/txn", TxnResponse),
 }
-MessageT = TypeVar("MessageT", bound=Message)
 
 
 @dataclass(slots=True)
@@ -134,7 +132,7 @@ class V3Client(TestClient):
         self.history.v3.record_response(result)
         return result
 
-    async def call(
+    async def call[MessageT: Message](
         self, client: HttpClient, server: str, path: str, request: Message, response: type[MessageT]
     ) -> MessageT | None:
         """Send a request once. Return None if its outcome is unknown or its lease is gone."""
@@ -147,7 +145,7 @@ class V3Client(TestClient):
             await trio.sleep(RECONNECT_PAUSE_S)
         except LeaseNotFoundError:
             pass
-        except (NoResponseError, OutcomeUnknownError):
+        except NoResponseError, OutcomeUnknownError:
             if not isinstance(request, RangeRequest):
                 self.history.v3.unknown_outcomes += 1
             if isinstance(request, DeleteRangeRequest):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol
 
 if TYPE_CHECKING:
     from learnetcd.etcd.etcdctl.call import Call
@@ -12,9 +12,6 @@ if TYPE_CHECKING:
     from learnetcd.etcd.etcdctl.settings import Settings
     from learnetcd.etcd.etcdctl.v3.session import Session
     from learnetcd.etcd.wire.proto3 import Message
-
-MessageT = TypeVar("MessageT", bound="Message")
-Result = TypeVar("Result")
 
 
 class Host(Protocol):
@@ -60,10 +57,10 @@ class Host(Protocol):
     def connect_v2(self, settings: Settings) -> EndpointClient:
         """Return a client for the v2 API of the endpoints in `settings`."""
 
-    def run_all(self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
+    def run_all[Result](self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
         """Run independent tasks, and return their results in order."""
 
-    def call_grpc(
+    def call_grpc[MessageT: Message](
         self, client: EndpointClient, name: str, request: Message, response: type[MessageT]
     ) -> MessageT:
         """Call a method that the gateway does not expose."""

@@ -15,7 +15,6 @@ from learnetcd.util.text import text_to_bytes
 if TYPE_CHECKING:
     from learnetcd.etcd.etcdctl.call import Call
     from learnetcd.etcd.etcdctl.client import EndpointClient
-    from learnetcd.etcd.etcdctl.host.interface import MessageT, Result
     from learnetcd.etcd.etcdctl.settings import Settings
     from learnetcd.etcd.etcdctl.v3.session import Session
     from learnetcd.etcd.wire.proto3 import Message
@@ -85,14 +84,14 @@ class RealHost:
 
         return EndpointClient(settings)
 
-    def run_all(self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
+    def run_all[Result](self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
         """Run tasks concurrently, so that their timeouts do not add up."""
         from concurrent.futures import ThreadPoolExecutor
 
         with ThreadPoolExecutor(len(tasks) or 1) as threads:
             return list(threads.map(lambda task: task(), tasks))
 
-    def call_grpc(
+    def call_grpc[MessageT: Message](
         self, client: EndpointClient, name: str, request: Message, response: type[MessageT]
     ) -> MessageT:
         """Call a method that the gateway does not expose."""

@@ -81,7 +81,7 @@ def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
             keys_only=True,
         )
         kvs = send_request(client, "kv/range", request, RangeResponse).kvs
-    except (RequestError, CommandEnded):
+    except RequestError, CommandEnded:
         return []
     names = (bytes_to_text(kv.key) for kv in kvs)
     return sorted({truncate_after_slash(name, len(start)) for name in names})

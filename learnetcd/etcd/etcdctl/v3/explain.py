@@ -117,6 +117,6 @@ def header_of(response: Response) -> dict[str, str]:
     try:
         message = json.loads(first_line)
         header = message.get("result", message).get("header", {})  # a stream wraps each response
-    except (ValueError, AttributeError):
+    except ValueError, AttributeError:
         return {}
     return header if isinstance(header, dict) else {}

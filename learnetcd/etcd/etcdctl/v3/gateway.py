@@ -17,7 +17,6 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import TypeVar
 
 from learnetcd.etcd.api_v3.gateway_errors import parse_status
 from learnetcd.etcd.api_v3.message_json import InvalidJsonError, from_json, read_message, to_json
@@ -31,8 +30,6 @@ from learnetcd.etcd.etcdctl.failures import (
 )
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import Status
-
-MessageT = TypeVar("MessageT", bound=Message)
 
 NOT_IDEMPOTENT = {
     "kv/put",
@@ -53,7 +50,7 @@ WITH_PASSWORD = {"auth/authenticate", "auth/user/add", "auth/user/changepw"}
 """Requests that `--debug` does not show."""
 
 
-def send_request(
+def send_request[MessageT: Message](
     client: EndpointClient,
     path: str,
     request: Message,
@@ -72,7 +69,7 @@ def send_request(
         raise NotEtcdServerError from None
 
 
-def send_streaming(
+def send_streaming[MessageT: Message](
     client: EndpointClient,
     path: str,
     request: Message,
@@ -98,7 +95,7 @@ def fetch_body(client: EndpointClient, path: str, request: Message, *, limit_s: 
     return response.body
 
 
-def stream_responses(
+def stream_responses[MessageT: Message](
     client: EndpointClient,
     path: str,
     request: Message,
@@ -121,7 +118,7 @@ def stream_responses(
         yield parse_stream_line(client, unfinished, response)
 
 
-def check_response_size(client: EndpointClient, response: MessageT) -> MessageT:
+def check_response_size[MessageT: Message](client: EndpointClient, response: MessageT) -> MessageT:
     """Return a response, unless it exceeds `--max-recv-bytes`."""
     check_size(response, client.settings.max_response_bytes, "grpc: received")
     return response
@@ -148,11 +145,13 @@ def http_request(path: str, message: Message, *, limit_s: float = 0) -> Request:
     )
 
 
-def parse_stream_line(client: EndpointClient, line: bytes, response: type[MessageT]) -> MessageT:
+def parse_stream_line[MessageT: Message](
+    client: EndpointClient, line: bytes, response: type[MessageT]
+) -> MessageT:
     """Parse a line of a stream; raise `RequestError` if it is an error."""
     try:
         message = read_message(response, json.loads(line)["result"], response.__name__)
-    except (ValueError, LookupError, TypeError):  # an InvalidJsonError is a ValueError
+    except ValueError, LookupError, TypeError:  # an InvalidJsonError is a ValueError
         raise parse_error(line) from None
     return check_response_size(client, message)
 

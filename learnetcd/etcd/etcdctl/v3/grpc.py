@@ -13,7 +13,6 @@ import time
 from contextlib import closing
 from dataclasses import replace
 from socket import socket
-from typing import TypeVar
 from urllib.parse import unquote
 
 from h2.config import H2Configuration
@@ -36,14 +35,12 @@ from learnetcd.etcd.etcdctl.exchange import connect, describe_failure, earliest_
 from learnetcd.etcd.etcdctl.failures import DeadlineExceededError, NotEtcdServerError, RequestError
 from learnetcd.etcd.wire.proto3 import Message
 
-MessageT = TypeVar("MessageT", bound=Message)
-
 STATUS_OK = "0"
 STREAM_ID = 1
 """The first stream that a client opens."""
 
 
-def send_request(
+def send_request[MessageT: Message](
     client: EndpointClient, name: str, request: Message, response: type[MessageT]
 ) -> MessageT:
     """Call the first endpoint and return its response; raise `RequestError` if the call fails."""

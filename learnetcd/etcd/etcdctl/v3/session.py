@@ -21,7 +21,6 @@ from copy import copy
 from dataclasses import replace
 from math import inf
 from threading import Event, Thread
-from typing import TypeVar
 
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.failures import DeadlineExceededError, RequestError
@@ -42,9 +41,6 @@ from learnetcd.etcd.wire.rpcpb.lease import (
     LeaseRevokeRequest,
     LeaseRevokeResponse,
 )
-
-MessageT = TypeVar("MessageT", bound=Message)
-Result = TypeVar("Result")
 
 RETRY_S = 0.1
 FIRST_LIMIT_S = 1.0
@@ -152,7 +148,7 @@ def grant(call: Call, ttl_s: int) -> Session:
 # --- retries ------------------------------------------------------------------------------------
 
 
-def send_until_response(
+def send_until_response[MessageT: Message](
     call: Call, path: str, request: Message, response: type[MessageT], seconds: float = inf
 ) -> MessageT:
     """Send an idempotent request to each member in turn until one responds."""
@@ -163,7 +159,7 @@ def send_until_response(
     )
 
 
-def retry(
+def retry[Result](
     call: Call, attempt: Callable[[float], Result], seconds: float, limit_s: float = FIRST_LIMIT_S
 ) -> Result:
     """Retry `attempt` for about `seconds` while members fail, passing it a timeout each time."""

@@ -28,7 +28,7 @@ import json
 import math
 from collections.abc import Awaitable, Callable
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlencode, urlsplit
 
 import trio
@@ -165,10 +165,7 @@ def registry_client(settings: Settings) -> HttpClient:
     return HttpClient(TIMEOUT_S, proxy=proxy)
 
 
-ResultT = TypeVar("ResultT")
-
-
-async def with_retries(
+async def with_retries[ResultT](
     registry: Registry, send_request: Callable[[], Awaitable[ResultT]]
 ) -> ResultT:
     """Retry a request with exponential backoff until it gets a response."""

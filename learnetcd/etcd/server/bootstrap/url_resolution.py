@@ -51,7 +51,7 @@ async def is_resolvable(host: str) -> bool:
     """Whether a host name currently resolves."""
     try:
         await trio.to_thread.run_sync(resolve_host, host, abandon_on_cancel=True)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     return True
 
@@ -78,5 +78,5 @@ def resolve_url(url: str) -> str:
         return url
     try:
         return f"{parts.scheme}://{resolve_host(host)}:{parts.port}"
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return url

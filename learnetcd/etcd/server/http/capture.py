@@ -19,7 +19,7 @@ import re
 import socket
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from learnetcd.etcd.api_v2.http import Submission
 from learnetcd.etcd.server.http.connection import Connection
@@ -71,10 +71,7 @@ class Capture:
         store_bounded(self.calls, request_id, headers)
 
 
-RecordT = TypeVar("RecordT")
-
-
-def store_bounded(records: dict[int, RecordT], request_id: int, new: RecordT) -> None:
+def store_bounded[RecordT](records: dict[int, RecordT], request_id: int, new: RecordT) -> None:
     """Store a request's record, and drop the oldest if there are too many."""
     records[request_id] = new
     if len(records) > MAX_EXCHANGES:

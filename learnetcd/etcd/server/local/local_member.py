@@ -161,7 +161,7 @@ def etcd_has_v2() -> bool:
             timeout=VERSION_TIMEOUT_S,
             check=False,
         ).stdout
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return False
     version = re.search(rb"etcd Version: (\d+)\.(\d+)", output)
     if version is None:

@@ -33,7 +33,7 @@ def try_v2(url: str, value: str | None = None, timeout_s: float = TIMEOUT_S) -> 
     """GET a URL, or PUT a value to it. Return the response's JSON, or {} if there is none."""
     try:
         return dict(json.loads(fetch(v2_request(url, value), timeout_s=timeout_s)))
-    except (OSError, HTTPException, ValueError):
+    except OSError, HTTPException, ValueError:
         return {}
 
 

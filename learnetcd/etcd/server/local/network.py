@@ -91,7 +91,7 @@ class RelayNetwork:
             try:
                 async with await trio.open_tcp_stream(LOOPBACK, port_of(target_url)) as target:
                     await self._relay_connection(sender, receiver, stream, target)
-            except* (OSError, trio.BrokenResourceError, trio.ClosedResourceError):
+            except* OSError, trio.BrokenResourceError, trio.ClosedResourceError:
                 pass  # one side is gone; the other one sees the end of its connection
 
         await trio.serve_tcp(handle_connection, port_of(url), host=LOOPBACK)

@@ -62,7 +62,7 @@ class Endpoint:
         return parse_json_object(response.body) if response.status == 200 else None
 
     @asynccontextmanager
-    async def stream(self, path: str) -> AsyncIterator[AsyncGenerator[bytes, None]]:
+    async def stream(self, path: str) -> AsyncIterator[AsyncGenerator[bytes]]:
         """Open a stream of lines."""
         while True:
             head, connection = await self.client.start_request(self.url, "GET", path, self.headers)
@@ -87,7 +87,7 @@ class Endpoint:
         )
 
 
-async def lines(connection: ClientConnection) -> AsyncGenerator[bytes, None]:
+async def lines(connection: ClientConnection) -> AsyncGenerator[bytes]:
     """Yield the lines of a streaming response."""
     pending = b""
     while chunk := await connection.read_chunk():

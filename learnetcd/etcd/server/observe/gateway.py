@@ -17,7 +17,6 @@ import json
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
 from contextlib import aclosing, asynccontextmanager, closing
 from functools import partial
-from typing import TypeVar
 
 import trio
 
@@ -29,8 +28,6 @@ from learnetcd.etcd.server.observe.endpoint import (
     lines,
     parse_json_object,
 )
-
-Result = TypeVar("Result")
 
 STATUS = "/v3/maintenance/status"
 MEMBERS = "/v3/cluster/member/list"
@@ -88,7 +85,7 @@ class Gateway:
         return await self.call(RANGE, {"key": key, "serializable": True})
 
     @asynccontextmanager
-    async def watch(self) -> AsyncIterator[tuple[int, AsyncGenerator[bytes, None]]]:
+    async def watch(self) -> AsyncIterator[tuple[int, AsyncGenerator[bytes]]]:
         """Watch all keys. Yield the current revision, and the responses that follow it."""
         connection, revision, stream = await self._with_login(WATCH, self._open_watch)
         with closing(connection):
@@ -106,7 +103,7 @@ class Gateway:
         self._has_worked = True
         return parse_json_object(response.body)
 
-    async def _open_watch(self) -> tuple[ClientConnection, int, AsyncGenerator[bytes, None]]:
+    async def _open_watch(self) -> tuple[ClientConnection, int, AsyncGenerator[bytes]]:
         client = self._endpoint.client
         body = json.dumps({"create_request": {**ALL_KEYS, "fragment": True}}).encode()
         head, connection = await client.start_request(
@@ -133,7 +130,9 @@ class Gateway:
 
     # -- logging in ---------------------------------------------------------------------------
 
-    async def _with_login(self, path: str, attempt: Callable[[], Awaitable[Result]]) -> Result:
+    async def _with_login[Result](
+        self, path: str, attempt: Callable[[], Awaitable[Result]]
+    ) -> Result:
         token = self.token
         try:
             result = await attempt()

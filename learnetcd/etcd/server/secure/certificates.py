@@ -179,7 +179,7 @@ def load_authority(folder: Path) -> SignedCertificate:
             return SignedCertificate(certificate, key)
     except OSError as error:
         raise UserError(f"Cannot read {error.filename}: {error.strerror}.") from None
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         pass
     raise UserError(f"{cert_file} and {key_file} are not a CA created by `learnetcd certs`.")
 

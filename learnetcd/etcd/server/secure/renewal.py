@@ -97,7 +97,7 @@ def is_signed_by(certificate: x509.Certificate, authority: SignedCertificate) ->
     """Whether this CA issued the certificate."""
     try:
         certificate.verify_directly_issued_by(authority.certificate)
-    except (ValueError, TypeError, InvalidSignature):
+    except ValueError, TypeError, InvalidSignature:
         return False
     return True
 

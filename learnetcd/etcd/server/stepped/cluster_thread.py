@@ -17,14 +17,12 @@ import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 import trio
 
 from learnetcd.errors import UserError
 from learnetcd.util.platforms import raise_file_limit
-
-Result = TypeVar("Result")
 
 
 class Runnable(Protocol):
@@ -70,7 +68,7 @@ class ClusterThread:
             await self._stop_requested.wait()
             nursery.cancel_scope.cancel()
 
-    def call(self, work: Callable[..., Awaitable[Result]], *arguments: object) -> Result:
+    def call[Result](self, work: Callable[..., Awaitable[Result]], *arguments: object) -> Result:
         """Run this in the thread, and wait for its result."""
         if trio.lowlevel.in_trio_task() and threading.current_thread() is not self._thread:
             # trio refuses to block any event loop, but the members do not need the caller's.

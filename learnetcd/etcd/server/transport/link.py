@@ -332,7 +332,7 @@ class Link:
                             self._log_rejection(head, await connection.read_body())
             except (HandshakeError, TooManyOpenFilesError) as error:
                 self._log_failure(error)
-            except (NoResponseError, MalformedMessageError):
+            except NoResponseError, MalformedMessageError:
                 pass  # reconnect: a new stream starts at a message boundary
             self._mark_failed()
             await trio.sleep(REDIAL_S)

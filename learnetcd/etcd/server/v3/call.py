@@ -18,14 +18,12 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Mapping
-from typing import Self, TypeAlias, TypeVar
+from typing import Self, TypeAlias
 
 import trio
 
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import Code, RpcError, Status
-
-MessageT = TypeVar("MessageT", bound=Message)
 
 
 class Call(ABC):
@@ -70,7 +68,7 @@ class Call(ABC):
             raise RpcError(Status(Code.UNKNOWN, "EOF"))  # Go's word for the end of the bytes
         return request
 
-    async def request_of(self, kind: type[MessageT]) -> MessageT:
+    async def request_of[MessageT: Message](self, kind: type[MessageT]) -> MessageT:
         """Like `request`, for a handler that knows the type of its method's request."""
         request = await self.request()
         assert isinstance(request, kind), f"unexpected request: {request}"
@@ -94,10 +92,8 @@ Handler: TypeAlias = "Callable[[Call], Awaitable[Message | None]]"
 LARGE_REQUEST_BYTES = 1 << 16
 """Requests of at least this many bytes are parsed in a thread."""
 
-ParsedT = TypeVar("ParsedT")
 
-
-async def parse_without_blocking(
+async def parse_without_blocking[ParsedT](
     read: Callable[[bytes], ParsedT], data: bytes, workers: trio.CapacityLimiter
 ) -> ParsedT:
     """Parse a request, using a thread if it is large so that the member keeps running.

@@ -13,7 +13,6 @@ Source: etcd 3.4 etcdserver/v3_server.go, Range: `linearizableReadNotify`, then 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeVar
 
 import trio
 
@@ -32,8 +31,6 @@ from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, TxnRequest
 
 READERS = 2
 """Threads for large reads. They share one interpreter, so more would only slow the member down."""
-
-Result = TypeVar("Result")
 
 
 class LargeReadExecutor:
@@ -64,7 +61,7 @@ class LargeReadExecutor:
             raise result
         return v3_clients.with_full_header(self._driver.member, result)
 
-    async def _read_on_store_fork(
+    async def _read_on_store_fork[Result](
         self, message: RangeRequest | TxnRequest, caller: Caller, read: Callable[[Mvcc], Result]
     ) -> Result:
         """Call `read` in a thread, with a store that is recent enough for the request."""

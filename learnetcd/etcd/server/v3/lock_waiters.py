@@ -19,7 +19,6 @@ taken it over, which costs that call one revision. etcd deletes the key, even un
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TypeVar
 
 import trio
 
@@ -55,8 +54,6 @@ TTL_S = 60
 RETRY_S = 0.1
 WITHDRAWAL_ATTEMPTS = 5
 """After so many timeouts, an abandoned key is left to expire with its lease."""
-
-MessageT = TypeVar("MessageT", bound=Message)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -125,7 +122,7 @@ async def wait_to_be_first(client: Client, waiter: LockWaiter) -> ResponseHeader
                     driver, ahead.key, range_end=b"", revision=store.revision, caller=root
                 )
         return await confirm_key(client, waiter)
-    except (trio.Cancelled, RpcError):
+    except trio.Cancelled, RpcError:
         leave_queue(driver, waiter)
         raise
 
@@ -158,7 +155,7 @@ async def confirm_key(client: Client, waiter: LockWaiter) -> ResponseHeader | No
         await trio.sleep(RETRY_S)
 
 
-async def execute_typed(
+async def execute_typed[MessageT: Message](
     client: Client, request: Message, response_type: type[MessageT]
 ) -> MessageT:
     """Submit a request, and check that the response has the expected type."""

@@ -21,7 +21,7 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from struct import Struct, unpack_from
-from typing import Any, ClassVar, Generic, NamedTuple, Self, TypeVar
+from typing import Any, ClassVar, NamedTuple, Self
 
 from learnetcd.etcd.storage.errors import CorruptDataError
 from learnetcd.util.fast_dataclass import fast_dataclass
@@ -172,11 +172,9 @@ class Page:
 
 # --- editable pages -----------------------------------------------------------------------------
 
-Element = TypeVar("Element", bound=Pair | Child)
-
 
 @fast_dataclass(frozen=True, slots=True)
-class Node(Generic[Element]):
+class Node[Element: Pair | Child]:
     """The elements of a page that is not yet allocated. They may not all fit in one page."""
 
     kind: ClassVar[int]

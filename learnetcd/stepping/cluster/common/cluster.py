@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Generic, TypeAlias, TypeVar, overload
+from typing import Any, TypeAlias, overload
 
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.events import Event
@@ -16,14 +16,9 @@ from learnetcd.stepping.cluster.hooks import EventTypes, Hook, check_function
 from learnetcd.stepping.simulator.language import limits
 
 Filter: TypeAlias = Callable[[Any], object]
-Value = TypeVar("Value")
-SomeEvent = TypeVar("SomeEvent", bound=Event)
-SomeMember = TypeVar("SomeMember", bound=CommonMember)
-SomeRequest = TypeVar("SomeRequest", bound=CommonRequest[Any])
-Function = TypeVar("Function", bound=Filter)
 
 
-class CommonCluster(ABC, Generic[SomeMember]):
+class CommonCluster[SomeMember: CommonMember](ABC):
     """It checks a program's arguments, and leaves the rest to its edition."""
 
     __slots__ = ()
@@ -78,16 +73,18 @@ class CommonCluster(ABC, Generic[SomeMember]):
         self._run_for(ms)
 
     @overload
-    def run_until(self, until: SomeRequest, /, *, limit_ms: int = LIMIT_MS) -> SomeRequest: ...
+    def run_until[SomeRequest: CommonRequest[Any]](
+        self, until: SomeRequest, /, *, limit_ms: int = LIMIT_MS
+    ) -> SomeRequest: ...
     @overload
-    def run_until(
+    def run_until[SomeEvent: Event](
         self,
         *until: type[SomeEvent],
         where: Callable[[SomeEvent], object] | None = None,
         limit_ms: int = LIMIT_MS,
     ) -> SomeEvent: ...
     @overload
-    def run_until(
+    def run_until[Value](
         self, until: Callable[[], Value | None], /, *, limit_ms: int = LIMIT_MS
     ) -> Value: ...
     def run_until(
@@ -120,7 +117,7 @@ class CommonCluster(ABC, Generic[SomeMember]):
     # -- hooks ------------------------------------------------------------------------------------
 
     @overload
-    def on(
+    def on[SomeEvent: Event, Value](
         self,
         event_type: type[SomeEvent],
         /,
@@ -129,14 +126,14 @@ class CommonCluster(ABC, Generic[SomeMember]):
         once: bool = False,
     ) -> Callable[[Callable[[SomeEvent], Value]], Callable[..., Value]]: ...
     @overload
-    def on(
+    def on[SomeEvent: Event, Function: Filter](
         self,
         *types: type[SomeEvent],
         where: Callable[[SomeEvent], object] | None = None,
         once: bool = False,
     ) -> Callable[[Function], Function]: ...
     @overload
-    def on(
+    def on[SomeEvent: Event, Value](
         self,
         event_type: type[SomeEvent],
         hook: Callable[[SomeEvent], Value],
@@ -158,7 +155,7 @@ class CommonCluster(ABC, Generic[SomeMember]):
         event_types = self._parse_event_types(types)
         check_filter(where)
 
-        def add(hook: Function) -> Function:
+        def add[Function: Filter](hook: Function) -> Function:
             check_function("A hook", hook, "event")
             self._add_hook(Hook(hook, event_types, where, once, notebook.running_cell()))
             return hook
@@ -176,7 +173,7 @@ class CommonCluster(ABC, Generic[SomeMember]):
         self, *, where: Callable[[Event], object] | None = None, since: Event | None = None
     ) -> list[Event]: ...
     @overload
-    def trace(
+    def trace[SomeEvent: Event](
         self,
         *types: type[SomeEvent],
         where: Callable[[SomeEvent], object] | None = None,
@@ -202,7 +199,7 @@ class CommonCluster(ABC, Generic[SomeMember]):
     def _run_for(self, ms: int) -> None: ...
 
     @abstractmethod
-    def _run_until(
+    def _run_until[Value](
         self, predicate: Callable[[], Value | None], limit_ms: int, failure: str
     ) -> Value: ...
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from typing import TYPE_CHECKING, Generic, Self, TypeVar
+from typing import TYPE_CHECKING, Self
 
 from learnetcd.errors import RequestError, UserError
 from learnetcd.stepping.cluster.entry import Change
@@ -14,7 +14,6 @@ from learnetcd.util.text import strictly_printable
 if TYPE_CHECKING:
     from learnetcd.stepping.cluster.common.member import CommonMember
 
-Result = TypeVar("Result", covariant=True)
 LIMIT_MS = 60_000
 """How much simulated time a wait may take, unless the caller says otherwise."""
 
@@ -29,7 +28,7 @@ SYNONYMS = {
 """The attributes that users expect, and what a request has instead."""
 
 
-class CommonRequest(ABC, Generic[Result]):
+class CommonRequest[Result](ABC):
     """A request that a client has sent, which may still be waiting for its response."""
 
     __slots__ = ()

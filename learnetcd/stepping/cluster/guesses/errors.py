@@ -11,7 +11,7 @@ from inspect import signature
 from string import Template
 from textwrap import indent
 from types import FrameType
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 import learnetcd
 from learnetcd.errors import UserError
@@ -20,9 +20,6 @@ from learnetcd.stepping.cluster.guesses import examples
 from learnetcd.stepping.cluster.guesses.examples import find_example
 from learnetcd.stepping.cluster.settings import CONFIG_SETTINGS, MAIN_SETTINGS
 from learnetcd.util.text import join_with_and
-
-Arguments = ParamSpec("Arguments")
-Result = TypeVar("Result")
 
 MAX_LIKELY_SECONDS = 60
 """A larger number without a unit probably counts milliseconds."""
@@ -44,7 +41,9 @@ def is_cluster(value: object) -> bool:
     return hasattr(type(value), "wait_for_leader")
 
 
-def corrects_guesses(method: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
+def corrects_guesses[**Arguments, Result](
+    method: Callable[Arguments, Result],
+) -> Callable[Arguments, Result]:
     """Make a method's errors about its arguments say what to write instead."""
 
     @wraps(method)

@@ -10,7 +10,6 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from inspect import isawaitable
 from math import ceil, inf
-from typing import TypeVar
 
 import trio
 from trio.testing import wait_all_tasks_blocked
@@ -20,8 +19,6 @@ from learnetcd.stepping.cluster import leaders
 from learnetcd.stepping.cluster.programs.determinism import deterministic
 from learnetcd.stepping.cluster.runner import MAX_STEPS_AT_ONE_TIME, Runner
 from learnetcd.stepping.simulator.programs import client_faults
-
-Value = TypeVar("Value")
 
 STEPS_PER_TURN = 100
 """After this many steps, trio gets a turn even if no task is ready, so that it notices Ctrl+C."""
@@ -44,7 +41,7 @@ class Program(trio.abc.Clock, trio.abc.Instrument):
         self._reached_deadline = 0.0
         self._turns_at_this_time = 0
 
-    def run(self, function: Callable[[], Awaitable[Value]]) -> Value:
+    def run[Value](self, function: Callable[[], Awaitable[Value]]) -> Value:
         """Run the function as one move, and return its result."""
         runner = self._runner
         runner.forbid_running()
@@ -57,7 +54,7 @@ class Program(trio.abc.Clock, trio.abc.Instrument):
             finally:
                 runner.program = None
 
-    async def _main(self, function: Callable[[], Awaitable[Value]]) -> Value:
+    async def _main[Value](self, function: Callable[[], Awaitable[Value]]) -> Value:
         # A system task is not cancelled with the program, whose cleanup still needs the cluster.
         trio.lowlevel.spawn_system_task(self._run_cluster)
         try:

@@ -24,7 +24,6 @@ from learnetcd.stepping.simulator.decisions import Note
 from learnetcd.stepping.simulator.kubernetes import errors, rollouts
 from learnetcd.stepping.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.stepping.simulator.kubernetes.connection import Connection as BlockingConnection
-from learnetcd.stepping.simulator.kubernetes.connection import Response
 from learnetcd.stepping.simulator.kubernetes.narration import OK, failure_note
 from learnetcd.stepping.simulator.kubernetes.objects import ApiObject
 from learnetcd.stepping.simulator.kubernetes.watch_cache import stored_objects
@@ -44,7 +43,9 @@ class _TaskConnection(BlockingConnection):
         super().__init__(world)
         self._send = send
 
-    def call(self, request: LoggedRequest | UnloggedRequest, kind: type[Response]) -> Response:
+    def call[Response](
+        self, request: LoggedRequest | UnloggedRequest, kind: type[Response]
+    ) -> Response:
         return cast("Response", self._send(request))
 
 

@@ -34,7 +34,7 @@ def parse_deployment(manifest: str, path: str) -> ApiObject:
         return ApiObject(KIND, name, replicas=replicas, image=image, resource_version=version)
     except (yaml_files.YamlError, UserError) as error:
         raise CommandError(f"error: error parsing {path}: {error}") from None
-    except (AttributeError, KeyError, TypeError, ValueError):  # a field is missing or ill-typed
+    except AttributeError, KeyError, TypeError, ValueError:  # a field is missing or ill-typed
         raise CommandError(
             f"error: error parsing {path}: expected a Deployment with one container, "
             "as `kubectl get deploy NAME -o yaml` prints it"

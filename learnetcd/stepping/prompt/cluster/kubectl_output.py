@@ -126,7 +126,9 @@ def _wide_columns(item: ApiObject, node: str) -> dict[str, object]:
 def table(rows: Sequence[Sequence[str]]) -> str:
     """Align the columns of some rows, as the tools of Kubernetes do."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return "".join("   ".join(map(str.ljust, row, widths)).rstrip() + "\n" for row in rows)
+    return "".join(
+        "   ".join(map(str.ljust, row, widths, strict=False)).rstrip() + "\n" for row in rows
+    )
 
 
 def _document(

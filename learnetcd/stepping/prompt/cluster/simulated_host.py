@@ -18,7 +18,6 @@ from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.client import EndpointClient
 from learnetcd.etcd.etcdctl.failures import CommandEnded, DeadlineExceededError, RequestError
 from learnetcd.etcd.etcdctl.host import CURRENT_HOST
-from learnetcd.etcd.etcdctl.host.interface import MessageT
 from learnetcd.etcd.etcdctl.settings import Settings
 from learnetcd.etcd.etcdctl.v3.lookup import split_verb
 from learnetcd.etcd.etcdctl.v3.programs import ETCDCTL
@@ -219,7 +218,7 @@ class SimulatedHost:
         running = [member for member in members if world.alive(member)]
         return [member for member in running if not world.machine(member).is_ready]
 
-    def call_grpc(
+    def call_grpc[MessageT: Message](
         self, client: EndpointClient, name: str, request: Message, response: type[MessageT]
     ) -> MessageT:
         """Call a method of the first endpoint."""

@@ -104,7 +104,7 @@ def _pod_or_error(text: str) -> Pod | str:
         return f"couldn't parse as pod({error}), please check config file"
     except KeyError as error:
         return f"invalid pod: Not found: {error}"
-    except (TypeError, AttributeError, IndexError):
+    except TypeError, AttributeError, IndexError:
         return "invalid pod: a field has the wrong type"
 
 

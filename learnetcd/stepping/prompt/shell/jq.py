@@ -29,7 +29,7 @@ def run(context: Context, arguments: list[str]) -> Steps[int]:
         text += line
         try:
             document = json.loads(text)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             continue  # the value may continue on the next line
         text = ""
         for value in _follow(document, path):

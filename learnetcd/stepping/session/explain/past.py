@@ -7,7 +7,6 @@ after a fourth member has joined.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import TypeVar
 
 from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.tracing import TraceEvent
@@ -17,8 +16,6 @@ from learnetcd.stepping.simulator.world import World
 
 LOOKBACK_STEPS = 100
 """Most causes lie within this many steps of their effect."""
-
-Event = TypeVar("Event", bound=TraceEvent)
 
 
 def first_step_in_role(
@@ -37,7 +34,9 @@ def first_step_in_role(
     return timeline.first_step(is_reached) or 0
 
 
-def recent_events(narrator: TimelineNarrator, member: int, kind: type[Event]) -> Iterator[Event]:
+def recent_events[Event: TraceEvent](
+    narrator: TimelineNarrator, member: int, kind: type[Event]
+) -> Iterator[Event]:
     """A member's recent events of one kind, the latest first."""
     now = narrator.timeline.step
     narrator.prefetch(now - LOOKBACK_STEPS, now)

@@ -146,7 +146,7 @@ class LiveDetails:
     def _records(self, member: int, count: int) -> tuple[RecordView, ...]:
         try:
             records = self._thread.call(self._cluster.read_wal_records, member).records
-        except (UserError, OSError):
+        except UserError, OSError:
             return ()
         return tuple(
             RecordView(
@@ -165,7 +165,7 @@ class LiveDetails:
         try:
             segments, snapshots = self._thread.call(self._cluster.list_files, member)
             end = self._thread.call(self._cluster.read_wal_records, member).end
-        except (UserError, OSError):
+        except UserError, OSError:
             return ()
         folder = self._cluster.slots[member].settings.data_dir
         log = [FileView(f"wal/{segment}", "full") for segment in segments[:-1]]

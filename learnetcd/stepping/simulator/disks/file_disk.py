@@ -29,7 +29,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
 from itertools import count, pairwise
-from typing import TypeVar, cast
+from typing import cast
 
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
 from learnetcd.etcd.raft.rules import DEFAULT_RULES, Rules
@@ -61,8 +61,6 @@ TORN_WRITE_STREAM = 700
 
 MAX_CACHED_RESULTS = 100
 """The size limit of the cache of recovery and torn-write results that forks share."""
-
-Result = TypeVar("Result")
 
 
 class FileDisk(BaseDisk):
@@ -171,7 +169,7 @@ class FileDisk(BaseDisk):
             self._files = self._files.after_power_cut(survives=lambda: False)
             self._storage = self._recovered = None
 
-    def _cached(self, key: object, compute: Callable[[], Result]) -> Result:
+    def _cached[Result](self, key: object, compute: Callable[[], Result]) -> Result:
         """Compute a result from the files, unless a fork has cached it for the same bytes.
 
         A state-space search encounters the same few disks in thousands of states.

@@ -38,7 +38,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass
 from enum import Enum
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol, TypeVar
 
 from learnetcd.errors import UserError
 
@@ -84,7 +84,7 @@ class Linearizable(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class LinearizabilityResult(Generic[Operation]):
+class LinearizabilityResult[Operation: Timed]:
     """The verdict, and the evidence for it."""
 
     finding: Linearizable
@@ -96,7 +96,7 @@ class LinearizabilityResult(Generic[Operation]):
     """How many steps the search took."""
 
 
-def check(
+def check[Operation: Timed, State: Hashable](
     operations: Sequence[Operation],
     model: Model[State, Operation],
     initial: State,
@@ -135,7 +135,7 @@ def check(
     return Search(operations, model, initial).run(steps)
 
 
-class Search(Generic[State, Operation]):
+class Search[State: Hashable, Operation: Timed]:
     """One search; `run` it once."""
 
     def __init__(

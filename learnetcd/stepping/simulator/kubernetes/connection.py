@@ -10,7 +10,6 @@ Left out: concurrent requests, and authentication.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import TypeVar
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.api_v3.outcomes import unwrap_response
@@ -29,8 +28,6 @@ WATCH_TIMEOUT_MS = 200
 """A watch closes after this long without an event. Real watches last five to ten minutes."""
 MAX_DECISIONS = 100_000
 
-Response = TypeVar("Response", bound=Message)
-
 
 class Connection:
     """Sends requests to one member, and fails over to the next when that one does not respond."""
@@ -43,7 +40,9 @@ class Connection:
         """The program on whose behalf the apiserver acts."""
         self.decisions: list[Decision] = []
 
-    def call(self, request: LoggedRequest | UnloggedRequest, kind: type[Response]) -> Response:
+    def call[Response: Message](
+        self, request: LoggedRequest | UnloggedRequest, kind: type[Response]
+    ) -> Response:
         """Send a request and return its response, or raise `Timeout` or `InternalError`."""
         request_id = self.send(request)
         clients = self.world.clients

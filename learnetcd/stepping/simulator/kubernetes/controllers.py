@@ -48,7 +48,7 @@ def sync_replica_set(api: ApiServer, name: str) -> None:
             replica_set.status_replicas = replica_set.replicas
             api.update(replica_set)
             return
-        except (Conflict, NotFound, Timeout):
+        except Conflict, NotFound, Timeout:
             # What was read is out of date, so the whole decision is made again.
             if not attempts_left:
                 raise

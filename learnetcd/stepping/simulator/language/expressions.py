@@ -291,7 +291,7 @@ def parse(text: str, members: tuple[int, ...] = ()) -> Expression:
     for source in (text, text.translate(TYPOGRAPHY)):
         try:
             tree = ast.parse(source, mode="eval").body
-        except (SyntaxError, ValueError, MemoryError, RecursionError):
+        except SyntaxError, ValueError, MemoryError, RecursionError:
             continue
         for node in ast.walk(tree):
             _validate_node(node, source, members)

@@ -67,7 +67,7 @@ class Debugging:
         """Let the debugger trace the student's code, and nothing else. Return whether it does."""
         if isinstance(self._enabled, Console) and not self._enabled.is_enabled:
             if self._enabled.is_attached:
-                # It has raised an exception, as `quit` does from Python 3.14. Waiting tasks still
+                # It has raised an exception, as `quit` does. Waiting tasks still
                 # refer to it, so it would stop in them as soon as the guard traces again.
                 self._enabled.bdb.set_quit()
             self.debugger = None

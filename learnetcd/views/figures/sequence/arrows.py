@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import pairwise
 from math import atan, atan2, cos, degrees, dist, sin
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from learnetcd.view_model.layout.diagram.model import UNDER_WAY, Arrow
 from learnetcd.view_model.layout.diagram.rows import ELECTION_MESSAGES
@@ -14,8 +14,6 @@ from learnetcd.views.figures.images.stage_layout import PixelBox
 from learnetcd.views.figures.sequence.shapes import cross, line, rectangle, text, width_of
 from learnetcd.views.figures.sequence.sheet import Sheet
 from learnetcd.views.figures.svg import Markup, Point, element, interpolate, points_text
-
-Option = TypeVar("Option")
 
 ANSWERS = ("ballot", "crossed-ballot", "ack", "reject", "heartbeat-reply", "response")
 INKS = {**dict.fromkeys(ELECTION_MESSAGES, VOTE), "entry": ENTRY, "ack": ENTRY, "snapshot": ENTRY}
@@ -104,7 +102,7 @@ def _around_notes(stroke: Stroke, notes: Sequence[PixelBox], taken: Sequence[flo
     return stroke._replace(points=_best(routes, lambda route: _hits(_samples(route), near)))
 
 
-def _best(options: Iterable[Option], hits: Callable[[Option], int]) -> Option:
+def _best[Option](options: Iterable[Option], hits: Callable[[Option], int]) -> Option:
     """Like `min`, but it stops at an option that hits nothing, as the first usually does."""
     counts = {}
     for option in options:

@@ -224,7 +224,7 @@ def handshake_error(servers: Servers, context: ssl.SSLContext) -> str:
         connection.getresponse().read()
     except ssl.SSLCertVerificationError as error:
         return f"it rejects the server's certificate ({error.verify_message})"
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return "the server does not accept its certificate"
     finally:
         connection.close()

@@ -133,7 +133,7 @@ def _call(program: Program, connection: Client, client: Etcd | Client) -> tuple[
     except UserError as error:
         line = last_line(error, path)
         return None, f"{error} The call is on line {line}." if line else str(error)
-    except (NotImplementedError, MemoryError):
+    except NotImplementedError, MemoryError:
         raise  # a run would not explain these
     except Exception as error:  # a learner's code may raise anything
         return None, f"your program ended with {describe_error(error, last_line(error, path))}"

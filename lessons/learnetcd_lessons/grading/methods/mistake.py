@@ -27,7 +27,7 @@ class Mistake:
     beats: Sequence[Beat] = ()
     """Empty if the text describes a single call, or a run of the store alone."""
 
-    def in_plain_words(self) -> "Mistake":
+    def in_plain_words(self) -> Mistake:
         """Name the harm instead of the violated property."""
         if self.title not in HARMS:
             return self

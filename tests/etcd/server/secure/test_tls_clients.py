@@ -53,7 +53,7 @@ def test_client_without_a_valid_certificate_gets_no_response(certificate: str):
     with_tls_server(test, files(**MUTUAL))
 
 
-async def handshake_and_request(secured: "trio.SSLStream[trio.SocketStream]") -> bytes:
+async def handshake_and_request(secured: trio.SSLStream[trio.SocketStream]) -> bytes:
     """What a client is told; in TLS 1.3 it may take itself for welcome until it asks."""
     await secured.do_handshake()
     await secured.send_all(b"GET / HTTP/1.1\r\nHost: h\r\n\r\n")

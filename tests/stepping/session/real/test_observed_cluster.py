@@ -92,7 +92,7 @@ def observe_traces(seed):
     for member in rng.sample(list(URLS), 3):
         delay = rng.randrange(1, 300)
         times = sorted(delay + rng.randrange(100) for _ in traces[member])
-        arrivals = list(map(Arrival, times, traces[member]))
+        arrivals = list(map(Arrival, times, traces[member], strict=False))
         cluster.add(Report(URLS[member], 400, 400, arrivals, responses={MEMBER: after[member]}))
     return cluster
 

@@ -15,7 +15,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import chain
-from typing import TypeVar
 
 from learnetcd.etcd.duration import format_duration
 from learnetcd.etcd.etcdctl import endpoints
@@ -194,10 +193,10 @@ SINCE_3_6 = {
 }
 """The columns and fields that etcdctl 3.4 does not print."""
 
-Value = TypeVar("Value")
 
-
-def fields_for_version(call: Call, fields: Iterable[tuple[str, Value]]) -> list[tuple[str, Value]]:
+def fields_for_version[Value](
+    call: Call, fields: Iterable[tuple[str, Value]]
+) -> list[tuple[str, Value]]:
     """Return the columns or fields that the program's version of etcdctl prints."""
     return [
         (name, value) for name, value in fields if call.emulates_etcd_3_6 or name not in SINCE_3_6

@@ -90,7 +90,7 @@ def open_part(part: str) -> Iterator[File]:
         try:
             file.flock()
             os.stat(part)  # its previous writer may have just renamed it
-        except (FileLockedError, FileNotFoundError):
+        except FileLockedError, FileNotFoundError:
             raise error(f"another `snapshot save` is writing {part}", INTERRUPTED) from None
         try:
             file.truncate(0)

@@ -43,7 +43,7 @@ def occurrences_of(step: RemoteStep) -> list[Occurrence]:
     try:
         for add in (_add_observation, _add_election, _add_replication, _add_request):
             add(builder, step)
-    except (LookupError, TypeError, ValueError):  # another release may trace other fields
+    except LookupError, TypeError, ValueError:  # another release may trace other fields
         return []
     return builder.occurrences
 

@@ -12,7 +12,7 @@ def reconcile(api: ApiServer, name: str) -> None:
             replica_set.status_replicas = replica_set.replicas
             api.update(replica_set)
             return
-        except (Conflict, NotFound, Timeout):
+        except Conflict, NotFound, Timeout:
             continue
 
 

@@ -15,5 +15,5 @@ def add_server(client: Client, me: str) -> None:
             client.put("web", me, prev_exist=False)
         elif me not in found.value.split(","):
             client.put("web", f"{found.value},{me}", prev_value=found.value)
-    except (NoAnswer, Refused):
+    except NoAnswer, Refused:
         add_server(client, me)

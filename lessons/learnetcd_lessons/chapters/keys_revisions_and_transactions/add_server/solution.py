@@ -14,5 +14,5 @@ def add_server(client: Client, me: str) -> None:
                 client.put("web", f"{found.value},{me}", prev_index=found.modified_index)
             else:
                 return
-        except (NoAnswer, Refused):
+        except NoAnswer, Refused:
             pass  # the next read shows what happened

@@ -20,7 +20,7 @@ def claim(client: Client, job: Found, me: str) -> bool:
     """Try to claim a job for ten seconds."""
     try:
         client.put(job.key.replace("jobs", "claims"), me, prev_exist=False, ttl=10)
-    except (Refused, NoAnswer):
+    except Refused, NoAnswer:
         return False  # if the claim did succeed, it will expire
     return True
 

@@ -13,10 +13,10 @@ def update_prices(client: Client, me: str) -> None:
     while not token:
         try:
             token = client.put("lock", me, prev_exist=False, ttl=10).modified_index
-        except (Refused, NoAnswer):
+        except Refused, NoAnswer:
             client.sleep(1)
     try:
         client.save(me, token)
         client.delete("lock", prev_index=token)
-    except (Refused, NoAnswer):
+    except Refused, NoAnswer:
         pass

@@ -50,7 +50,7 @@ def read_log(log: bytes, running: int = 0) -> ReadLog:
                 raise ValueError("the checksum is wrong")
             records.append(Record(found.type, found.data or b""))
             at = end
-    except (ValueError, MalformedMessageError, struct.error):
+    except ValueError, MalformedMessageError, struct.error:
         # Trailing zeros are not damage, even if there are fewer than eight of them.
         return ReadLog(tuple(records), at, any(log[at:]))
     return ReadLog(tuple(records), at, False)

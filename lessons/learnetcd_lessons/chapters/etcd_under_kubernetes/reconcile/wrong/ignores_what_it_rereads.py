@@ -10,5 +10,5 @@ def reconcile(api, name):
                 latest.status_replicas = count
                 api.update(latest)
                 return
-        except (Conflict, NotFound, Timeout):
+        except Conflict, NotFound, Timeout:
             continue

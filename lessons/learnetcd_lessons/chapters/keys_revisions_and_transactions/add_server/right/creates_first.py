@@ -9,7 +9,7 @@ def add_server(client, me):
         try:
             client.put("web", value, **condition)
             return
-        except (NoAnswer, Refused):
+        except NoAnswer, Refused:
             current = read(client)
         if current and me in current.value.split(","):
             return

@@ -20,5 +20,5 @@ def try_it(client: Client, me: str) -> bool:
         index = {"prev_index": found.modified_index} if found else {"prev_exist": False}
         client.put("web", ",".join([*names, me]), **index)
         return True
-    except (NoAnswer, Refused):
+    except NoAnswer, Refused:
         return False

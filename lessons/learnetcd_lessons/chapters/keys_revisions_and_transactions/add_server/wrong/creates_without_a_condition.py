@@ -12,5 +12,5 @@ def add_server(client, me):
             if me in found.value.split(","):
                 return
             client.put("web", f"{found.value},{me}", prev_index=found.modified_index)
-        except (NoAnswer, Refused):
+        except NoAnswer, Refused:
             pass

@@ -9,5 +9,5 @@ def add_server(client, me):
             client.put("web", me, prev_exist=False)
         else:
             client.put("web", f"{found.value},{me}", prev_index=found.modified_index)
-    except (NoAnswer, Refused):
+    except NoAnswer, Refused:
         pass

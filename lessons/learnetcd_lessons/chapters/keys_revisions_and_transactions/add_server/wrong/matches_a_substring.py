@@ -11,5 +11,5 @@ def add_server(client, me):
             elif me not in found.value:
                 client.put("web", f"{found.value},{me}", prev_index=found.modified_index)
             return
-        except (NoAnswer, Refused):
+        except NoAnswer, Refused:
             pass

@@ -7,5 +7,5 @@ def add_server(client, me):
                 return
             if found:
                 client.put("web", f"{found.value},{me}", prev_index=found.modified_index)
-        except (NoAnswer, Refused):
+        except NoAnswer, Refused:
             pass

@@ -8,5 +8,5 @@ def add_server(client, me):
                 return
             condition = {"prev_index": found.modified_index} if found else {"prev_exist": False}
             client.put("web", f"{names},{me}", **condition)
-        except (NoAnswer, Refused):
+        except NoAnswer, Refused:
             pass

@@ -6,5 +6,5 @@ def add_server(client, me):
                 client.put("web", f"{found.value},{me}", prev_index=found.modified_index)
             else:
                 client.put("web", me, prev_exist=False)
-        except (NoAnswer, Refused):
+        except NoAnswer, Refused:
             pass

@@ -15,5 +15,5 @@ def update_prices(client, me):
                 client.save(me, holder.modified_index)
                 client.delete("lock", prev_index=holder.modified_index)
                 return
-        except (NoAnswer, Refused):
+        except NoAnswer, Refused:
             continue

@@ -6,5 +6,5 @@ def lock(client, me):
     while True:
         try:
             return client.put("lock", me, prev_exist=False, ttl=10).modified_index
-        except (Refused, NoAnswer):
+        except Refused, NoAnswer:
             client.watch("lock")
