@@ -67,8 +67,12 @@ class ClassRecord:
     """The votes, keyed by the question's line number in the lecture."""
     line: int = 0
     """The line of the part that the class sees, by which it is found again in an edited text."""
-    first_lines: dict[str, int] = field(default_factory=dict)
-    """For each question that an edit has moved, the line under which the room knows it."""
+    is_at_answer: bool = False
+    """Whether that part is an answer, which has the line of the part before it."""
+    question_numbers: dict[str, int] = field(default_factory=dict)
+    """The number under which the room has each question's votes, keyed like `votes`."""
+    version: int = 1
+    """An edit that takes away votes begins a new version, which gets recordings of its own."""
 
     @staticmethod
     def new(lecture: str, text: str, folder: Path) -> ClassRecord:
@@ -128,7 +132,7 @@ class ClassRecord:
         has_texts = all(isinstance(text, str) for text in texts)
         has_times = all(isinstance(seconds, int | float) for seconds in times)
         # isinstance would accept a bool.
-        numbers = (self.place, self.pid, self.line, *self.first_lines.values())
+        numbers = (self.place, self.pid, self.line, self.version, *self.question_numbers.values())
         has_numbers = all(type(number) is int and number >= 0 for number in numbers)
         if not (has_texts and has_times and has_numbers):
             raise ValueError("a field has the wrong type")

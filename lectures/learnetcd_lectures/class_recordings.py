@@ -33,12 +33,13 @@ def revealed_votes(parts: Sequence[Part], record: ClassRecord) -> Iterator[Class
 def save_recordings(rehearsed: RehearsedLecture, record: ClassRecord) -> list[Path]:
     """Write the recordings, and return their files."""
     paths = []
+    version = f".v{record.version}" if record.version > 1 else ""
     # A lecture that opens no scene has one group of parts, but no run.
     scenes_and_runs = zip(rehearsed.scenes, rehearsed.runs, strict=False)
     for number, (scene, run) in enumerate(scenes_and_runs, start=1):
         votes = tuple(revealed_votes(rehearsed.parts[scene], record))
         if any(sum(vote.counts) for vote in votes):
-            path = record.path.with_suffix(f".{number}{RECORDING}")
+            path = record.path.with_suffix(f"{version}.{number}{RECORDING}")
             recording = replace(run.recording(), class_votes=votes)
             path.write_text(recording.text(), encoding="utf-8")
             paths.append(path)

@@ -3,7 +3,7 @@
 import { clickableStage, drawDetour } from "./detour.js";
 import { element, find, imageElement, lead, pointElements, press, shrinkToFit, trouble } from "./lecturer.js";
 
-/** @typedef {{text: string, options: string[]}} Question */
+/** @typedef {{text: string, options: string[], is_closed?: boolean}} Question */
 /** @typedef {{counts: number[], right: number | null, why: string}} Result */
 /** @typedef {import("./lecturer.js").Screen} Screen */
 
@@ -34,7 +34,7 @@ function learn(news) {
   if (news.shown?.stage) {
     [isOpen, isPlaying] = [false, !result]; // a result that has been drawn stays, until its panel goes
     showProjected(news.shown.stage);
-  } else if (news.question) [question, result, isOpen] = [news.question, undefined, true];
+  } else if (news.question) [question, result, isOpen] = [news.question, undefined, !news.question.is_closed];
   else if (news.result) [result, isOpen] = [news.result, false];
   else if (news.withdrawn) isOpen = false;
   draw();

@@ -121,7 +121,8 @@ function draw() {
   find("history").hidden = states.length < 2;
   if (!state) return;
   const behind = states.length - 1 - at;
-  const isOpen = !behind && Boolean(state.question) && !state.question.is_counted && !state.result && !state.hasMoved;
+  const takesVotes = Boolean(state.question) && !state.question.is_counted && !state.question.is_closed;
+  const isOpen = !behind && takesVotes && !state.result && !state.hasMoved;
   document.body.classList.toggle("asks", isOpen);
   document.body.classList.toggle("answers", Boolean(state.question));
   drawCard(find("card"), state, votes[state.question?.number], isOpen, vote);

@@ -159,3 +159,13 @@ def test_a_lecture_that_expects_an_old_bug_is_told_how_to_get_it():
     assert rehearse(parse("mine", text.format("setup: engine 1\n"))).parts
     with pytest.raises(InvalidLectureError, match="can only be"):
         parse("mine", text.format("setup: members 5\n"))
+
+
+@pytest.mark.parametrize("name", ["old.txt", "old"])
+@pytest.mark.parametrize(
+    "setup", ["", "setup: corrections off\n", "setup: knob atomic_install off\n"]
+)
+def test_the_lectures_engine_reaches_a_scene_of_its_own(tmp_path, name, setup):
+    (tmp_path / name).write_text(f"claim: It is old.\n{setup}\nstep\n")
+    rehearsed = rehearse(parse("mine", f"title: Mine\nsetup: engine 1\nscene: {name}"), tmp_path)
+    assert rehearsed.runs[0].history.timeline.setup.engine == 1

@@ -10,6 +10,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd_lectures.class_record import ClassRecord
+from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.lecturer.resuming import class_to_resume, resume_notice
 from tests.lectures.helpers import SHORT, rehearsed_lecture, start_presentation
 
@@ -79,3 +80,15 @@ def test_a_later_process_with_the_same_id_is_not_the_class():
     fields = json.loads(record.path.read_text("utf-8")) | {"written": 1000.0}
     record.path.write_text(json.dumps(fields), "utf-8")
     assert not ClassRecord.read(record.path).is_running
+
+
+@pytest.mark.parametrize("is_killed", [False, True])
+def test_only_a_class_that_was_killed_resumes_on_its_last_card(is_killed):
+    record = stopped_class(is_open=is_killed, is_over=True)
+    assert start_again(record) == (record if is_killed else None)
+
+
+def test_only_a_new_class_begins_with_the_qr_code():
+    address = "http://127.0.0.1:1/"
+    assert Presenter(start_presentation(SHORT), address).cover == "address"
+    assert Presenter(start_presentation(SHORT, stopped_class()), address).cover == ""

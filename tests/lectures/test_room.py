@@ -19,7 +19,7 @@ def test_typed_counts_belong_to_the_question_that_is_open():
     assert room.counts() == (4, 19, 2)
     room.reveal(1, "S2's timer was the shortest.")
     assert room.answer == RevealedAnswer(1, "S2's timer was the shortest.")
-    room.ask(QUESTION, line=9)
+    room.ask(QUESTION, number=2)
     assert room.counts() == (0, 0, 0)
     assert room.answer is None
 
@@ -68,7 +68,7 @@ def test_a_room_keeps_its_votes_after_a_restart(tmp_path: Path):
         room.secret,
         room.public_events,
     )
-    again.ask(QUESTION)  # by a presenter who starts there again
+    again.ask(QUESTION, number=2)  # by a presenter who starts there again
     assert again.vote(ANN, 2, 1) == ""
     again.show(run)
     again.draw()
@@ -104,9 +104,9 @@ def test_a_question_to_which_the_lecture_returns_keeps_its_counts(tmp_path: Path
     room.ask(QUESTION)
     room.enter_counts([4, 19, 2])
     room.reveal(1, "")
-    room.ask(QUESTION, line=9)
+    room.ask(QUESTION, number=2)
     assert room.counts() == (0, 0, 0)
-    room.ask(QUESTION)
+    room.ask(QUESTION, number=1)
     assert room.counts() == Room(tmp_path / "class.room").counts() == (4, 19, 2)
 
 

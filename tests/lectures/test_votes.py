@@ -7,9 +7,10 @@ from pathlib import Path
 import pytest
 
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.views.controller.controller import Controller
-from learnetcd_lectures.class_record import ClassRecord
-from learnetcd_lectures.command import open_room
+from learnetcd_lectures.class_record import RECORDING, ClassRecord, record_paths
+from learnetcd_lectures.command import open_room, save_class
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.lecturer import presenter as presenter_module
 from learnetcd_lectures.lecturer.presenter import Presenter
@@ -75,10 +76,10 @@ def test_each_question_keeps_each_students_latest_choice():
         presenter.act(rng.choice(["next", "next", "next", "back", "back"]))
         if lecture.is_voting:
             student, option = rng.choice("abcdef"), rng.randrange(2)
-            vote(presenter, **{student: option})
-            choices.setdefault(str(lecture.part.number), {})[student] = option
+            if not lecture.room.vote(student, lecture.room.number, option):
+                choices.setdefault(str(lecture.part.number), {})[student] = option
     presenter.poll()
-    assert len(choices) == 3
+    assert len(choices) > 1
     for line, by_student in choices.items():
         options = list(by_student.values())
         assert lecture.record.votes[line].counts == [options.count(0), options.count(1)]
@@ -117,7 +118,7 @@ def test_a_corrected_lecture_continues_with_its_votes_and_its_pages():
     vote(before, ann=1, ben=1)
     before.poll()
     corrected = TEXT.replace("card: Elections", "card: Raft\ncard: Terms").replace(
-        "- no", "- No", 1
+        "- no", "- not yet", 1
     )
     after = give(corrected)
     assert after.presentation.part.text == "When does S2 lead?"
@@ -165,3 +166,70 @@ def test_a_double_press_does_not_skip_a_vote(monkeypatch, seconds, is_voting):
     monkeypatch.setattr(presenter_module, "monotonic", lambda: 100 + seconds)
     presenter.act("next")
     assert presenter.presentation.is_voting == is_voting
+
+
+def answered_prediction() -> Presenter:
+    """A class that looks at the answer to the second question, which Ann got wrong."""
+    presenter = give()
+    next_question(presenter)
+    next_question(presenter)
+    vote(presenter, ann=1, ben=0)
+    presenter.act("next")
+    presenter.act("next")
+    return presenter
+
+
+def recorded_in_files(presenter: Presenter) -> list[list[int]]:
+    save_class(presenter.presentation.rehearsed, presenter.presentation.record)
+    recordings = map(Recording.read, record_paths("mine", RECORDING))
+    return [vote.counts for one in recordings for vote in one.class_votes if any(vote.counts)]
+
+
+@pytest.mark.parametrize("is_restarted", [False, True])
+def test_nobody_can_vote_after_the_answer(is_restarted):
+    presenter = answered_prediction()
+    for action in ("back", "back", "back", "next", "next", "next"):
+        presenter = give() if is_restarted else presenter
+        presenter.act(action)
+        room = presenter.presentation.room
+        assert room.vote("ann", 2, 0)
+        assert recorded(presenter)[1] == [1, 1]
+
+
+def test_nobody_can_vote_on_an_outcome_that_the_lecturer_jumped_to():
+    lecture = give().presentation
+    lecture.go_to(6)
+    lecture.go_to(7)
+    lecture.go_back()
+    assert lecture.open_question
+    assert lecture.room.vote("ann", lecture.room.number, 0)
+    lecture.go_back()  # nobody has voted, so nobody has been marked
+    assert lecture.room.vote("ann", lecture.room.number, 0) == ""
+
+
+@pytest.mark.parametrize(
+    ("old", "new"), [("all votes", "all vote"), ("When does", "Wehn does"), ("with S1", "With S1")]
+)
+def test_a_typo_is_corrected_without_losing_votes_or_the_place(old, new):
+    before = answered_prediction()
+    assert recorded_in_files(before) == [[1, 1]]
+    after = give(TEXT.replace(old, new))
+    lecture = after.presentation
+    assert lecture.position == before.presentation.position
+    assert (lecture.room.counts(), lecture.room.votes["ann"][lecture.room.number]) == ((1, 1), 1)
+    assert new in " ".join([lecture.room.question.text, *lecture.room.question.options])
+    assert recorded_in_files(after) == [[1, 1]]
+
+
+@pytest.mark.parametrize("options", ["- S2\n- S1", "- S1\n- S2\n- S3", "- S1\n- nobody"])
+def test_votes_are_not_counted_for_other_options_and_stay_in_their_recording(options):
+    text = "title: Mine\nscene: first-leader\nask: Who?\n{}\nask: Tea?\n- yes\n- no\ncard: End"
+    before = give(text.format("- S1\n- S2"))
+    for choice in (0, 1):
+        next_question(before)
+        vote(before, ann=choice)
+    before.act("next")
+    recorded_in_files(before)
+    after = give(text.format(options))
+    assert "3" not in after.presentation.record.votes
+    assert [1, 0] in recorded_in_files(after)

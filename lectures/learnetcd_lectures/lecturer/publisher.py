@@ -16,6 +16,7 @@ from learnetcd_lectures.lecturer.projector import (
     speaker_notes,
 )
 from learnetcd_lectures.lecturer.scene_boards import scene_boards
+from learnetcd_lectures.parts import AnswerPart
 from learnetcd_lectures.presentation import Presentation
 
 
@@ -50,6 +51,7 @@ class Publisher:
         self._was_on_title_card = record.place == 0
         record.seconds = monotonic() - self.began
         record.line = presentation.part.number
+        record.is_at_answer = isinstance(presentation.part, AnswerPart)
         record.is_away = not presentation.is_on_script
         presentation.publish()
         self._write_record()

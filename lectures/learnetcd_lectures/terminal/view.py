@@ -119,6 +119,8 @@ class LectureView:
             return LEFT_LECTURE_NOTICE
         if not isinstance(presentation.part, QuestionPart):
             return ""
+        if not presentation.room.is_open:
+            return "The class has seen the answer, so its votes are final."
         if answers := sum(presentation.room.counts()):
             return f"The vote is open, with {count(answers, 'answer')}. Press → to close it."
         example = hands_example(len(presentation.part.options))
@@ -127,7 +129,7 @@ class LectureView:
     def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
         presentation = self._presentation
         keys = [NEXT, BACK]
-        if presentation.is_voting:
+        if presentation.is_voting and presentation.room.is_open:
             keys[0] = NEXT._replace(text="close the vote")
         if presentation.record.is_away:
             keys.append(RETURN)
