@@ -144,6 +144,15 @@ class Journal:
         self._arrived.add(message_id)
         self._occurrences.append(transit._replace(phase="arrived"))
 
+    def duplicate(self, message_id: str, copy_id: str) -> None:
+        """The network puts a copy of a message in flight."""
+        copy = self._sent[message_id]._replace(
+            id=copy_id, step=self.step, at_ms=self.now_ms, causes=(message_id,), is_routine=False
+        )
+        self._sent[copy_id] = copy
+        self._positions[copy_id] = self._positions[message_id]
+        self._occurrences.append(copy._replace(phase="duplicated"))
+
     def queue(self, message_id: str) -> None:
         """A message that has arrived waits, because its receiver is busy."""
         self._add("queued", self._sent[message_id].receiver, "", range(0), [message_id])
