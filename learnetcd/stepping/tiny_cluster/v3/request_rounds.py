@@ -1,0 +1,74 @@
+"""In Data, one press of Next is one request, however many of Raft's rounds it takes.
+
+    steps    put  append  fsync  append  ...  commit  respond  commit  notify | crash | get  ...
+
+A press also ends at a fault, at a new leader, at the end of a lease, and after a wait.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.stepping.tiny_cluster.rounds import MAX_STEPS, Round, is_violation, merge, round_of
+
+ENDINGS = ("start", "stop", "crash", "restart", "partition", "heal", "idle", "wait")
+"""The kinds of step that end a press at once."""
+NEWS = ("response", "lease", "notify", "request", "elected")
+"""What a press may be about, starting with what most deserves its caption."""
+
+
+def ends_request(moments: Sequence[Moment], number: int) -> bool:
+    """Whether a press ends with a step. `moments` includes those that are recorded ahead."""
+    moment = moments[number]
+    if moment.beat.kind in ENDINGS or is_violation(moment):
+        return True
+    if _news(moment) == "response" and any(sent.expects_response for sent in moment.requests):
+        return True  # the next response gets a press of its own
+    ahead = moments[number + 1 : number + 2]
+    is_interrupted = any(later.command.verb not in ("next", "step") for later in ahead)
+    if not (is_interrupted or _is_settled(moment)):
+        return False
+    for earlier in reversed(moments[max(0, number - MAX_STEPS) : number + 1]):
+        if earlier is not moment and (_is_settled(earlier) or earlier.beat.kind in ENDINGS):
+            break
+        if _news(earlier):
+            return True
+    return False
+
+
+def request_so_far(moments: Sequence[Moment], number: int, since: int = 0) -> Round:
+    """Merge the steps of the press that has led to a step, without any before `since`."""
+    start = number
+    while start > max(since, number - MAX_STEPS, 0) and not ends_request(moments, start - 1):
+        start -= 1
+    steps = moments[start : number + 1]
+    last = steps[-1]
+    news = sorted(filter(_news, steps), key=lambda step: NEWS.index(_news(step)))
+    is_fault = last.beat.kind in ENDINGS and last.beat.kind not in ("idle", "wait")
+    if is_fault or is_violation(last):
+        news = [last]
+    if not news:
+        return round_of(steps)
+    told = news[0].beat
+    # The store's code runs when the entry is committed, and not when the response is sent.
+    commits = (step for step in steps if step.beat.kind == "commit" and told.kind == "response")
+    main = next(commits, news[0]) if told.topic != "notify" else news[0]
+    beat = replace(merge(steps, main), caption=told.caption, why=told.why, citation=told.citation)
+    return Round(start, main, replace(beat, kind=told.kind, topic=told.topic))
+
+
+def _news(moment: Moment) -> str:
+    beat = moment.beat
+    return next((word for word in (beat.topic, beat.kind) if word in NEWS), "")
+
+
+def _is_settled(moment: Moment) -> bool:
+    """Whether every client that can be served has been served."""
+    if not moment.has_caught_up:
+        return False
+    side = [name for name in moment.side_of(moment.leader) if moment.states[name].is_up]
+    has_majority = 2 * len(side) > len(moment.states)
+    is_waiting = any(sent.expects_response and sent.name in side for sent in moment.requests)
+    return not (has_majority and is_waiting)

@@ -1,0 +1,85 @@
+"""A v3 store, copied out of its objects. No method of the student's is called."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+
+class Version(NamedTuple):
+    """One change to a key."""
+
+    key: str
+    revision: int
+    value: str | None
+    """None for a tombstone."""
+    lease: int = 0
+    number: int = 0
+    """etcd's `version`: the puts since the key was created."""
+    create_revision: int = 0
+
+
+class Lease(NamedTuple):
+    """What the store knows of a lease."""
+
+    ttl_s: int
+    renewals: int
+
+
+@dataclass(frozen=True)
+class Keyspace:
+    """The history and the leases of one store."""
+
+    revision: int
+    compacted: int
+    history: tuple[Version, ...]
+    leases: Mapping[int, Lease]
+    deadlines_ms: Mapping[int, int] = field(default_factory=dict, compare=False)
+    """By lease, on its member's clock. A lease gets one at the member's next check."""
+
+    @classmethod
+    def of(cls, store: Any, deadlines: Mapping[Any, float] | None = None) -> Keyspace:  # noqa: ANN401 (a student's class)
+        """Copy a `Store`, with its member's `deadlines` if it has a member."""
+        history = tuple(version_of(event.kv) for event in store.history)
+        leases = {lease.id: Lease(lease.ttl, lease.renewals) for lease in store.leases.values()}
+        deadlines_ms = {
+            lease.id: round(1000 * deadlines[lease])
+            for lease in store.leases.values()
+            if deadlines and lease in deadlines
+        }
+        return cls(store.revision, store.compact_revision, history, leases, deadlines_ms)
+
+    @property
+    def current(self) -> dict[str, Version]:
+        """The latest version of each key that exists."""
+        latest = {version.key: version for version in self.history}
+        return {key: version for key, version in latest.items() if version.value is not None}
+
+    def at(self, key: str, revision: int) -> Version | None:
+        """A key's version at a revision, if it existed then."""
+        for version in reversed(self.history):
+            if version.key == key and version.revision <= revision:
+                return None if version.value is None else version
+        return None
+
+    def left_ms(self, lease: int, now_ms: int) -> int:
+        """The time until a lease runs out on this member's clock."""
+        whole_ms = 1000 * self.leases[lease].ttl_s
+        return max(0, self.deadlines_ms.get(lease, now_ms + whole_ms) - now_ms)
+
+    def since(self, earlier: Keyspace) -> list[Version]:
+        """The changes that an earlier copy lacks."""
+        return [version for version in self.history if version.revision > earlier.revision]
+
+
+def version_of(kv: Any) -> Version:  # noqa: ANN401 (a student's class)
+    """Copy a `KeyValue`."""
+    value = kv.value if kv.version else None
+    return Version(kv.key, kv.mod_revision, value, kv.lease, kv.version, kv.create_revision)
+
+
+def keyspace_of(member: Any) -> Keyspace | None:  # noqa: ANN401 (a student's class)
+    """Copy a member's v3 store, if it has one."""
+    store = getattr(member, "v3", None)
+    return None if store is None else Keyspace.of(store, member.deadlines)
