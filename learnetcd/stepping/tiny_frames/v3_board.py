@@ -199,7 +199,7 @@ def _watcher(
     lacking = [one for one in history if one.revision > cursor.revision and one.key in cursor.keys]
     notes = []
     if problem:
-        verb = "missed" if is_overtaken else "lacks"
+        verb = "missed" if is_overtaken else "not sent:"
         for version in lacking:
             notes.append(Text(Label(f"{verb} ", change_label(version)), "bad"))
             column = axis.column(version.revision)

@@ -1,4 +1,4 @@
-"""The clients of a v3 store, as its picture shows them: what each has asked for, and has learned."""
+"""The clients of a v3 store, as its picture shows them: their requests and their watchers."""
 
 from __future__ import annotations
 

@@ -26,6 +26,8 @@ def ends_request(moments: Sequence[Moment], number: int) -> bool:
         return True
     if _news(moment) == "response" and any(sent.expects_response for sent in moment.requests):
         return True  # the next response gets a press of its own
+    if moment.beat.kind == "request" and sum(sent.expects_response for sent in moment.requests) > 1:
+        return True  # the start of a race
     ahead = moments[number + 1 : number + 2]
     is_interrupted = any(later.command.verb not in ("next", "step") for later in ahead)
     if not (is_interrupted or _is_settled(moment)):

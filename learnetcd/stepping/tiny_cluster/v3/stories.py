@@ -18,23 +18,23 @@ type Outcome[Result] = Generator[Command, None, Result]
 def racing_transactions(driver: Driver) -> Script:
     """Two clients update what they have both read. The loser reads again, and retries."""
     yield from driver.elect()
-    yield from _call(driver, "Alice", api.Put("replicas", "1"))
-    read = api.Range(api.only("replicas"))
+    yield from _call(driver, "Alice", api.Put("image", "nginx"))
+    read = api.Range(api.only("image"))
     seen = _mod_revision((yield from _call(driver, "Alice", read)))
     yield from _call(driver, "Bob", read)
-    first = yield from _send(driver, "Alice", _update("replicas", "2", seen))
-    second = yield from _send(driver, "Bob", _update("replicas", "5", seen))
+    first = yield from _send(driver, "Alice", _update("image", "caddy", seen))
+    second = yield from _send(driver, "Bob", _update("image", "httpd", seen))
     require(
         (yield from _receive(driver, first)).succeeded, "Alice's transaction failed needlessly."
     )
     require(
         not (yield from _receive(driver, second)).succeeded,
-        f"Both transactions succeeded, although each required replicas to be unchanged since "
+        f"Both transactions succeeded, although each required image to be unchanged since "
         f"revision {seen}. Bob has overwritten Alice's update without seeing it.",
     )
     yield from _spread(driver)
     seen = _mod_revision((yield from _call(driver, "Bob", read)))
-    retry = yield from _call(driver, "Bob", _update("replicas", "5", seen))
+    retry = yield from _call(driver, "Bob", _update("image", "httpd", seen))
     require(retry.succeeded, "Bob's retry failed, although its condition was true.")
 
 
@@ -59,7 +59,7 @@ def stale_read(driver: Driver) -> Script:
 
 
 def silent_watcher(driver: Driver) -> Script:
-    """A watcher gets no events and no error from a member that is cut off, and resumes elsewhere."""
+    """A watcher gets neither events nor an error from a cut member, and resumes elsewhere."""
     yield from driver.elect()
     follower = driver.followers[0]
     watch = yield from _watch(driver, api.Watch(PODS), follower)
