@@ -72,7 +72,7 @@ def test_chapter_20_plants_a_transaction_that_ignores_its_condition(capsys):
     assert main(["lesson", "plant", "blind_txn"]) == 0
     command = capsys.readouterr().out.splitlines()[-1].strip()
     assert command in chapter_by_number(20).text("lesson.md")
-    *_, expected, actual = v3_store.find_difference(BUGGY).splitlines()
+    *_, expected, actual = str(v3_store.find_difference(BUGGY)).splitlines()
     assert "FAILURE" in expected
     assert "SUCCESS" in actual
 
@@ -89,7 +89,7 @@ def test_the_first_ten_seeds_miss_the_unconfirmed_read():
 
 def test_only_the_comparison_of_stores_objects_to_the_create_revision():
     run("learnetcd lesson plant create_revision")
-    *_, command, expected, found = v3_store.find_difference(BUGGY).split("\n")
+    *_, command, expected, found = str(v3_store.find_difference(BUGGY)).split("\n")
     assert " ".join(f"{command} {expected} {found}".split()) in TEXT
     edition = editions.load(BUGGY)
     assert not any(

@@ -86,7 +86,7 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
         if warning.filename == str(copy)
     }
     text = "\n".join([*sorted(own_warnings), mistake.text])
-    return Mistake(numbering.in_text(text), mistake.title, beats)
+    return replace(mistake, text=numbering.in_text(text), beats=beats)
 
 
 def _without_later_chapters(mistake: Mistake, exercise: Method, spliced: Spliced) -> Mistake:

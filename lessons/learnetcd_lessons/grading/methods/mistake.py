@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from learnetcd.checks.tiny.v3_difference import Difference
 from learnetcd.view_model.model import Beat, Waypoint
 
 SAFETY_CHAPTER = 8
@@ -26,6 +27,8 @@ class Mistake:
     title: str = ""
     beats: Sequence[Beat] = ()
     """Empty if the text describes a single call, or a run of the store alone."""
+    difference: Difference | None = None
+    """A run of the store alone."""
 
     def in_plain_words(self) -> Mistake:
         """Name the harm instead of the violated property."""

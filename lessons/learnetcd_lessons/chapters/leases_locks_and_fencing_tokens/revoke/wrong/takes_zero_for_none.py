@@ -1,4 +1,4 @@
-# gets: The leader may have seen 0 renewals
+# gets: The leader has seen 0 renewals
 def revoke(self, request: Revoke) -> None:
     lease = self.find_lease(request.id)
     if request.renewals and lease.renewals > request.renewals:

@@ -1,0 +1,71 @@
+"""A mistake in a method of the v3 store gets the reason that fits it."""
+
+import pytest
+
+from learnetcd_lessons.content import definitions
+from learnetcd_lessons.grading import my_etcd
+from learnetcd_lessons.grading.methods.check import find_mistake
+
+METHODS = {each.function: each for each in my_etcd.methods().values() if each.is_v3}
+COUNT = "if len(self.history) > start:"
+PERFORM = "[self.perform(operation) for operation in branch]"
+MOVE = "max(since, self.store.revision + 1)"
+DELETE = "self.txn(Txn(success=[Delete(only(key)) for key in keys]))"
+
+MISTAKES = [
+    ("range", "latest[key].version", "latest[key].value", "empty value"),
+    ("range", "revision > self.revision", "revision >= self.revision", "not in the future"),
+    ("range", "request.limit or None", "request.limit", "limit of 0"),
+    ("range", "0 < request.revision < self.c", "request.revision < self.c", "never compacted"),
+    ("range", "< self.compact_revision", "<= self.compact_revision", "can still be read"),
+    ("range", "0 < request.revision < event", "request.revision < event", "0 means now"),
+    ("range", "< event.kv.mod_revision", "<= event.kv.mod_revision", "At revision 2, a@2"),
+    ("range", "sorted(latest)", "sorted(latest, key=str.lower)", "byte by byte"),
+    ("range", "in request.keys", "in request.keys or event.kv.key.startswith(request.keys.start)",
+     "only the requested keys"),
+    ("range", " if latest[key].version", "", "is a tombstone"),
+    ("txn", COUNT, "if True:", "creates no revision"),
+    ("txn", "+= 1", "+= len(self.history) - start", "by one"),
+    ("txn", PERFORM, "[(self.perform(op), setattr(self, 'revision', self.revision + (at < len("
+     "branch) - 1)))[0] for at, op in enumerate(branch)]", "share one revision"),
+    ("txn", "all(", "any(", "without conditions succeeds"),
+    ("txn", "if succeeded else", "if not succeeded else", "Yours changes []"),
+    ("txn", "succeeded, results)", "succeeded)", "one result for each"),
+    ("txn", "succeeded, results)", "True, results)", "reports the opposite"),
+    ("txn", "del self.history[start:]", "pass", "undo"),
+    ("poll", "if since <", "if (self.request.start_revision or since) <", "has all of those"),
+    ("poll", "if since <", "if self.request.start_revision <", "has all of those"),
+    ("poll", "if since <", "if since <=", "has all of those"),
+    ("poll", "in keys]", "in keys and e.kv.version]", "A delete is an event"),
+    ("poll", " and e.kv.key in keys", "", "its own keys"),
+    ("poll", MOVE, "since", "left `next_revision` at 2"),
+    ("poll", MOVE, "max(since, self.store.revision + 2)", "No revision may be skipped"),
+    ("compact", "self.compact_revision = revision", "pass", "Set `compact_revision`"),
+    ("compact", "revision <= self", "revision < self", "is an error: COMPACTED"),
+    ("compact", " if kv.mod_revision < revision", "", "each change once"),
+    ("revoke", "> request.renewals", ">= request.renewals", "seen every renewal"),
+    ("revoke", "kv.lease == lease.id", "kv.lease", "does not have this lease"),
+    ("revoke", "in keys]", "in keys[::-1]]", "order of the names"),
+    ("revoke", DELETE, "[self.perform(Delete(only(key))) for key in keys]", "one new revision"),
+]  # fmt: skip
+
+
+def mistake_in(name, old, new, folder):
+    exercise = METHODS[name]
+    text = definitions.source_text(exercise.module, exercise.qualified_name)
+    assert text.count(old) == 1
+    (folder / "answer.py").write_text(text.replace(old, new), "utf-8")
+    return find_mistake(exercise, folder / "answer.py")
+
+
+@pytest.mark.parametrize(("name", "old", "new", "reason"), MISTAKES)
+def test_the_reason_fits_the_mistake(name, old, new, reason, tmp_path):
+    assert reason in mistake_in(name, old, new, tmp_path).text.split("\n\n")[-1]
+
+
+def test_a_difference_that_fits_no_rule_has_no_reason(tmp_path):
+    mistake = mistake_in("txn", "succeeded, results)", "succeeded, results[::-1])", tmp_path)
+    assert mistake.text.split("\n")[-1].strip().startswith("yours:")
+    _, expected, actual = mistake.difference.exchanges[-1]
+    assert expected.results[-1].count == 1
+    assert actual.results[-1].count == 0
