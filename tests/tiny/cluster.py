@@ -50,9 +50,12 @@ class TinyMember:
         """Retry after a timeout: a busy machine can cause an election."""
         wait_until(lambda: self.request("PUT", key, f"value={value}")[0] < 300)
 
-    def wait_until_serving(self):
+    def wait_until_listening(self):
         wait_until(lambda: "serves clients" in self.output() or self.process.poll() is not None)
         assert self.process.poll() is None, self.output()
+
+    def wait_until_serving(self):
+        self.wait_until_listening()
         wait_until(lambda: self.request("GET", "/absent?quorum=true")[0] == 404)
 
 

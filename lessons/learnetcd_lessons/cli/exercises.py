@@ -36,7 +36,7 @@ from learnetcd_lessons.content.chapter import (
 )
 from learnetcd_lessons.content.chapter.ids import place_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
-from learnetcd_lessons.grading import folder, member_file, my_etcd
+from learnetcd_lessons.grading import fixes, folder, member_file, my_etcd
 from learnetcd_lessons.grading.debugging import debug
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
@@ -50,13 +50,18 @@ def run_start(args: argparse.Namespace) -> int:
     """Make a folder, and say where to begin."""
     is_here = args.folder.resolve() == Path.cwd().resolve()
     place = "this folder" if is_here else args.folder
+    had_program = (args.folder / OWN_FOLDER).exists()
     if written := folder.start(args.folder):
         print(f"Created {count(len(written), 'file')} in {place}.")
-    elif not (args.folder / OWN_FOLDER).exists():
+    elif not had_program:
         print(f"Created {OWN_FOLDER} in {place}.")
-    else:
-        print(f"Everything in {place} is up to date.")
     my_etcd.update(args.folder)
+    if renewed := fixes.renew_lab(args.folder):
+        print(f"Updated {count(renewed, 'module')} of the Raft lab that you had not edited.")
+    if missing := fixes.describe_missing(args.folder):
+        print(wrap_feedback("\n".join(missing)))
+    elif not (written or renewed) and had_program:
+        print(f"Everything in {place} is up to date.")
     next_id = Progress.read(args.folder).next_id()
     number = chapter_by_id(next_id).number if next_id else 1
     print("" if is_here else f"\n  cd {shell_command(args.folder)}")
