@@ -204,7 +204,7 @@ def test_a_violation_is_listed_until_it_is_undone():
     assert cluster.violations == []
 
 
-@pytest.mark.parametrize("name", ["__init__", "delete", "get", "put", "watch"])
+@pytest.mark.parametrize("name", ["__init__", "cut"])
 def test_an_option_of_the_full_edition_says_what_to_use(name):
     method = getattr(TinyCluster(), name)
     own = {"self", *signature(method).parameters}

@@ -4,5 +4,5 @@
     CommonMember        Member                      TinyMember
     CommonRequest       Request                     TinyRequest
 
-Modules, in reading order: `cluster`, `member`, `request`.
+Modules, in reading order: `cluster`, `member`, `request`, `v3_messages`.
 """
