@@ -6,7 +6,7 @@ from functools import partial
 
 import pytest
 
-from learnetcd import Cluster, TinyCluster, events
+from learnetcd import Cluster, TinyCluster, UserError, events
 from learnetcd.stepping.cluster.hooks import EVENT_TYPES
 from learnetcd.tiny import member
 from tests.support.paths import ROOT
@@ -32,12 +32,9 @@ TINY_EDITS = {
     POWER_CUT: ('get("x") == "2"', 'get("x") == "1"'),
     "Measure many runs": ("range(100)", "range(2)"),
 }
-FULL_EDITION_ONLY = {
-    "Write only if a key has not changed",
-    "Watch a lease expire",
-    "Add a learner, and promote it",
-}
-UNRELATED = ("from_scene", "run_program", "LiveCluster", "profile=")
+V3_ONLY = {"Write only if a key has not changed", "Watch a lease expire"}
+FULL_EDITION_ONLY = {"Add a learner, and promote it"}
+UNRELATED = ("from_scene", "run_program", "LiveCluster", "profile=", "v3=True")
 RECIPES = {
     example.id: code
     for example in examples()
@@ -53,6 +50,10 @@ def test_an_example_runs_on_the_tiny_edition_or_says_what_to_use(title):
     if title in FULL_EDITION_ONLY:
         with pytest.raises(AttributeError, match="Cluster"):
             exec(code, variables)
+    elif title in V3_ONLY:
+        with pytest.raises(UserError, match="v3=True"):
+            exec(code, variables)
+        exec(code, {**variables, "Cluster": partial(TinyCluster, v3=True)})
     else:
         exec(code, variables)
         assert variables["Cluster"] is TinyCluster
