@@ -114,11 +114,11 @@ def test_a_canceled_watch_survives_a_rewind_and_is_drawn():
     cluster = TinyV3()
     watch = cluster.watch("x")
     cluster.put("x", "1", wait=False)
-    cluster.run_until(events.KeyChanged)
+    committed = cluster.run_until(events.EntryCommitted, where=lambda event: event.entry.key)
     watch.cancel()  # its notification was about to leave
     cluster.put("x", "2")
     assert (watch.status, watch.changes) == ("closed", [])
-    cluster.back(to=cluster.trace(events.KeyChanged)[0])
+    cluster.back(to=committed)
     assert "cancels" not in cluster.step()
     cluster.run(ms=300)
     assert [change.value for change in watch.changes] == ["1"]

@@ -136,3 +136,23 @@ def test_why_describes_a_selected_message_and_enter_delivers_it():
     assert "Raft §5.2" in str(pane)
     command(bridge, "key", words="Enter")
     assert (run.view().beat.topic, run.view().beat.focus) == ("vote", (3,))
+
+
+def test_a_v3_cluster_opens_in_data_where_a_beat_is_a_request():
+    cluster = TinyCluster(v3=True)
+    cluster.put("x", "1")
+    cluster.put("x", "2")
+    bridge = RunBridge(cluster._run)
+
+    def shown(script):
+        return script["beats"][script["number"] - script["first"]]
+
+    script = command(bridge, "select")
+    assert (script["picture"], list(script["pictures"])) == ("store", ["raft", "store"])
+    assert [tile.text for tile in bridge.still_beat().board.tiles] == ["1", "2"]
+    command(bridge, "seek", step=script["stops"][script["number"] - 1]["step"])
+    assert cluster.leader.store == {"x": "1"}
+    assert shown(command(bridge, "next"))["board"]
+    assert cluster.leader.store == {"x": "2"}
+    assert "put" in str(command(bridge, "tab", words="code")["pane"])
+    assert not shown(command(bridge, "show", picture="raft")).get("board")

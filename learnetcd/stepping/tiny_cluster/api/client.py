@@ -76,7 +76,7 @@ class TinyClientMethods:
         In v2, the watch ends after one change.
         """
         watch = self._send(self._api.watch(key, prefix=prefix, revision=revision), wait=False)
-        watch._catch_up()
+        watch._cluster._notify_watchers()
         if watch._sent.v3 and (error := watch.error):
             raise error
         return watch
