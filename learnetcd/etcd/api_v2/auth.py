@@ -44,7 +44,7 @@ from learnetcd.etcd.api_v2.accounts import (
     User,
 )
 from learnetcd.etcd.api_v2.call import Call
-from learnetcd.etcd.api_v2.credentials import require_root
+from learnetcd.etcd.api_v2.credentials import after_catching_up, require_root
 from learnetcd.etcd.api_v2.form import parse_form
 from learnetcd.etcd.api_v2.http import HttpResponse, Result, SlowWork, Submission
 from learnetcd.etcd.api_v2.responses import (
@@ -102,7 +102,11 @@ def run_as_root(call: Call, handler: Callable[[], Result]) -> Result:
             result = json_error(error.status, str(error))
         return result.with_headers((call.facts.cluster_header,))
 
-    return require_root(call.member, call.facts, call.request, respond_to_user)
+    judge = partial(require_root, call.member, call.facts, call.request, respond_to_user)
+    if call.request.method == "GET":
+        return judge()
+    timed_out = INTERNAL_ERROR.with_headers((call.facts.cluster_header,))
+    return after_catching_up(call.facts, judge, lambda _: timed_out)
 
 
 # -- reading ----------------------------------------------------------------------------------

@@ -81,6 +81,8 @@ class ServerInfo:
     command_line: tuple[str, ...] = ()
     """The command that started it."""
 
+    is_simulated: bool = False
+    """Whether the member is simulated, so that its clients have no passwords."""
     enable_v2: bool = True
     """Whether the `/v2` endpoints are served."""
     strict_changes: bool = True

@@ -29,6 +29,7 @@ from dataclasses import replace
 from functools import partial
 from itertools import chain
 
+from learnetcd.etcd.api_v2.credentials import CATCH_UP_READ
 from learnetcd.etcd.api_v2.http import Headers, HttpRequest, Result, SlowWork, Submission
 from learnetcd.etcd.api_v2.request_trace import RequestTrace
 from learnetcd.etcd.api_v2.trace_json import as_json
@@ -67,6 +68,8 @@ class ExplainMiddleware:
             return SlowWork(partial(self._work_then_trace, result))
         if not isinstance(result, Submission):
             return result
+        if result.request is CATCH_UP_READ:  # the client's own request comes after it
+            return replace(result, respond=lambda reply: self._with_trace(result.respond(reply)))
         is_watch = result.notice is not None
         return result if is_watch else self._trace_submission(result)
 

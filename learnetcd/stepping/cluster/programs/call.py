@@ -81,7 +81,7 @@ class Call:
         await self._transport.wait_for(lambda: not world.is_silent(self.member), deadline)
         if not world.alive(self.member):
             raise NotConnectedError("connection refused")
-        server = ServerInfo(member_name(self.member), CLUSTER_ID)
+        server = ServerInfo(member_name(self.member), CLUSTER_ID, is_simulated=True)
         result = Api(world.member(self.member), server).handle(request)
         assert isinstance(result, HttpResponse | Submission), "no simulated client has a password"
         return result

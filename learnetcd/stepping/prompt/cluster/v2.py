@@ -114,7 +114,8 @@ def send(
         return (yield from _change_members(connection, member, request, deadline))
     if request.path.startswith(MEMBERS):
         return _list_members(connection, member, request.path)
-    api = Api(connection.world.member(member), ServerInfo(member_name(member), CLUSTER_ID))
+    server = ServerInfo(member_name(member), CLUSTER_ID, is_simulated=True)
+    api = Api(connection.world.member(member), server)
     submission = api.handle(_to_http(request))
     if not isinstance(submission, Submission):
         return cast("HttpResponse", submission)

@@ -15,6 +15,7 @@ import trio
 
 from learnetcd.cli import main
 from learnetcd.etcd.api_v3.message_json import to_json
+from learnetcd.etcd.raft.config import Config
 from learnetcd.etcd.server.v3 import leases, lock_service
 from learnetcd.etcd.server.v3.callers import Authenticator, Client
 from learnetcd.etcd.wire.rpcpb import auth, kv, lease
@@ -290,15 +291,33 @@ def test_a_member_that_lags_rejects_a_revoked_token(cluster):
     assert accepted == []
 
 
-def test_a_member_that_has_missed_auth_enable_rejects_an_anonymous_v2_change(cluster):
+NEW_V2_ROOT = ("PUT", "/v2/auth/users/root", '{"user": "root", "password": "x"}')
+V2_CHANGES = [
+    NEW_V2_ROOT,
+    ("PUT", "/v2/auth/roles/r", '{"role": "r"}'),
+    ("PUT", "/v2/keys/k?value=1"),
+    ("POST", "/v2/keys/queue?value=1"),
+    ("DELETE", "/v2/keys/k"),
+    ("DELETE", "/v2/members/1"),
+]
+
+
+@pytest.mark.parametrize("knows_root", [True, False])
+def test_a_member_that_has_missed_auth_enable_rejects_anonymous_v2_changes(cluster, knows_root):
     leader, follower = leader_and_follower(cluster)
-    administer(follower.url, "", *add_administrator("root"))
-    with closing(HTTPConnection("127.0.0.1", follower.port, timeout=TIMEOUT_S)) as connection:
+    changes = V2_CHANGES if knows_root else [NEW_V2_ROOT]
+    if knows_root:
+        administer(follower.url, "", *add_administrator("root"))
+    with ExitStack() as stack:
+        connect = partial(HTTPConnection, "127.0.0.1", follower.port, timeout=TIMEOUT_S)
+        connections = [stack.enter_context(closing(connect())) for _ in changes]
         with paused(follower):
             filler = [("kv/put", kv.PutRequest(b"filler", b"x" * 500_000))] * 8
-            administer(leader.url, "", *filler, ENABLE)
-            connection.request("DELETE", "/v2/members/1")
-        assert connection.getresponse().status == 401
+            missed_root = [] if knows_root else add_administrator("root")
+            administer(leader.url, "", *filler, *missed_root, ENABLE)
+            for connection, change in zip(connections, changes, strict=True):
+                connection.request(*change)
+        assert [each.getresponse().status for each in connections] == [401] * len(changes)
 
 
 def test_a_waiter_keeps_its_place_if_its_member_installs_a_snapshot(folder):
@@ -313,13 +332,13 @@ def test_a_waiter_keeps_its_place_if_its_member_installs_a_snapshot(folder):
             key = kv.RangeRequest(b"db/%x" % LEASE)
             wait_until(lambda: call(follower.url, "kv/range", key, kv.RangeResponse, root).kvs)
             with paused(follower):
-                filler = [("kv/put", kv.PutRequest(b"filler", b"x" * 1_000_000))] * 20
-                administer(
-                    leader.url, root, *filler, ("auth/role/add", auth.AuthRoleAddRequest("r"))
-                )
+                # One at a time, these fill the follower's window, so no later entry is sent to it.
                 put = ("kv/put", kv.PutRequest(b"k"))
-                with ThreadPoolExecutor(20) as threads:  # more than the leader keeps in its log
-                    list(threads.map(partial(administer, leader.url, root), [put] * 5_300))
+                administer(leader.url, root, *[put] * Config().max_inflight_appends)
+                administer(leader.url, root, ("auth/role/add", auth.AuthRoleAddRequest("r")))
+                with ThreadPoolExecutor(20) as threads:
+                    more_than_are_kept = [put] * (Config().keep_entries + 300)
+                    list(threads.map(partial(administer, leader.url, root), more_than_are_kept))
             follower.wait_for_log("received a snapshot")
             administer(leader.url, root, ("lock/unlock", UnlockRequest(held.key)))
             assert waiter.result(LockResponse).key == key.key
