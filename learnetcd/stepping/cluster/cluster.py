@@ -27,6 +27,7 @@ from learnetcd.stepping.session.opening import SCENE_API, from_logs, new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.log_tables.outlook import outlook_of
 from learnetcd.stepping.simulator.log_tables.table import parse_table
+from learnetcd.stepping.simulator.plaintext_secrets import REAL_VALUES
 
 if TYPE_CHECKING:
     from learnetcd.stepping.cluster.programs.client import SimulatedClient
@@ -94,14 +95,16 @@ class Cluster(BaseCluster):
         self._attach(Runner(Session(new_cluster(setup))))
 
     @classmethod
-    def load(cls, path: str | Path) -> Self:
-        """Open a recording at its end."""
+    def load(cls, path: str | Path, *, show_secrets: bool = False) -> Self:
+        """Open a recording at its end. That of a real server needs `show_secrets`."""
         try:
             session = Session.load(path)
         except OSError as error:
             raise UserError(f"Cannot read {path}: {error.strerror}.") from None
         if session.missing:
             raise UserError(session.missing)
+        if session.has_real_values and not show_secrets:
+            raise UserError(f"{REAL_VALUES} To show them, pass show_secrets=True.")
         return cls._of(session)
 
     @classmethod

@@ -2,9 +2,14 @@
 
 import io
 
+import pytest
+
+from learnetcd import Cluster
 from learnetcd.cli import main
 from learnetcd.cli.simulate import VALUES_SHOWN
+from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from tests.oracle.damage import post
 from tests.support.processes import OURS, Process
 
@@ -34,6 +39,13 @@ def test_keys_and_values_are_hidden_without_show_secrets(tmp_path, capsys, monke
         assert "sesame" not in refusal
         assert main([*command.split(), recording, "--show-secrets"]) == 0
         capsys.readouterr()
+    with pytest.raises(UserError, match="show_secrets=True"):
+        Cluster.load(recording)
+    assert "sesame" in Cluster.load(recording, show_secrets=True).leader.store
+    controller = Controller(Session.open())
+    controller.do("load", recording)
+    assert controller.was_rejected
+    assert not controller.session.has_real_values
     (tmp_path / "existing").touch(0o644)
     for name in ("existing", "new"):
         Session.load(recording).save(name)

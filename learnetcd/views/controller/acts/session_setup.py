@@ -9,6 +9,8 @@ from learnetcd.stepping.saved_runs import save_as
 from learnetcd.stepping.session.opening import SCENE_API
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.plaintext_secrets import REAL_VALUES
+from learnetcd.util.platforms import shell_command
 from learnetcd.views.controller.differences import DIFFERENCES
 
 if TYPE_CHECKING:
@@ -111,9 +113,13 @@ def load(controller: Controller, text: str) -> None:
     """Open a recording at its last step, keeping the current run as a branch."""
     path = text.strip() or "run.recording"
     try:
-        controller.switch_run(Session.load(path, replay_all=not controller.is_interactive))
+        session = Session.load(path, replay_all=not controller.is_interactive)
     except OSError as error:
         raise UserError(f"Cannot read {path}: {error.strerror}.") from error
+    if session.has_real_values:
+        command = shell_command("learnetcd", "tui", path, "--show-secrets")
+        raise UserError(f"{REAL_VALUES} To show them, run {command}")
+    controller.switch_run(session)
     # Saving over a file that was read only in part would lose the rest of it.
     if not (controller.is_loading or controller.session.missing):
         controller.overwritable_files.add(path)
