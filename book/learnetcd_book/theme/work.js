@@ -84,7 +84,9 @@ async function makeEditor(label, isPython, onEdit, size = { minLines: 8, maxLine
     editor.scrollToLine(number - 1, true, false);
   };
   const focus = () => editor.textInput.focus();
-  return { element: editor.container, get: () => editor.getValue(), set: (text) => editor.setValue(text, -1), showLine, focus };
+  // This also clears the undo history. Otherwise Ctrl+Z would save the empty editor, or an outdated text.
+  const set = (text) => editor.session.setValue(text);
+  return { element: editor.container, get: () => editor.getValue(), set, showLine, focus };
 }
 
 async function writeHere(details) {

@@ -43,6 +43,7 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
     expect(outcome).to_contain_text("this loop never ends", timeout=PYTHON_MS)
     page.reload()
     edit.click()
+    editor.locator("textarea").press("Control+z")
     assert editor.evaluate(GET_TEXT) == endless
     assert PAGE_ERRORS == []
 
@@ -155,6 +156,8 @@ def test_drafts_survive_a_second_tab_and_full_storage(site: str, browser: Browse
         # A tab that is out of date checks the newer text, and does not restore its own.
         first.get_by_role("button", name="Check").click()
         expect(first.get_by_text("Not yet")).to_be_visible(timeout=PYTHON_MS)
+        editors[0].click()
+        first.keyboard.press("Control+z")
         assert editors[0].evaluate(GET_TEXT) == "# the second draft"
 
         (worker,) = first.workers
