@@ -100,6 +100,22 @@ def test_quitting_offers_each_run_that_the_reader_changed_on_an_earlier_page(tmp
     assert paths[0].read_text() != paths[1].read_text()
 
 
+def test_a_signal_saves_each_run_that_the_reader_changed(tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    app = app_with_pages()
+
+    async def scenario(user):
+        for member in ("S1", "S2"):
+            app.controller.prompt.enter(f"crash {member}")
+            await user.type("right", "pagedown", "pagedown")
+        app.save_recovery_file()
+
+    use(app, scenario, (160, 45))
+    first, second = (path.read_text() for path in app.recovery_files)
+    assert "crash S1" in first
+    assert "crash S2" in second
+
+
 def test_aligned_feedback_has_a_fixed_width_font_in_a_notebook():
     markup = CellOutput("It differs:\n\n    put c 1    revision 2")._repr_mimebundle_()["text/html"]
     assert 'differs:\n\n<span style="font-family: monospace">    put c 1' in markup

@@ -327,7 +327,7 @@ def test_a_second_ctrl_c_quits_and_saves_the_run(tmp_path, monkeypatch):
     app = new_app()
     screen_after(app, "n", "K", "ctrl+c", "ctrl+c")
     assert app.return_code == 0
-    assert app.recovery_file.is_file()
+    assert [path.is_file() for path in app.recovery_files] == [True]
 
 
 def test_ctrl_c_copies_text_that_is_selected():

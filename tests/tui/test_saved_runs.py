@@ -63,7 +63,7 @@ def test_q_asks_only_if_the_user_has_unsaved_actions(keys, is_new, asks):
 def test_a_second_interrupt_keeps_a_recovery_file():
     app = tiny_app()
     screen_after(app, "K", "ctrl+c", "ctrl+c", size=SMALL)
-    assert [command.verb for command in read_run(app.recovery_file).commands] == ["crash"]
+    assert [command.verb for command in read_run(*app.recovery_files).commands] == ["crash"]
 
 
 def test_a_file_is_not_overwritten_and_the_tui_stays_open(tmp_path):

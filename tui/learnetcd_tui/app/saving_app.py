@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable
 from pathlib import Path
 
 from learnetcd.views.controller.keys import SAVE_PROMPT
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.players.player import Player
-from learnetcd_tui.recovery import EXIT_CODES
+from learnetcd_tui.recovery import EXIT_CODES, write_recovery_file
 
 
 class SavingApp[PlayerType: Player](StageApp[PlayerType]):
     """Subclasses say whether there is anything to save, and save it. A film has nothing."""
 
-    recovery_file: Path | None = None
-    """The recovery file for an unsaved run, after a signal or a second Ctrl+C."""
+    recovery_files: tuple[Path, ...] = ()
+    """A recovery file for each unsaved run, after a signal or a second Ctrl+C."""
     farewell = ""
     """What to print after the exit, such as the name of the file that was saved."""
     quit_verb = "quit"
@@ -39,7 +40,12 @@ class SavingApp[PlayerType: Player](StageApp[PlayerType]):
         raise NotImplementedError
 
     def save_recovery_file(self) -> None:
-        """Save any unsaved run, and set `recovery_file`."""
+        """Call `keep_run` for each unsaved run."""
+
+    def keep_run(self, write: Callable[[Path], object], suffix: str) -> None:
+        """Write a recovery file, and add it to `recovery_files`."""
+        if path := write_recovery_file(write, suffix):
+            self.recovery_files += (path,)
 
     def quit(self) -> None:
         """Quit, after an offer to save the run."""
