@@ -1,5 +1,6 @@
 """A required exercise can be solved without the v2 API, and cannot be solved by guessing."""
 
+import json
 import re
 from math import prod
 from pathlib import Path
@@ -7,10 +8,12 @@ from pathlib import Path
 import pytest
 
 from learnetcd_lessons.checks.exercise import BreakIt, Exercise, MakeIt, Predict
+from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters, suffix
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import answer_sheet
+from learnetcd_lessons.grading.folder import PROGRESS_FILE
 from learnetcd_lessons.grading.grader import grade_exercise
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.overview import format_course_path
@@ -95,3 +98,20 @@ def test_the_operators_route_recommends_reads_and_leases_without_requiring_them(
     _, _, recommended = format_course_path(path, None).partition("Recommended")
     assert re.findall(r"(?m)^ ?(\d+) ", recommended) == ["9", "15"]
     assert not [id_ for id_ in path.ids() if id_.startswith(("9.", "15."))]
+
+
+@pytest.mark.parametrize("is_old", [False, True])
+def test_only_what_an_earlier_version_settled_stands_in_for_a_method(tmp_path, is_old):
+    chapter = chapter_by_number(10)
+    skipped, solved, *methods = (
+        chapter.id_of(chapter.exercise(name))
+        for name in ("asked_first", "transfer", "range", "txn")
+    )
+    stored = {skipped: {"skipped": True}, solved: {"done": True}} if is_old else {}
+    (tmp_path / PROGRESS_FILE).write_text(json.dumps(stored | {"edition": 2}))
+    progress = Progress.read(tmp_path)
+    with progress.updating():
+        progress.skip(skipped)
+    progress.record(solved, ExerciseResult(True, "Solved."))
+    required = Progress.read(tmp_path).required_ids(chapter)
+    assert [id_ in required for id_ in methods] == [not is_old] * 2

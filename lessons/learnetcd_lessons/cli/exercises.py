@@ -221,7 +221,7 @@ def run_skip(args: argparse.Namespace) -> int:
             title = ending.title
         else:
             id_ = resolve_id(args.id, progress)
-            progress.for_exercise(id_).skipped = True
+            progress.skip(id_)
             title = heading_of(id_)
     print(f"Skipped: {title}.\n{messages.next_step_text(progress, after=id_)}")
     return 0

@@ -72,6 +72,14 @@ def _target_paths(source: Path, lessons_dir: Path, ids: dict[Path, str]) -> dict
 def merge_progress(imported: Progress, progress: Progress) -> None:
     """Keep the further progress in each exercise, and prefer the imported settings."""
     with progress.updating():
+        settled_earlier = {
+            id_
+            for each in (imported, progress)
+            for id_ in each.by_id.keys() - each.settled_as_optional
+            if each.is_done_or_skipped(id_)
+        }
+        progress.settled_as_optional |= imported.settled_as_optional
+        progress.settled_as_optional -= settled_earlier
         for id_, state in imported.by_id.items():
             progress.by_id[id_] = max(state, progress.for_exercise(id_), key=progress_sort_key)
         progress.path = imported.path or progress.path

@@ -83,6 +83,8 @@ class Progress:
     """The names of the solved incidents. They get a tick, but count toward nothing."""
     skipped_endings: set[str] = field(default_factory=set)
     """The names of the endings that are no longer the next step."""
+    settled_as_optional: set[str] = field(default_factory=set)
+    """Exercises that earlier versions required, but that were done or skipped only since."""
     later: dict[str, object] = field(default_factory=dict)
     """The other top-level fields, which are preserved: the edition, or those of a later version."""
 
@@ -103,6 +105,7 @@ class Progress:
             self.cells = {id_: (str(code), bool(passed)) for id_, (code, passed) in cells}
             self.incidents = set(map(str, stored.pop("incidents", ())))
             self.skipped_endings = set(map(str, stored.pop("skipped_endings", ())))
+            self.settled_as_optional = set(map(str, stored.pop("settled_as_optional", ())))
             # Keys that start with a digit are exercise IDs, and only those remain in `stored`.
             self.later = {name: stored.pop(name) for name in [*stored] if not name[:1].isdigit()}
             self.path = str(self.later.pop("path", ""))
@@ -132,6 +135,7 @@ class Progress:
             "cells": self.cells,
             "incidents": sorted(self.incidents),
             "skipped_endings": sorted(self.skipped_endings),
+            "settled_as_optional": sorted(self.settled_as_optional),
         }
         given = {name: value for name, value in optional.items() if value}
         text = json.dumps(plain | given | self.later, indent=1)
@@ -156,9 +160,21 @@ class Progress:
         if fewer:
             state.acts = verdict.acts
         is_best = fewer or not state.done
+        self._note_if_optional(id_)
         state.done = True
         state.skipped = False
         return is_best
+
+    def skip(self, id_: str) -> None:
+        """Leave an exercise for later."""
+        self._note_if_optional(id_)
+        self.for_exercise(id_).skipped = True
+
+    def _note_if_optional(self, id_: str) -> None:
+        """An exercise that is settled from now on no longer stands in for its method."""
+        is_predecessor = id_ in map(predecessor_of, ids_of(chapter_by_id(id_)))
+        if is_predecessor and not self.is_done_or_skipped(id_):
+            self.settled_as_optional.add(id_)
 
     def record(self, id_: str, verdict: ExerciseResult) -> bool:
         """Add a result to the file; return whether it is the best so far."""
@@ -277,11 +293,11 @@ class Progress:
         return ids
 
     def _has_predecessor_instead(self, id_: str) -> bool:
-        """Whether an exercise is open, but the one that earlier versions required is not."""
+        """Whether an exercise is open, but an earlier version settled the one that it required."""
         earlier = predecessor_of(id_)
-        return (
-            bool(earlier) and self.is_done_or_skipped(earlier) and not self.is_done_or_skipped(id_)
-        )
+        if not earlier or earlier in self.settled_as_optional:
+            return False
+        return self.is_done_or_skipped(earlier) and not self.is_done_or_skipped(id_)
 
     def tutorial_before(self, id_: str) -> UnnumberedPage | None:
         """Return the tutorial to open for this next exercise, if there is one.
