@@ -13,7 +13,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from types import FrameType
 from typing import Any, NamedTuple
@@ -97,6 +97,7 @@ class Guard:
         self.is_abandoned = False
         """Nobody waits for the thread any more, so no further line may run."""
         self._limit = MAX_LINES
+        self._is_needed = not sources.is_ours
 
     @property
     def place(self) -> Place:
@@ -121,6 +122,14 @@ class Guard:
             yield
         finally:
             self._trace_with(previous, is_own_code=was_own_code)
+
+    def counting(self) -> AbstractContextManager[None]:
+        """Count the lines of a block, without recording them.
+
+        Our own code neither loops forever nor blocks. Sparing it matters, because after each change
+        of the trace function, Python instruments every function again.
+        """
+        return self.watching(self.trace if self._is_needed else None)
 
     def _trace_with(self, tracer: TraceFunction | None, *, is_own_code: bool) -> None:
         self._tracer = tracer
