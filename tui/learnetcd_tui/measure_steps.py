@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import asyncio
 import shutil
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from itertools import repeat
 from pathlib import Path
-from statistics import median
+from statistics import mean, median
 from tempfile import TemporaryDirectory
 from time import process_time
 from typing import Any
@@ -19,22 +20,36 @@ from typing import Any
 from learnetcd.checks.bench.figure import Figure, ratio_figure
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.run import TinyRun, open_run
 from learnetcd.stepping.tiny_cluster.sources import FOLDER
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.fake_terminal import TimingDriver
 from learnetcd_tui.measure import SIZE, new_application, time_first_frame
-from learnetcd_tui.tiny import LATENCY_MS
+from learnetcd_tui.tiny import LATENCY_MS, SEEDS
 
 EARLY = 40
 """After this many presses, the election is over."""
 LATE = 800
 PRESSES = 25
+FIRST_PRESSES = 20
+"""The election, its no-op, and some idle steps."""
+REVISIONS = 500
+WRITES = 5
+BATCH = 25
+"""How many of the earlier writes are sent at once."""
 
 
-def figures(late: int = LATE) -> Iterator[Figure]:
-    """Compare the tiny edition with the full one, and a long run with a new one."""
+def figures(late: int = LATE, revisions: int = REVISIONS) -> Iterator[Figure]:
+    """Compare the tiny edition with the full one, v3 with v2, and a long run with a new one."""
+    tiny_s, full_s = map(time_first_presses, (_tiny_application, _full_application))
+    name = f"The first {FIRST_PRESSES} presses, tiny edition to full"
+    yield ratio_figure(name, tiny_s, full_s, goal=1.3)
+    v2_s = time_write_step(v3=False)
+    yield ratio_figure("A step of a write, v3 to v2", time_write_step(v3=True), v2_s, goal=1.5)
+    late_s = time_write_step(v3=True, revisions=revisions)
+    yield ratio_figure(f"... after {revisions} revisions", late_s, v2_s, goal=1.5)
     full_s = time_press(_full_application, EARLY)
     tiny_s = time_press(_tiny_application, EARLY)
     yield ratio_figure("An idle step, tiny edition to full", tiny_s, full_s, goal=2)
@@ -58,23 +73,60 @@ def figures(late: int = LATE) -> Iterator[Figure]:
 
 def time_press(build: Callable[[], StageApp[Any]], earlier_presses: int) -> float:
     """Return the median CPU time of a press of →, after some presses that are not drawn."""
-    return asyncio.run(_time_press(build(), earlier_presses))
+    application = build()
+    for _ in range(earlier_presses):
+        application.player.next()
+    return median(asyncio.run(_time_keys(application, repeat("right", PRESSES))))
 
 
-async def _time_press(application: StageApp[Any], earlier_presses: int) -> float:
+def time_first_presses(build: Callable[[], StageApp[Any]]) -> float:
+    """Return the mean CPU time of a new cluster's first presses, in the fastest of three runs."""
+    runs = (_time_keys(build(), repeat("right", FIRST_PRESSES)) for _ in range(3))
+    return min(mean(asyncio.run(run)) for run in runs)
+
+
+def time_write_step(*, v3: bool, revisions: int = 0) -> float:
+    """Return the median CPU time of a single step of some writes, after earlier writes."""
+    run = open_run(None, SEEDS[3], latency_ms=LATENCY_MS, v3=v3)
+    _settle(run)
+    for number in range(revisions):
+        _send_write(run, number)
+        if (number + 1) % BATCH == 0:
+            _settle(run)
+    _settle(run)
+
+    def keys() -> Iterator[str]:
+        for number in range(WRITES):
+            _send_write(run, number)
+            while not run.moment.is_quiet:
+                yield "full_stop"
+
+    return median(asyncio.run(_time_keys(RunApplication(run, animates=False), keys())))
+
+
+def _send_write(run: TinyRun, number: int) -> None:
+    leader = run.moment.id_of(run.moment.leader)
+    write = next(one for one in run.actions() if (one.verb, one.member) == ("put", leader))
+    write.perform(f"key{number % 10}={number}")
+
+
+def _settle(run: TinyRun) -> None:
+    while not (run.moment.leader and run.moment.is_quiet):
+        run.perform(Command("next"))
+
+
+async def _time_keys(application: StageApp[Any], keys: Iterable[str]) -> list[float]:
     application.driver_class = TimingDriver
     times = []
     async with application.run_test(size=SIZE, headless=False) as pilot:
-        for _ in range(earlier_presses):
-            application.player.next()
-        for _ in range(PRESSES):
+        for key in keys:
             await pilot.pause()
             began = process_time()
-            application.action_press("right")
+            application.action_press(key)
             await application.type_ahead.wait_until_handled()
             await pilot.pause()
             times.append(process_time() - began)
-    return median(times)
+    return times
 
 
 def _full_application() -> StageApp[Any]:
@@ -82,7 +134,7 @@ def _full_application() -> StageApp[Any]:
 
 
 def _tiny_application(folder: Path | None = None) -> StageApp[Any]:
-    return RunApplication(open_run(folder, latency_ms=LATENCY_MS), animates=False)
+    return RunApplication(open_run(folder, SEEDS[3], latency_ms=LATENCY_MS), animates=False)
 
 
 def _edited_copy(parent: Path) -> Path:
