@@ -90,6 +90,7 @@ def test_the_steps_and_the_first_frame_of_both_editions_are_measured(monkeypatch
     monkeypatch.setattr(measure_steps, "EARLY", 1)
     monkeypatch.setattr(measure_steps, "PRESSES", 1)
     monkeypatch.setattr(measure_steps, "FIRST_PRESSES", 1)
+    monkeypatch.setattr(measure_steps, "ROUNDS", 1)
     monkeypatch.setattr(measure_steps, "WRITES", 1)
     figures = list(measure_steps.figures(late=2, revisions=2))
     assert len(figures) == 8

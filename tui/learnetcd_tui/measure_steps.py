@@ -35,15 +35,19 @@ LATE = 800
 PRESSES = 25
 FIRST_PRESSES = 20
 """The election, its no-op, and some idle steps."""
+ROUNDS = 5
 REVISIONS = 500
 WRITES = 5
-BATCH = 25
+BATCH = 10
 """How many of the earlier writes are sent at once."""
 
 
 def figures(late: int = LATE, revisions: int = REVISIONS) -> Iterator[Figure]:
     """Compare the tiny edition with the full one, v3 with v2, and a long run with a new one."""
-    tiny_s, full_s = map(time_first_presses, (_tiny_application, _full_application))
+    # The editions take turns, so that a busy moment of the machine does not distort the ratio.
+    builds = _tiny_application, _full_application
+    rounds = [[time_first_presses(build) for build in builds] for _ in range(ROUNDS)]
+    tiny_s, full_s = map(min, zip(*rounds, strict=True))
     name = f"The first {FIRST_PRESSES} presses, tiny edition to full"
     yield ratio_figure(name, tiny_s, full_s, goal=1.3)
     v2_s = time_write_step(v3=False)
@@ -80,13 +84,12 @@ def time_press(build: Callable[[], StageApp[Any]], earlier_presses: int) -> floa
 
 
 def time_first_presses(build: Callable[[], StageApp[Any]]) -> float:
-    """Return the mean CPU time of a new cluster's first presses, in the fastest of three runs."""
-    runs = (_time_keys(build(), repeat("right", FIRST_PRESSES)) for _ in range(3))
-    return min(mean(asyncio.run(run)) for run in runs)
+    """Return the mean CPU time of a new cluster's first presses."""
+    return mean(asyncio.run(_time_keys(build(), repeat("right", FIRST_PRESSES))))
 
 
 def time_write_step(*, v3: bool, revisions: int = 0) -> float:
-    """Return the median CPU time of a single step of some writes, after earlier writes."""
+    """Return the mean CPU time of a single step of some writes, after earlier writes."""
     run = open_run(None, SEEDS[3], latency_ms=LATENCY_MS, v3=v3)
     _settle(run)
     for number in range(revisions):
@@ -101,7 +104,7 @@ def time_write_step(*, v3: bool, revisions: int = 0) -> float:
             while not run.moment.is_quiet:
                 yield "full_stop"
 
-    return median(asyncio.run(_time_keys(RunApplication(run, animates=False), keys())))
+    return mean(asyncio.run(_time_keys(RunApplication(run, animates=False), keys())))
 
 
 def _send_write(run: TinyRun, number: int) -> None:

@@ -21,6 +21,9 @@ from learnetcd.util.edits import read_original
 from learnetcd.util.trace_function import set_trace
 from learnetcd.view_model.code.values import Reader, ValueNote, short
 
+MAX_NOTED_RUNS = 300
+"""Values are slow to read, so after this many statements in a call, a loop's rounds get none."""
+
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 TraceFunction = Callable[[FrameType, str, Any], Any]
 Selection = str | Callable[[CodeType], bool]
@@ -264,6 +267,9 @@ class _FrameTracer:
     """The statement that is running."""
     results: dict[str, list[object]] = field(default_factory=dict)
     """What functions have returned to that statement so far, by their names."""
+    runs: int = 0
+    """How many statements have begun."""
+    is_in_long_loop: bool = False
 
     def __call__(self, frame: FrameType, event: str, argument: Any) -> TraceFunction | None:  # noqa: ANN401 (as settrace passes it)
         if not self.recorder.is_open:
@@ -299,9 +305,11 @@ class _FrameTracer:
         if following is current or following is None:
             return
         # A `return` that is followed by a statement is still on its way through `finally`.
-        if current and not isinstance(current, ast.Return):
+        if current and not (self.is_in_long_loop or isinstance(current, ast.Return)):
             is_entered = following in getattr(current, "body", ())
             call.ran[current] = Reader(frame, self.results).note(current, is_entered)
+        self.runs += 1
+        self.is_in_long_loop = self.runs > MAX_NOTED_RUNS and following in call.ran
         # In a loop, forget the statement's previous run, and move it to the end of the order.
         call.ran.pop(following, None)
         call.checks.pop(following, None)

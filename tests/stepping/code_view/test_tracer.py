@@ -138,3 +138,15 @@ def test_an_earlier_tracer_keeps_running_and_is_restored():
         sys.settrace(original)
     assert lines == [2, 3]
     assert all(line.ran for line in view.lines)
+
+
+def test_a_long_loop_has_no_values_but_what_follows_it_does():
+    text = "def add(n):\n  total = 0\n  for i in range(n):\n    total += i\n  return total\n"
+    variables = {}
+    exec(compile(text, "long.py", "exec"), variables)
+    with record({"long.py": text}) as calls:
+        variables["add"](3)
+        variables["add"](1000)
+    short, long = ({node.lineno for node, note in call.ran.items() if note} for call in calls)
+    assert {4, 5} <= short
+    assert long & {4, 5} == {5}
