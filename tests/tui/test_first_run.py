@@ -1,12 +1,14 @@
 """The way in: what a newcomer is offered."""
 
 import random
+import re
 from dataclasses import fields
 from pathlib import Path
 from pkgutil import resolve_name
 
 import pytest
 
+from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.cli import build_parser
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.config import PROFILES, Config
@@ -21,6 +23,7 @@ from learnetcd_tui.options import (
 )
 from learnetcd_tui.players import tour
 from learnetcd_tui.saved_state import Preferences
+from tests.support.paths import ROOT
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, tiny_app
 from tests.tui.terminal_user import screen_after, use
 from tests.tui.tourist import follow_tour
@@ -58,8 +61,25 @@ def test_the_tour_rewinds_asks_why_and_takes_one_press_for_each_no_op():
             assert sum(words in hint for hint in hints) == 1
         steps = [hint.split()[1] for hint in hints]
         assert steps == sorted(steps)
+        number = int(re.search(r"delete line (\d+) of", user.screen)[1])
+        line = (FOLDER / "raft.py").read_text("utf-8").splitlines()[number - 1].strip()
+        assert f"delete `{line}`" in (ROOT / "README.md").read_text("utf-8")
         await user.type("q")
         assert user.app._exit
+
+    use(tiny_app(is_new=True), scenario, SMALL)
+
+
+def test_opening_the_code_or_going_back_does_not_return_to_the_third_step():
+    async def scenario(user):
+        await user.type(*ELECTION, "P", "enter")
+        while "rewind" not in user.app.state.hint:
+            await user.type("right")
+        await user.type("left", "?", "escape", "right")
+        for key in ("?", "?", "escape", "left"):
+            assert user.app.state.hint.startswith("Tour 4/6")
+            await user.type(key)
+        assert user.app.state.hint.startswith("Tour 4/6")
 
     use(tiny_app(is_new=True), scenario, SMALL)
 

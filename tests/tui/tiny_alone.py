@@ -18,7 +18,7 @@ def play_tour(app):
     async def scenario(user):
         assert {"elected", "crash", "restart"} < set(await follow_tour(user))
         for text, keys in [
-            (tour.FINISHED_IN_TINY.splitlines()[0], ["P", "enter", "e"]),
+            (tour.COMPLETE, ["P", "enter", "e"]),
             ("tasks take turns", ["?"]),
             (
                 "Why",

@@ -12,6 +12,7 @@ from learnetcd.views.controller import idle_time
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd_tui.painters.state import StageState
 from learnetcd_tui.players.player import MANY_BEATS, Player
+from learnetcd_tui.players.tour import COMPLETE
 
 
 class RunPlayer(Player):
@@ -42,6 +43,11 @@ class RunPlayer(Player):
     def offer(self) -> str:
         """The replay that Next would start, as an instruction."""
         return ""
+
+    @property
+    def tour_ending(self) -> str:
+        """The tour's last hint."""
+        return COMPLETE
 
     def _view(self) -> StageView:
         return self.controller.view()

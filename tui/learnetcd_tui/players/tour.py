@@ -5,6 +5,7 @@ Both editions have it. Its next step follows from the frame, so keys can be pres
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.view_model.model import Frame, Member, StageView
@@ -15,15 +16,17 @@ SPARE_PANE = "spare"
 """A wide window shows Why without a key."""
 
 COMPLETE = "Tour complete."
-COURSE = f"{COMPLETE} Next, take the course: quit, and run make lab or learnetcd lab."
-FINISHED = f"{COURSE}\nTo step through the trio code first, press / and type tiny."
-FINISHED_IN_TINY = (
-    f"{COURSE}\nTo follow a write through the trio tasks first, press Shift-P, Enter, then e."
+FINISHED = (
+    f"{COMPLETE} Next, take the course: quit, and run make lab or learnetcd lab.\n"
+    "To step through the trio code first, press / and type tiny."
 )
+SAVED_VOTE = "self.save(HardState(self.term, voted_for=candidate))"
+"""The line that the README deletes."""
 SKIPPED = "The tour is closed. To take it later, press s and choose tour."
 SKIPPED_IN_TINY = "The tour is closed. To take it later, press / and type tour."
 WATCH_RECOVERY = "Press Tab to watch it recover, one part at a time."
 NEXT_BOX = "Press → for the next box, or ? for the code behind this one."
+GO_FORWARD = "press → to go forward again."
 NO_OP = "a new leader first commits an empty entry, a no-op. Press →."
 AFTER_CRASH = "Press Shift-U to restart it and watch it recover, or → to go on without it."
 
@@ -41,6 +44,8 @@ class Tour:
         """Whether they have seen a request's last box in Inside."""
         self._has_rewound = False
         self._has_asked = False
+        self._has_looked_back = False
+        """Whether the third step is over, so that a tab or a rewind must not return to it."""
         self._last_number = 0
 
     def hint(self, state: StageState, offer: str, *, ending: str, is_urgent: bool) -> str:
@@ -51,6 +56,7 @@ class Tour:
             return ""
         if view.number == 0:  # the tour may be taken again
             self._has_followed_request = self._has_rewound = self._has_asked = False
+            self._has_looked_back = False
         self._has_rewound |= 0 < view.number < self._last_number and not board
         self._has_asked |= self.tab in ("why", "code")
         self._last_number = view.number
@@ -60,6 +66,7 @@ class Tour:
             if board.is_replay or not has_response:
                 return AFTER_CRASH if view.beat.kind == "crash" else NEXT_BOX
         if hint := self._look_back(view) or next_tour_hint(view.beat.after):
+            self._has_looked_back |= self._has_rewound and hint.startswith("Tour 4/6")
             return offer if is_urgent else hint
         if self._has_followed_request:
             self.is_complete = True
@@ -73,6 +80,8 @@ class Tour:
         if cluster.down or _repair(cluster) or not (is_first_term and cluster.has_written):
             return ""
         is_waiting = any(client.state == "waiting" for client in cluster.frame.clients)
+        if self._has_looked_back:
+            return f"Tour 4/6: {GO_FORWARD}" if is_waiting and not view.at_end else ""
         if not self._has_rewound:
             return "" if is_waiting else "Tour 3/6: you can go back in time. Press ← to rewind."
         if self.tab == SPARE_PANE:
@@ -84,7 +93,18 @@ class Tour:
             return "Tour 3/6: press ? again for the code behind this step."
         if self.tab == "code":
             return "Tour 3/6: press Esc to close the code."
-        return "Tour 3/6: press → to go forward again." if is_waiting and not view.at_end else ""
+        return f"Tour 3/6: {GO_FORWARD}" if is_waiting and not view.at_end else ""
+
+
+def invite_edit(path: str, text: str) -> str:
+    """The last hint in the tiny edition, given the path and the text of its `raft.py`."""
+    line = text.partition(SAVED_VOTE)[0].count("\n") + 1
+    if Path(path).is_relative_to(Path.cwd()):
+        path = str(Path(path).relative_to(Path.cwd()))
+    return (
+        f"{COMPLETE} Now see why a line is there. Leave this open, and in an editor,\n"
+        f"delete line {line} of {path}, which saves a vote. Save the file."
+    )
 
 
 class _Cluster(NamedTuple):
