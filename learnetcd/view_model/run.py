@@ -49,6 +49,8 @@ class Action:
     question: str = ""
     """What to ask the user first, such as `key=value`; empty for most actions."""
     default: str = ""
+    is_command: bool = False
+    """Whether the answer is an etcdctl command."""
 
     @property
     def id(self) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
 
@@ -17,9 +17,10 @@ from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.system.disk import FileState
 from learnetcd.stepping.tiny_cluster.tasks import is_held, task_name, waiting_frames
 from learnetcd.stepping.tiny_frames.drawing import command_text
+from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace
 from learnetcd.tiny.codec import decode
 from learnetcd.tiny.raft import Entry, HardState, Snapshot
-from learnetcd.util.text import describe_entries, printable
+from learnetcd.util.text import count, describe_entries, printable
 from learnetcd.view_model.run import Topic
 
 LINE_START = re.compile(rb"[0-9a-f]+\s\{")
@@ -54,6 +55,8 @@ def _store(state: State) -> list[str]:
     if not state.is_up:
         return [f"{state.name} is down, and its store was only in memory."]
     pairs = [f"{key} = {value}" for key, value in sorted(state.store.items())]
+    if state.keyspace:
+        pairs = list(_v3_store(state, state.keyspace))
     unapplied = [entry for entry in state.log.entries if entry.index > state.applied_index]
     if writes_among(unapplied):  # after a restart, the store alone would look like data loss
         entries = describe_entries(unapplied[0].index, unapplied[-1].index)
@@ -62,6 +65,17 @@ def _store(state: State) -> list[str]:
             note += " It applies only what it knows to be committed."
         return [*pairs, note] if pairs else [f"No keys yet. {note}"]
     return pairs or ["No keys."]
+
+
+def _v3_store(state: State, store: Keyspace) -> Iterator[str]:
+    compacted = f", compacted at {store.compacted}" if store.compacted else ""
+    yield f"Revision {store.revision}{compacted}, with {count(len(store.history), 'version')}."
+    for key, value in sorted(state.store.items()):
+        yield f"{key} = {value}  (revision {state.versions[key]})"
+    for id_, lease in store.leases.items():
+        yield f"lease {id_:016x}: TTL {lease.ttl_s} s, {count(lease.renewals, 'renewal')}"
+    for revision in state.watchers:
+        yield f"a watcher with next_revision {revision}"
 
 
 def _disk(files: Iterable[FileState]) -> list[str]:

@@ -115,7 +115,7 @@ def _parts(moment: Moment) -> dict[Part, object]:
     for member in frame.members:
         state = moment.states[member.name]
         parts[Part("timer", member.name)] = state.timer
-        parts[Part("store", member.name)] = state.store
+        parts[Part("store", member.name)] = state.store, state.keyspace, state.watchers
         parts[Part("disk", member.name)] = moment.details[member.name]["disk"]
         # The picture has no mark for an index beyond the end of the log.
         card = replace(member, heartbeat_ms=None)  # only unedited code shows that

@@ -83,3 +83,9 @@ def keyspace_of(member: Any) -> Keyspace | None:  # noqa: ANN401 (a student's cl
     """Copy a member's v3 store, if it has one."""
     store = getattr(member, "v3", None)
     return None if store is None else Keyspace.of(store, member.deadlines)
+
+
+def watcher_positions(member: Any) -> tuple[int, ...]:  # noqa: ANN401 (a student's class)
+    """The next revision of each watcher, if a member keeps them as the tiny edition does."""
+    streams = getattr(member, "streams", ())
+    return tuple(one.next_revision for stream in streams for one in stream.watchers.values())

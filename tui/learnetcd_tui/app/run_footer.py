@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.view_model.pictures import TITLES
+from learnetcd.view_model.pictures import DATA, TITLES
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.painters import keys
 from learnetcd_tui.painters.state import KeyHint, StageState
@@ -34,7 +34,7 @@ def _run_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
     if state.pictures and state.is_away:
         following = state.pictures.neighbor(state.view.picture, +1)
         moves.append(KeyHint("tab", "tab", TITLES[following]))
-    cluster = keys.cluster_keys(state, controller.target_of, has_prompt=False)
+    cluster = keys.cluster_keys(state, controller.target_of, has_prompt=state.view.picture == DATA)
     if app.tab or state.shows_map:
         return *moves, *pane, *cluster, *keys.KEPT_KEYS
     if state.selected_member:
