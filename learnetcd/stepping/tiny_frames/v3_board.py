@@ -18,7 +18,6 @@ It needs no member and no trio, so it also draws a bare store:
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from math import ceil
 
 from learnetcd.stepping.tiny_frames.v3_clients import (
     Cursor,
@@ -221,7 +220,7 @@ def _leases(store: Keyspace, left_ms: Mapping[int, int]) -> Iterator[Part]:
         ring = CountdownRing(1.0, "no clock", measures="stopped-time")
         if id_ in left_ms:
             fraction = min(1, left_ms[id_] / max(1, 1000 * ttl_s))
-            ring = CountdownRing(fraction, f"{ceil(left_ms[id_] / 1000)} s")
+            ring = CountdownRing(fraction, f"{left_ms[id_] / 1000:.1f} s")
         keys = sum(version.lease == id_ for version in store.current.values())
         card = Card((Text(f"TTL {ttl_s} s, {count(keys, 'key')}"),), ring=ring)
         yield BoardRow(f"lease {id_}", lease_name(id_), card)

@@ -28,6 +28,8 @@ def ends_request(moments: Sequence[Moment], number: int) -> bool:
         return True  # the next response gets a press of its own
     if moment.beat.kind == "request" and sum(sent.expects_response for sent in moment.requests) > 1:
         return True  # the start of a race
+    if _is_futile_timeout(moment):
+        return True  # the cluster will never be idle
     ahead = moments[number + 1 : number + 2]
     is_interrupted = any(later.command.verb not in ("next", "step") for later in ahead)
     if not (is_interrupted or _is_settled(moment)):
@@ -66,11 +68,20 @@ def _news(moment: Moment) -> str:
     return next((word for word in (beat.topic, beat.kind) if word in NEWS), "")
 
 
+def _is_futile_timeout(moment: Moment) -> bool:
+    if moment.beat.kind != "timeout" or any(sent.expects_response for sent in moment.requests):
+        return False
+    return not _has_majority(moment, list(moment.states)[moment.beat.focus[0] - 1])
+
+
+def _has_majority(moment: Moment, name: str) -> bool:
+    return 2 * sum(moment.states[peer].is_up for peer in moment.side_of(name)) > len(moment.states)
+
+
 def _is_settled(moment: Moment) -> bool:
     """Whether every client that can be served has been served."""
     if not moment.has_caught_up:
         return False
-    side = [name for name in moment.side_of(moment.leader) if moment.states[name].is_up]
-    has_majority = 2 * len(side) > len(moment.states)
+    side = moment.side_of(moment.leader)
     is_waiting = any(sent.expects_response and sent.name in side for sent in moment.requests)
-    return not (has_majority and is_waiting)
+    return not (is_waiting and _has_majority(moment, moment.leader))

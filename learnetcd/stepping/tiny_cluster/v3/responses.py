@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.stepping.tiny_cluster.captions.words import Words, members, short
-from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.client import TIMEOUT, Request
 from learnetcd.stepping.tiny_frames.v3_clients import (
     Condition,
     change_label,
@@ -29,10 +29,15 @@ def describe_response(
     message, response = request.message, request.response.v3
     if isinstance(message, api.Watch):
         return _notification(request, message)
-    if response is None or request.missed:
-        return None
     whose = _possessive(request)
     what = short(request.label.without_options)
+    if request.response == TIMEOUT and request.verb == "get":
+        reason = f"{request.name} cannot confirm that its store is up to date"
+        return _words("read", f"{whose} {what} times out: {reason}.")
+    if request.response.state == "failed":
+        return _words("rejected", f"{whose} {what} fails: {request.response.text}.")
+    if response is None or request.missed:
+        return None
     match message:
         case api.Txn() if conditions := conditions_of(store, message, response):
             return _transaction(request, conditions, requests)
@@ -146,6 +151,11 @@ def _notification(request: Request, watch: api.Watch) -> Words:
     if 0 < len(notice.events) <= MAX_NAMED_EVENTS:
         labels = [short(change_label(version_of(event.kv))) for event in notice.events]
         changes = join_with_and(labels)
+    is_first = sum(bool(earlier.events) for earlier in request.notices) == 1
+    if is_first and 0 < watch.start_revision <= request.notices[0].revision:
+        template = "{0} watch starts at revision {1}, so {who} sends it {2}."
+        caption = compose(template, _possessive(request), watch.start_revision, changes, who=who)
+        return Words(caption, topic="notify")
     return Words(
         compose("{who} notifies {0} watcher of {1}.", whose, changes, who=who), topic="notify"
     )
