@@ -103,7 +103,7 @@ def test_a_run_opens_up_to_an_impossible_step(command, tmp_path):
 @pytest.mark.parametrize(
     ("text", "problem"),
     [
-        ("learnetcd tiny run 2\n", "Upgrade"),
+        ("learnetcd tiny run 3\n", "Upgrade"),
         ("learnetcd tiny run 1\n", "damaged"),
         (START + '{"verb": "nex', "damaged"),
         (START + '{"verb": "start"}', "damaged"),
