@@ -3,5 +3,5 @@
 Modules, in reading order: `blame`, `compiled`, `debuggers`, `edits`, `extras`, `fast_dataclass`,
 `garbage_collection`, `graphemes`, `input_limits`, `platforms`, `private_files`, `progress`,
 `resource_limits`, `search`, `seeded_random`, `source_lookup`, `tables`, `text`, `trace_function`,
-`versions`, `yaml_files`.
+`value_limits`, `versions`, `yaml_files`.
 """

@@ -33,6 +33,7 @@ from learnetcd.etcd.store_v3.errors import RuleViolationError
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.value_limits import require_valid_text
 
 
 class Method(Enum):
@@ -216,23 +217,6 @@ def require_path(path: str) -> None:
     """Reject an empty path."""
     if not path:
         raise UserError("The key is missing. Use a path such as /x, or / for the root.")
-
-
-def require_valid_text(*texts: str) -> None:
-    """Reject strings that cannot be encoded as bytes.
-
-    As in etcd, bytes that are not valid UTF-8 are allowed; they are represented as in Python file
-    names (PEP 383). Any other lone surrogate, which can come from a terminal or from JSON, is
-    rejected.
-    """
-    for text in texts:
-        if not text.isascii():
-            try:
-                text.encode("utf-8", "surrogateescape")
-            except UnicodeEncodeError:
-                raise UserError(
-                    f"{text!r} is not valid text: it contains a lone surrogate."
-                ) from None
 
 
 class Handling(Enum):

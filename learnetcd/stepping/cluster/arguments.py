@@ -7,14 +7,13 @@ from numbers import Real
 from typing import SupportsIndex, TypeAlias
 
 from learnetcd.errors import UserError
-from learnetcd.etcd.member.request import require_valid_text
-from learnetcd.stepping.simulator.language import limits
+from learnetcd.util.value_limits import MAX_DELAY_MS, MAX_NUMBER, require_valid_text
 
 Duration: TypeAlias = int | tuple[int, int]
 """Milliseconds, or an inclusive range of them."""
 
 
-def whole_number(name: str, value: object, low: int = 0, high: int = limits.NUMBER.high) -> int:
+def whole_number(name: str, value: object, low: int = 0, high: int = MAX_NUMBER) -> int:
     """Accept an integer in a range, also as one of NumPy's or as a float such as `2e3`."""
     if isinstance(value, float) and value.is_integer():
         value = int(value)
@@ -36,7 +35,7 @@ def duration_range(name: str, value: object) -> tuple[int, int]:
         ends = (value, value)
     if len(ends) != 2:
         raise UserError(f"{name} must be a number or a pair such as (5, 8), not {value!r}.")
-    low, high = (whole_number(name, end, high=limits.DELAY.high) for end in ends)
+    low, high = (whole_number(name, end, high=MAX_DELAY_MS) for end in ends)
     if low > high:
         raise UserError(f"{name} is {value!r}. Give the lower number first.")
     return low, high

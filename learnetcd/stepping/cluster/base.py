@@ -377,7 +377,7 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
     def _attach(self, runner: Runner) -> None:
         """Take a runner. In a notebook, a failed request then shows the cluster's picture."""
         self._runner = runner
-        shorten_notebook_errors()
+        notebook.shorten_errors()
 
     def _ipython_display_(self) -> None:
         self.show()
@@ -392,11 +392,3 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
 
         def __getattr__(self, name: str) -> object:
             raise with_advice(no_attribute_error(self, name), self, name)
-
-
-def shorten_notebook_errors() -> None:
-    """In a notebook, show a cluster's errors without a traceback."""
-    if hasattr(notebook.running_shell(), "kernel"):
-        from learnetcd.views.widgets import cell_errors  # lazy: only notebooks need it
-
-        cell_errors.install()

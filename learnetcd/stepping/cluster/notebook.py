@@ -36,3 +36,11 @@ def runs_again(cell: Cell | None, about_to_run: object) -> bool:
     if cell is None or not cell.id:
         return False
     return cell.id == getattr(about_to_run, "cell_id", None)
+
+
+def shorten_errors() -> None:
+    """In a notebook, show a cluster's errors without a traceback."""
+    if hasattr(running_shell(), "kernel"):
+        from learnetcd.views.widgets import cell_errors  # lazy: only notebooks need it
+
+        cell_errors.install()

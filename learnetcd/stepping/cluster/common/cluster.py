@@ -13,7 +13,7 @@ from learnetcd.stepping.cluster.common.member import CommonMember
 from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest
 from learnetcd.stepping.cluster.guesses.errors import corrects_guesses, note_missing_unit
 from learnetcd.stepping.cluster.hooks import EventTypes, Hook, check_function
-from learnetcd.stepping.simulator.language import limits
+from learnetcd.util.value_limits import MAX_CLOCK_MS
 
 Filter: TypeAlias = Callable[[Any], object]
 
@@ -64,7 +64,7 @@ class CommonCluster[SomeMember: CommonMember](ABC):
         if (ms is None) == (seconds is None):
             raise UserError(f"run() needs one duration, {examples}.")
         if seconds is not None:
-            ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
+            ms = arguments.thousandths("seconds", seconds, 0, MAX_CLOCK_MS)
         try:
             ms = arguments.whole_number("ms", ms)
         except UserError as error:

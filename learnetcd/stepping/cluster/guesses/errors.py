@@ -18,7 +18,6 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.cluster import notebook
 from learnetcd.stepping.cluster.guesses import examples
 from learnetcd.stepping.cluster.guesses.examples import find_example
-from learnetcd.stepping.cluster.settings import CONFIG_SETTINGS, MAIN_SETTINGS
 from learnetcd.util.text import join_with_and
 
 MAX_LIKELY_SECONDS = 60
@@ -112,6 +111,9 @@ def _signature_problem(
 
 
 def _call_example(method: Callable[..., object], options: Mapping[str, object]) -> str:
+    # lazy: a `TinyCluster` needs the full edition only for its errors
+    from learnetcd.stepping.cluster.settings import CONFIG_SETTINGS, MAIN_SETTINGS
+
     unknown = options.keys() - signature(method).parameters.keys()
     if method.__name__ == "configure" and unknown & {*MAIN_SETTINGS, *CONFIG_SETTINGS}:
         settings = ", ".join(f"{name}={value!r}" for name, value in options.items())

@@ -9,6 +9,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
+from learnetcd.util.value_limits import MAX_CLOCK_MS, MAX_DELAY_MS, MAX_NUMBER
 
 
 class Range(NamedTuple):
@@ -37,14 +38,14 @@ class Range(NamedTuple):
 
 MILLION = 1_000_000
 
-NUMBER = Range("An index, revision or ID", 0, 2**63 - 1)
+NUMBER = Range("An index, revision or ID", 0, MAX_NUMBER)
 RUN = Range("The duration of one run", 0, 3600, " s")
-CLOCK = Range("A time", 0, 1000 * MILLION, " s")
+CLOCK = Range("A time", 0, MAX_CLOCK_MS, " s")
 STEPS = Range("The number of steps", 0, 10_000)
 CHANGES = Range("The number of changes", 0, 300)
 TTL = Range("A TTL", 0, 1000 * MILLION, " s")
 LEASE_TTL = Range("The TTL of a lease", 0, 9000 * MILLION, " s")
-DELAY = Range("A delay", 0, 3_600_000, " ms")
+DELAY = Range("A delay", 0, MAX_DELAY_MS, " ms")
 RATE_PER_THOUSAND = Range("A rate per 1,000 messages", 0, 1000)
 LOAD = Range("A load", 0, 100, " writes a second")
 MESSAGES = Range("The number of messages", 0, MILLION)
