@@ -46,6 +46,7 @@ class Limit(NamedTuple):
 
 RECORDING = Limit("a recording", 1_200 * MB)
 """A server stops recording once it has written 1 GiB."""
+KUBECTL_RECORDING = Limit("an unpacked recording of kubectl", 20 * MB)
 SAVED_WORK = Limit("a file of saved work", 200 * MB)
 ROSTER = Limit("a roster", 50 * MB)
 PICTURE = Limit("a picture", 10 * MB, advice="Scale it down to about 2,000 pixels across.")

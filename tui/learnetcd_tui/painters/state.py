@@ -58,6 +58,8 @@ class StageState:
     shows_why: bool = False
     """Whether the tab Why is open. A table of logs then shows its verdicts."""
     shows_code: bool = False
+    prefers_code: bool = False
+    """Whether Code takes the picture's rows if it cannot go beside it."""
     has_answer: bool = False
     """Whether Why answers a question, such as who can win, instead of explaining a row."""
 

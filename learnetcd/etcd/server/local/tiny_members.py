@@ -8,8 +8,8 @@ from itertools import permutations
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.etcd.server.local import tiny_launcher
-from learnetcd.etcd.server.local.local_member import free_urls
+from learnetcd.etcd.server.local import tiny_launcher, tiny_tap
+from learnetcd.etcd.server.local.local_member import environment, free_urls
 from learnetcd.etcd.server.local.processes import Output, Processes
 from learnetcd.util.edits import FOLDER
 
@@ -28,14 +28,19 @@ class TinyMembers:
         v3: bool = False,
         relayed: bool = False,
         output: Output = "log",
+        tap: Path | None = None,
     ) -> None:
-        """Prepare to run the code in `source`. Call `start`, and at the end `close`."""
+        """Prepare to run the code in `source`. Call `start`, and at the end `close`.
+
+        With `tap`, the members report their requests to that socket: see `tiny_tap`.
+        """
         self.source = source.resolve()
         self.data = data
         if v3:
             _require_v3(self.source)
         self._options = ["--v3"] if v3 else []
         self._output = output
+        self._env = environment() | ({tiny_tap.VARIABLE: str(tap)} if tap else {})
         pairs = list(permutations(NAMES, 2))
         urls = iter(free_urls(2 * len(NAMES) + len(pairs)))
         self.urls = {name: next(urls) for name in NAMES}
@@ -50,7 +55,9 @@ class TinyMembers:
             if name not in self.processes.running:
                 self.processes.log_path(name).unlink(missing_ok=True)  # forget an earlier error
                 command = self._command(name)
-                self.processes.start(name, command, cwd=self.source.parent, output=self._output)
+                self.processes.start(
+                    name, command, cwd=self.source.parent, env=self._env, output=self._output
+                )
 
     def _command(self, name: str) -> list[str]:
         peers = [

@@ -1,0 +1,13 @@
+r"""What kubectl does to etcd, line by line: `learnetcd tui --scenario kubectl`.
+
+    recording = read_recording()                              the bundled one
+    print(*tell(recording), sep="\n")                         the story
+    print(find_difference(recording, Implementation(Store)))  the first wrong response, and why
+
+The requests are those of a real control plane. They go straight to a store and its watchers, so
+none of this needs Kubernetes, Raft or trio.
+
+Modules, in reading order: `recording`, `implementation` (the code under test), `replay`, `story`,
+`comparison`, `symptoms`; for the TUI, `picture`, `reasons`, `calls`, `run` and `excerpt`; `live`
+makes recordings.
+"""

@@ -1,0 +1,120 @@
+"""What etcd received while someone typed kubectl commands, and the file that stores it.
+
+The file is gzipped, with one JSON object on each line:
+
+    {"format": "learnetcd kubectl", "version": 1, "snapshot": "..."}
+    {"line": "kubectl scale deployment web --replicas=3", "purpose": ""}
+    {"request": "...", "watcher": "", "actor": "kubectl", "status": 200}
+
+It has no responses: whichever store replays it supplies those.
+"""
+
+from __future__ import annotations
+
+import gzip
+import json
+import zlib
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+from tempfile import NamedTemporaryFile
+
+from learnetcd.errors import UserError
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny.v3.store import Store
+from learnetcd.util.input_limits import KUBECTL_RECORDING
+
+FORMAT = "learnetcd kubectl"
+VERSION = 1
+BUNDLED = Path(__file__).with_name("bundled.jsonl.gz")
+"""`python -m tests.real_kubernetes.record_kubectl` writes it."""
+
+
+@dataclass(frozen=True)
+class Command:
+    """What the user typed. The records up to the next command follow from it."""
+
+    line: str
+    """Empty if the user only waits."""
+    purpose: str = ""
+    """What it asks for, if the line does not make that plain."""
+
+
+@dataclass(frozen=True)
+class Record:
+    """One request from kube-apiserver to etcd."""
+
+    request: str
+    """The JSON of `v3/api.py`, because each copy of that module has its own classes."""
+    watcher: str = ""
+    """The name of the watcher that a `Watch` creates, or a `Cancel` removes."""
+    actor: str = ""
+    """The program for which kube-apiserver sent it. Empty if several could have been the cause."""
+    status: int = 0
+    """The HTTP status that this program got, if it is known."""
+
+    @cached_property
+    def message(self) -> api.Request | api.Watch | api.Cancel:
+        """The request, in our classes."""
+        message: api.Request | api.Watch | api.Cancel = api.decode(self.request)
+        return message
+
+
+@dataclass
+class Recording:
+    """A store, and what happened to it next. The records of its watchers come first."""
+
+    snapshot: str = field(default_factory=lambda: Store().snapshot(), repr=False)
+    items: list[Command | Record] = field(default_factory=list, repr=False)
+
+
+def write_recording(recording: Recording, path: Path) -> None:
+    """Replace a file at once with one that only its owner can read."""
+    header = {"format": FORMAT, "version": VERSION, "snapshot": recording.snapshot}
+    lines = [json.dumps(header), *map(encode_item, recording.items)]
+    data = "\n".join(lines).encode()
+    KUBECTL_RECORDING.check(len(data), "The recording")
+    with NamedTemporaryFile(dir=path.parent, delete_on_close=False) as file:
+        file.write(gzip.compress(data, compresslevel=6))
+        file.close()
+        Path(file.name).replace(path)
+
+
+def encode_item(item: Command | Record) -> str:
+    """One line of the file."""
+    return json.dumps({name: getattr(item, name) for name in item.__dataclass_fields__})
+
+
+def read_recording(path: Path = BUNDLED) -> Recording:
+    """Read a file, or raise `UserError`."""
+    try:
+        with gzip.open(path) as file:
+            data = file.read(KUBECTL_RECORDING.maximum + 1)
+        KUBECTL_RECORDING.check(len(data), path)
+        first, *lines = data.splitlines()
+        header = json.loads(first)
+        if header["format"] != FORMAT:
+            raise ValueError(header["format"])
+        if header["version"] > VERSION:
+            raise UserError(f"{path} was recorded by a newer learnetcd. Upgrade to open it.")
+        Store().restore(header["snapshot"])
+        return Recording(header["snapshot"], [_decode_item(line) for line in lines])
+    except (FileNotFoundError, IsADirectoryError, PermissionError) as error:
+        raise UserError(f"Cannot read {path}: {error.strerror}.") from None
+    except (
+        *(gzip.BadGzipFile, zlib.error, EOFError),
+        *(ValueError, LookupError, TypeError, AttributeError, RecursionError, api.RequestError),
+    ):
+        raise UserError(
+            f"{path} is corrupt, or is not a recording of `learnetcd kubernetes --tiny`."
+        ) from None
+
+
+def _decode_item(line: bytes) -> Command | Record:
+    fields = json.loads(line)
+    item = Command(**fields) if "line" in fields else Record(**fields)
+    if not all(isinstance(value, str) for name, value in fields.items() if name != "status"):
+        raise TypeError(fields)
+    if isinstance(item, Record) and type(item.message) not in api.TYPES.values():
+        raise TypeError(item.request)
+    return item

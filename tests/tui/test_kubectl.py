@@ -1,0 +1,76 @@
+"""`learnetcd tui --scenario kubectl`, as a user sees it."""
+
+import pytest
+
+from learnetcd.stepping.kubectl.implementation import load
+from learnetcd.stepping.kubectl.recording import BUNDLED, read_recording
+from learnetcd.stepping.kubectl.run import KubectlRun
+from learnetcd.util.edits import FOLDER, write_released
+from learnetcd.views.controller.keys import KEYS_BY_NAME
+from learnetcd_tui.app.kubectl_application import PASSES, KubectlApplication
+from tests.stepping.kubectl.bugs import BUGS, copy_with
+from tests.tui.terminal_user import use
+
+
+def application(folder=FOLDER):
+    run = KubectlRun(read_recording(), load(folder))
+    run.seek(len(run.steps) if run.difference else 0)
+    return KubectlApplication(run, folder=folder, path=BUNDLED, animates=False)
+
+
+def words(user):
+    return " ".join(user.screen.split())
+
+
+def test_each_press_is_one_request_that_fits_a_small_screen():
+    async def scenario(user):
+        assert "That is the object's resourceVersion." in words(user)
+        for beat in user.app.story.beats():
+            assert beat.caption in words(user)
+            assert "enlarge the terminal" not in user.screen
+            await user.type("right")
+
+    use(application(), scenario, size=(80, 24))
+
+
+def test_e_goes_through_the_calls_and_on_to_the_next_request():
+    async def scenario(user):
+        for function in "txn", "holds", "put", "poll", "txn":
+            await user.type("e")
+            assert f"{function} in v3/" in user.screen
+        assert user.app.story.view().number == 1
+
+    use(application(), scenario, size=(80, 24))
+
+
+@pytest.mark.parametrize("name", ["repeats", "drops-old-keys"])
+def test_a_wrong_response_leads_to_its_method_and_a_fix_ends_it(tmp_path, name):
+    method = BUGS[name][0]
+    folder = copy_with(tmp_path, BUGS[name])
+
+    async def scenario(user):
+        assert f"The bug is in {method}" in words(user)
+        await user.type("e")
+        assert f"def {method.partition('.')[2]}(" in user.screen
+        assert "expected:" in user.screen
+        write_released(tmp_path / "right")
+        for file in (tmp_path / "right/v3").glob("*.py"):
+            file.replace(folder / "v3" / file.name)
+        user.app._poll()
+        user.app._poll()
+        await user.wait()
+        assert PASSES in user.screen
+
+    use(application(folder), scenario, size=(80, 24))
+
+
+def test_no_key_breaks_it():
+    async def scenario(user):
+        for name, key in KEYS_BY_NAME.items():
+            if key.action not in ("quit", "enter", "menu", "help"):
+                user.app.press(name)
+                user.app.screen_state()
+        await user.wait()
+        assert user.app.is_running
+
+    use(application(), scenario, size=(170, 46))

@@ -1,0 +1,151 @@
+"""The TUI for a recording of kubectl."""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.kubectl.implementation import FILES, load
+from learnetcd.stepping.kubectl.run import KubectlRun
+from learnetcd.view_model.run import Run
+from learnetcd_tui.app import handover
+from learnetcd_tui.app.run_application import RunApplication
+from learnetcd_tui.option_names import RAFT_VARIABLE
+from learnetcd_tui.painters import keys
+from learnetcd_tui.painters.state import KeyHint, StageState
+
+POLL_S = 0.3
+ROOMY_HEIGHT = 40
+"""From this height on, a whole method fits below the picture."""
+
+CODE = KeyHint("e", "e", "code")
+NEXT_CALL = CODE._replace(text="next call")
+RAFT = KeyHint("enter", "Enter", "down to Raft")
+WHY = KeyHint("question_mark", "?", "why")
+WRONG = KeyHint("end", "End", "the wrong response")
+
+PASSES = "Every response is right now."
+
+
+class KubectlApplication(RunApplication):
+    """`e` goes through a request's calls, and Enter down to Raft. A save replays the recording."""
+
+    def __init__(self, run: Run, *, folder: Path, path: Path, **options: bool) -> None:
+        """`folder` has the code, and `path` is the recording."""
+        super().__init__(run, **options)  # type: ignore[arg-type]
+        self._folder, self._path = folder, path
+        self._seen = self._tried = self._read()
+        self.has_spare_pane = True
+
+    def on_mount(self) -> None:
+        """Start watching. Textual calls the base classes' handlers too."""
+        self.set_interval(POLL_S, self._poll)
+
+    @property
+    def story(self) -> KubectlRun:
+        """The run."""
+        run = self.controller.run
+        assert isinstance(run, KubectlRun)
+        return run
+
+    @property
+    def _spare_tab(self) -> str:
+        return "code"
+
+    def screen_state(self) -> StageState:
+        """Below the caption goes what the store does, or else what is wrong with that."""
+        state = super().screen_state()
+        story, view = self.story, state.view
+        aside = view.beat.aside
+        difference = story.difference
+        if difference and story.is_at_difference:
+            symptom = difference.symptom
+            aside = f"expected: {symptom.expected}\nyours:    {symptom.found}"
+            if self.tab != "code":
+                advice = "" if difference.is_unwritten else f"{difference.blame} Press e."
+                aside += f"\n{symptom.belief}\n{advice}".rstrip()
+        elif difference and view.number == story.cause and difference.cause:
+            symptom = difference.symptom
+            aside = f"Here {difference.methods[0]} does the damage. It shows later, when:"
+            aside += f"\nexpected: {symptom.expected}\nyours:    {symptom.found}"
+        elif self.tab == "code":
+            aside = aside.partition("\n")[0]
+        return replace(
+            state,
+            aside=aside,
+            hint="",
+            marks=("wrong response",) if story.is_at_difference else (),
+            clock=f"{view.number + 1}/{len(view.stops)}",
+            can_play=False,
+            prefers_code=self.size.height < ROOMY_HEIGHT,
+            keys=self._keys(state),
+        )
+
+    def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
+        story = self.story
+        code = NEXT_CALL if self.tab == "code" else CODE
+        first = [code, keys.BACK] if state.view.at_end else [keys.NEXT, keys.BACK, code]
+        if story.difference and not story.is_at_difference:
+            first.append(WRONG)
+        pane = keys.pane_keys(self.tab, "", has_focus=self.has_pane_focus) if self.tab else [WHY]
+        return *first, *pane, RAFT, keys.QUIT
+
+    def press(self, name: str) -> None:
+        """Handle a key."""
+        if name == CODE.name:
+            self._show_next_call()
+        elif name == RAFT.name:
+            self._open_raft()
+        else:
+            super().press(name)
+
+    def _show_next_call(self) -> None:
+        """From a wrong response, the way leads to the call that has caused it."""
+        story = self.story
+        self.player.notice = ""
+        if story.is_at_difference and story.cause != story.view().number:
+            self.player.seek(story.cause)
+        elif self.tab == "code" and story.call + 1 < len(story.calls()):
+            story.call += 1
+        elif self.tab == "code" and story.view().at_end:
+            story.call = 0
+        elif self.tab == "code":
+            self.player.next()
+        self.player.land()
+        self.open_tab("code")
+
+    def _open_raft(self) -> None:
+        self.player.pause()
+        request = json.dumps([str(self._folder), str(self._path), self.story.step.number])
+        command = handover.TINY_EDITION + ("" if self.player.animates else " --no-animation")
+        if not handover.run_command(self, command, {RAFT_VARIABLE: request}):
+            self.player.notice = "Going down to Raft needs a terminal."
+
+    def _read(self) -> list[bytes]:
+        with suppress(OSError):  # an editor may be replacing a file
+            return [(self._folder / name).read_bytes() for name in FILES]
+        return []
+
+    def _poll(self) -> None:
+        """An editor may save in several writes, so wait until two polls agree."""
+        previous, self._seen = self._seen, self._read()
+        if not self.screen_stack or self._seen in (self._tried, []) or self._seen != previous:
+            return
+        self._tried = self._seen
+        old = self.story
+        try:
+            new = KubectlRun(old.recording, load(self._folder))
+        except UserError as error:
+            self.player.notice = f"{error}. This run still has your earlier code."
+        else:
+            new.seek(len(new.steps) if new.difference else old.view().number)
+            self.player.open(new)
+            self.player.notice = ""
+            if new.difference:
+                self.close_pane()
+            else:
+                self.player.notice = PASSES if old.difference else "Replayed: no response changes."
+        self.redraw()

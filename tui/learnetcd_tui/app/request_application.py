@@ -1,0 +1,70 @@
+"""The TUI for one request of kubectl, which the user has followed down to Raft."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+
+from learnetcd.stepping.kubectl.excerpt import excerpt
+from learnetcd.stepping.kubectl.recording import read_recording
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.view_model.run import Run
+from learnetcd_tui.app.folder_application import FolderApplication
+from learnetcd_tui.app.run_application import RunApplication
+from learnetcd_tui.painters import keys
+from learnetcd_tui.painters.state import KeyHint, StageState
+from learnetcd_tui.tiny import LATENCY_MS, MAX_OPENING_STEPS, SEEDS
+
+RETURN = KeyHint("escape", "Esc", "back to kubectl")
+NOT_SAVED = "A recorded request cannot be saved. Press Esc to return to kubectl."
+
+
+def open_request(folder: str, path: str, number: int) -> tuple[Run, Callable[..., RunApplication]]:
+    """Elect a leader, create the watcher, and stop when the request has arrived."""
+    recording = excerpt(read_recording(Path(path)), number)
+    watcher = Watcher(Path(folder), SEEDS[3], latency_ms=LATENCY_MS, v3=True, recording=recording)
+    run = watcher.run
+    for _ in range(MAX_OPENING_STEPS):
+        if len(run.moment.requests) > len(recording.watches) or run.moment.failures:
+            break
+        run.next()
+    return run, partial(RequestApplication, watcher=watcher)
+
+
+class RequestApplication(FolderApplication):
+    """Esc returns to the TUI that waits behind this one."""
+
+    @property
+    def _can_leave(self) -> bool:
+        """Otherwise, Esc closes a tab or ends a selection."""
+        is_busy = self._watcher.is_replaying
+        return not (is_busy or self.tab or self.controller.selected or self.player.selected)
+
+    def screen_state(self) -> StageState:
+        """Offer the way back, right after the keys that step."""
+        state = super().screen_state()
+        if not self._can_leave:
+            return state
+        others = [key for key in state.keys if key.name not in (RETURN.name, "e", keys.QUIT.name)]
+        return replace(state, keys=(*others[:2], RETURN, *others[2:]))
+
+    def press(self, name: str) -> None:
+        """Handle a key."""
+        if name == RETURN.name and self._can_leave:
+            self.exit(0)
+        else:
+            super().press(name)
+
+    def is_worth_saving(self) -> bool:
+        """A saved run has no place for the store that this one starts from."""
+        return False
+
+    def save(self, name: str) -> str:
+        """Decline."""
+        self.player.notice = NOT_SAVED
+        return ""
+
+    def save_recovery_file(self) -> None:
+        """There is nothing to recover."""
