@@ -1,0 +1,151 @@
+"""Data: the picture of a v3 store, its presses, and the scenarios that it is for."""
+
+import subprocess
+import sys
+from functools import cache
+
+import pytest
+
+from learnetcd.stepping.tiny_cluster.moment import Command, v3_command
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import STORIES, find_scenarios
+from learnetcd.stepping.tiny_cluster.scenarios.trial import Trial, try_scenario
+from learnetcd.stepping.tiny_cluster.v3.data import with_data
+from learnetcd.stepping.tiny_cluster.v3.request_rounds import ends_request, request_so_far
+from learnetcd.stepping.tiny_frames.v3_board import draw_store
+from learnetcd.stepping.tiny_frames.v3_clients import Cursor, Exchange
+from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny.v3.store import Store
+from learnetcd.tiny.v3.watch import Watcher
+from learnetcd.util.edits import write_released
+
+
+def notes(board):
+    return [note.text for row in board.rows for note in row.notes]
+
+
+@pytest.mark.parametrize(
+    ("compare", "note"),
+    [
+        (api.Compare("x", "mod_revision", "=", 3), "if mod(x) = 3: true, it was 3"),
+        (api.Compare("x", "mod_revision", "=", 2), "if mod(x) = 2: false, it was 3"),
+        (api.Compare("x", "create_revision", "<", 3), "if create(x) < 3: true, it was 2"),
+        (api.Compare("x", "version", ">", 2), "if version(x) > 2: false, it was 2"),
+        (api.Compare("x", "value", "!=", "a"), "if value(x) != a: true, it was b"),
+        (api.Compare("y", "value", "!=", "a"), "if value(y) != a: false, there was no such key"),
+        (api.Compare("y", "version", "=", 0), "if version(y) = 0: true, there was no such key"),
+    ],
+)
+@pytest.mark.parametrize("operation", [api.Put("x", "c"), api.Delete(api.only("absent"))])
+def test_a_condition_shows_what_it_met_even_after_later_writes(compare, note, operation):
+    store = Store()
+    store.apply(api.Put("x", "a"))
+    store.apply(api.Put("x", "b"))
+    txn = api.Txn([compare], [operation], [operation])
+    response = store.apply(txn)
+    store.apply(api.Put("x", "d"))
+    assert notes(draw_store(Keyspace.of(store), [Exchange("Alice", txn, response)])) == [note]
+    assert response.succeeded == ("true" in note)
+
+
+def test_an_overtaken_watcher_shows_only_what_it_missed_of_its_own_keys():
+    store = Store()
+    store.apply(api.Put("x", "1"))
+    watcher = Watcher(api.Watch(api.only("x")), store)
+    for request in api.Put("x", "2"), api.Delete(api.only("x")), api.Put("y", "1"):
+        store.apply(request)
+    before = Keyspace.of(store)
+    assert notes(draw_store(before, cursors=[Cursor.of(watcher)])) == []
+    store.apply(api.Compact(5))
+    board = draw_store(Keyspace.of(store), cursors=[Cursor.of(watcher)], uncompacted=before)
+    assert notes(board) == ["missed x=2", "missed the deletion of x"]
+    assert [tile.text for tile in board.tiles if tile.style != "dashed"] == ["1"]
+
+
+def test_a_row_is_named_after_its_kubernetes_object():
+    store = Store()
+    store.apply(api.Put("/registry/deployments/default/web", "{}"))
+    assert [row.label for row in draw_store(Keyspace.of(store)).rows] == ["Deployment web"]
+
+
+def loaded_by(module):
+    program = f"import sys, learnetcd.stepping.{module}; print(*sys.modules)"
+    return subprocess.check_output([sys.executable, "-c", program], text=True).split()
+
+
+def test_the_picture_needs_no_trio():
+    assert "trio" not in loaded_by("tiny_frames.v3_board")
+
+
+def test_the_parser_loads_no_engine_of_the_full_edition():
+    engines = ("etcd.raft", "etcd.member", "etcd.storage", "etcd.server", "stepping.simulator")
+    assert not {f"learnetcd.{name}" for name in engines} & {*loaded_by("tiny_cluster.v3.prompt")}
+
+
+@cache
+def presses(name):
+    (scenario,) = find_scenarios(name)
+    run = open_run(v3=True)
+    assert Trial(scenario, run).finish().outcome == "passed"
+    moments = run.moments
+    ends = [number for number in range(len(moments)) if ends_request(moments, number)]
+    return [with_data(request_so_far(moments, end).beat, moments[: end + 1]) for end in ends]
+
+
+def press_about(name, words):
+    (beat,) = (beat for beat in presses(name) if words in beat.caption)
+    return beat
+
+
+@pytest.mark.parametrize("name", [scenario.name for scenario in STORIES])
+def test_a_scenario_passes_in_a_dozen_presses_that_leave_out_no_step(name):
+    beats = presses(name)[1:]
+    assert len(beats) <= 12
+    assert [beat.first for beat in beats[1:]] == [beat.last + 1 for beat in beats[:-1]]
+
+
+def test_the_loser_of_a_race_is_told_who_changed_the_key():
+    both_wait = press_about("racing-transactions", "Bob sends")
+    assert both_wait.board.description.count("waiting") == 2
+    beat = press_about("racing-transactions", "Bob's transaction fails")
+    assert "revision 2, but Alice changed it at 3" in beat.caption
+    assert "if mod(image) = 2: false, it was 3" in notes(beat.board)
+
+
+def test_a_stale_read_names_what_it_lacks():
+    assert notes(press_about("stale-read", "stale").board) == ["stale: S2 lacks image=v2"]
+
+
+def test_a_silent_watcher_lacks_changes_until_it_resumes():
+    assert len(notes(press_about("silent-watcher", "put pods/b=Pending").board)) == 2
+    assert notes(press_about("silent-watcher", "starts at revision 3").board) == []
+
+
+def test_a_canceled_watcher_shows_the_deletion_that_it_missed():
+    beat = press_about("compacted-watcher", "cancels")
+    assert "missed the deletion of pods/a" in notes(beat.board)
+
+
+def test_a_new_leader_starts_a_lease_s_clock_again():
+    beat = press_about("outliving-lease", "leader of term 2")
+    assert beat.board.rows[-1].card.ring.fraction == 1
+    assert "(TTL 5 s) runs out after 10." in press_about("outliving-lease", "runs out").caption
+
+
+def test_the_race_fails_if_conditions_are_ignored(tmp_path):
+    write_released(tmp_path)
+    store = tmp_path / "v3/store.py"
+    store.write_text(store.read_text().replace("succeeded = all(", "succeeded = True or all("))
+    verdict = try_scenario(*find_scenarios("racing-transactions"), tmp_path)
+    assert verdict.outcome == "failed"
+    assert "Both transactions succeeded" in verdict.reason
+
+
+def test_a_v3_member_takes_the_snapshot_that_the_user_asks_for():
+    run = open_run(v3=True, size=1)
+    run.perform(v3_command(api.Put("x", "1"), "S1"))
+    while run.moment.requests[-1].expects_response:
+        run.next()
+    run.perform(Command("snapshot", "S1"))
+    assert run.moment.states["S1"].log.snapshot.index == 2

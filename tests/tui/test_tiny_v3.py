@@ -1,0 +1,140 @@
+"""The tiny edition's v3 API in the TUI: `$`, the menu, saved runs, and the way there from v2."""
+
+import pytest
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.tiny_cluster.moment import Command, v3_command
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.stepping.tiny_cluster.saved_run import read_run, write_run
+from learnetcd.stepping.tiny_cluster.sources import has_v3_edit
+from learnetcd.stepping.tiny_cluster.v3.examples import example_commands, example_txn
+from learnetcd.stepping.tiny_cluster.v3.prompt import parse_command
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny.v3.store import Store
+from learnetcd.util.edits import write_released
+from learnetcd.view_model.pictures import DATA
+from learnetcd_tui.app.folder_application import FolderApplication
+from learnetcd_tui.players.tiny_controller import TinyController
+from tests.tui.screen_helpers import SMALL
+from tests.tui.terminal_user import use
+
+LEASE = 0x0A24_0000_0000_0007
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("etcdctl put é 'a b'", api.Put("Ã©", "a b")),
+        ("put x 1 --lease=0a24", api.Put("x", "1", LEASE)),
+        ("get --prefix a --rev 3 --consistency=s", api.Range(api.Keys("a", "b"), 3, 0, True)),
+        ("del a c", api.Delete(api.Keys("a", "c"))),
+        ("watch x --rev=2", api.Watch(api.only("x"), 2)),
+        ("compact 3", api.Compact(3)),
+        (f"lease keep-alive --once {LEASE:x}", api.Renew(LEASE)),
+        ("txn -i\n\nput x 1 --lease=0a24", api.Txn([], [api.Put("x", "1", LEASE)])),
+    ],
+)
+def test_a_command_has_the_syntax_of_etcdctl(text, expected):
+    assert parse_command(text, [LEASE]) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"),
+    [
+        ("set x 1", "Expected put, get"),
+        ("member list", "full edition"),
+        ("put x", "a key and a value"),
+        ("txn\n\nput x", "a key and a value"),
+        ("put 'x", "quotation"),
+        ("put '' 1", "key is not provided"),
+        ("get x --revision=2", "unknown flag"),
+        ("get x --sort-by=VALUE", "does not support"),
+        ("lease grant", "Expected: lease grant"),
+        ("lease grant soon", "soon"),
+        ("lease revoke xyz", "lease ID"),
+        ("txn\nmod(x)=2", "with quotes"),
+        ("txn\n\nput x 1\nput x 2", "duplicate key"),
+    ],
+)
+def test_a_mistake_is_explained(text, problem):
+    with pytest.raises(UserError, match=problem):
+        parse_command(text)
+
+
+def test_each_example_of_the_menu_succeeds():
+    store = Store()
+    store.apply(api.Put("my key", "1"))
+    store.apply(api.Grant(5, LEASE))
+    condition, success, failure = example_txn(Keyspace.of(store))
+    assert store.apply(parse_command(f"txn\n{condition}\n\n{success}\n\n{failure}")).succeeded
+    requests = [parse_command(line, [LEASE]) for _, line in example_commands(Keyspace.of(store))]
+    assert {type(request) for request in requests} == {*api.Request.__args__, api.Watch}
+    for request in requests:
+        if not isinstance(request, api.Watch):
+            assert store.apply(request).succeeded
+
+
+def written(watcher):
+    watcher.run.perform(Command("put", "S1", key="x", value="1"))
+    while watcher.run.moment.requests[-1].expects_response:
+        watcher.run.next()
+    return watcher
+
+
+def test_a_command_continues_a_v2_run_on_v3_and_txn_asks_for_its_parts():
+    watcher = written(Watcher(None, size=1))
+
+    async def scenario(user):
+        await user.type("$", "put x", "enter")
+        assert "a key and a value" in user.screen
+        await user.type("escape")
+        assert not watcher.run.sources.is_v3
+        await user.type("$", "txn", "enter", 'mod("x") = "1"', "enter", "enter")
+        assert "success requests" in user.screen
+        await user.type("put x 2", "enter", "enter", "enter")
+        assert "if mod(x) = 1: false, it was 2" in user.screen
+        await user.type("/")
+        assert "grant a lease" in user.screen
+
+    use(FolderApplication(watcher.run, watcher, animates=False), scenario, SMALL)
+
+
+def test_back_undoes_one_request_in_data():
+    controller = TinyController(open_run(v3=True, size=1))
+    controller.show(DATA)
+    for value in "12":
+        controller.perform(controller.run.command_action("", "S1", f"put x {value}"))
+    assert "revision 3" in controller.view().beat.caption
+    controller.back()
+    assert "revision 2" in controller.view().beat.caption
+    controller.next()
+    assert "revision 3" in controller.view().beat.caption
+
+
+def test_an_edit_of_v3_leads_to_v3(tmp_path):
+    write_released(tmp_path)
+    watcher = written(Watcher(tmp_path, size=1))
+    assert not has_v3_edit(tmp_path)
+    store = tmp_path / "v3/store.py"
+    store.write_text(store.read_text().replace("self.revision = 1", "self.revision = 10"))
+    assert has_v3_edit(tmp_path)
+    watcher.catch_up()
+    assert "v3" in watcher.poll()
+    assert watcher.run.moment.states["S1"].versions == {"x": 11}
+
+
+def test_a_saved_v3_run_has_version_2_and_is_checked(tmp_path):
+    run = open_run(v3=True, size=1)
+    run.perform(v3_command(api.Put("x", "1"), "S1"))
+    path = tmp_path / "a.run"
+    write_run(run, path)
+    assert path.read_text().startswith("learnetcd tiny run 2\n")
+    saved = read_run(path)
+    reopened = open_run(**saved.settings)
+    assert saved.play(reopened) == ""
+    assert reopened.moment.requests[-1].message == api.Put("x", "1")
+    path.write_text(path.read_text().replace(r"\"x\"", "7"))
+    with pytest.raises(UserError, match="damaged"):
+        read_run(path)
