@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shlex
 from collections.abc import Iterator
 
@@ -14,7 +15,7 @@ EMPTY = Keyspace(revision=1, compacted=0, history=(), leases={})
 def example_commands(store: Keyspace | None) -> Iterator[tuple[str, str]]:
     """What each command does, and the command."""
     store = store or EMPTY
-    key = shlex.quote(_latest_key(store))
+    key = shlex.quote(text_of(_latest_key(store)))
     earlier = max(store.compacted, store.revision - 1, 1)
     yield "Run a transaction (txn)", "txn"
     yield "Watch a key", f"watch {key}"
@@ -34,8 +35,11 @@ def example_txn(store: Keyspace | None) -> tuple[str, str, str]:
     store = store or EMPTY
     key = _latest_key(store)
     version = store.current.get(key)
-    return f'mod("{key}") = "{version.revision if version else 0}"', f"put {key} new", f"get {key}"
+    quoted = json.dumps(text_of(key), ensure_ascii=False)
+    word = quoted if shlex.quote(key) != key else key
+    revision = version.revision if version else 0
+    return f'mod({quoted}) = "{revision}"', f"put {word} new", f"get {word}"
 
 
 def _latest_key(store: Keyspace) -> str:
-    return text_of(store.history[-1].key) if store.history else "x"
+    return store.history[-1].key if store.history else "x"
