@@ -23,7 +23,12 @@ EXEMPT = {
 
 VIRTUAL_TIME = re.compile(r"\b(MockClock|run_program|run_on_cluster|heal_all)\b")
 """In a file that uses one of these, `trio.sleep` takes no real time."""
-VIRTUAL_TIME_FILES = ("client/faults.py", "recipes/", "tiny/test_v3_member.py")
+VIRTUAL_TIME_FILES = (
+    "client/faults.py",
+    "recipes/",
+    "tiny/test_v3_member.py",
+    "tiny/test_v3_promises.py",
+)
 
 MAY_MEASURE_TIME = {
     # These outlast a timer of the real etcd, or follow a recording of it.
