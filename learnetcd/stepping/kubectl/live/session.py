@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, closing
 from pathlib import Path
+from typing import Any
 
 from learnetcd.etcd.server.local.control_plane import ControlPlane
 from learnetcd.etcd.server.local.processes import Output
@@ -34,6 +35,11 @@ class Tape:
         self.recording = Recording()
         self._size = 0
         self.reload(code)
+
+    @property
+    def store(self) -> Any:  # noqa: ANN401 (a student's class)
+        """The store after the latest request."""
+        return self._replay.store
 
     def reload(self, code: Implementation) -> None:
         """Execute the recording again, as a member with new code does its log."""
