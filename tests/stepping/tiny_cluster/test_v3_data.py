@@ -111,6 +111,8 @@ def test_the_loser_of_a_race_is_told_who_changed_the_key():
     beat = press_about("racing-transactions", "Bob's transaction fails")
     assert "revision 2, but Alice changed it at 3" in beat.caption
     assert "if mod(image) = 2: false, it was 3" in notes(beat.board)
+    assert beat.code.function == "txn"
+    assert "succeeded=False" in repr(beat.code)
 
 
 def test_a_stale_read_names_what_it_lacks():

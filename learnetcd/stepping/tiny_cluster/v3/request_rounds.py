@@ -56,11 +56,18 @@ def request_so_far(moments: Sequence[Moment], number: int, since: int = 0) -> Ro
     if not news:
         return round_of(steps)
     told = news[0].beat
-    # The store's code runs when the entry is committed, and not when the response is sent.
-    commits = (step for step in steps if step.beat.kind == "commit" and told.kind == "response")
-    main = next(commits, news[0]) if told.topic != "notify" else news[0]
+    main = _applying_step(steps, news[0])
     beat = replace(merge(steps, main), caption=told.caption, why=told.why, citation=told.citation)
     return Round(start, main, replace(beat, kind=told.kind, topic=told.topic))
+
+
+def _applying_step(steps: Sequence[Moment], told: Moment) -> Moment:
+    """The store's code runs when a member applies an entry, just before that member responds."""
+    if _news(told) != "response":
+        return told
+    earlier = (step for step in reversed(steps) if step.beat.last < told.beat.last)
+    own = (step for step in earlier if step.beat.focus == told.beat.focus)
+    return next((step for step in own if step.beat.kind in ("commit", "request")), told)
 
 
 def _news(moment: Moment) -> str:
