@@ -7,7 +7,7 @@ from learnetcd.view_model.labels import Label
 PLAIN_TITLE = "A Raft cluster"
 LIVE_TITLE = "A live cluster"
 
-PROFILE_NAMES = {"paper": "mostly the Raft paper", "etcd-3.3": "etcd 3.3", "etcd-3.5": "etcd 3.5"}
+PAPER_RULES = "mostly the Raft paper"
 """No run has exactly the paper's rules: a rejected candidate always gives up, as in etcd."""
 
 

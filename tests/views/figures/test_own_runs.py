@@ -441,7 +441,7 @@ def test_the_end_of_a_watch_repeats_none_of_its_events():
 
 def test_the_figure_names_its_rules():
     assert "Rules: mostly the Raft paper" in text_of(started())
-    assert "Rules: etcd 3.5" in text_of(started(profile="etcd-3.5"))
+    assert "Rules: etcd" in text_of(started(profile="etcd-3.5"))
 
 
 def test_a_leader_sends_an_entry_before_it_saves_it():

@@ -11,7 +11,7 @@ from collections.abc import Collection
 from typing import Literal
 
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop
-from learnetcd.view_model.model.titles import LIVE_TITLE, PLAIN_TITLE, PROFILE_NAMES
+from learnetcd.view_model.model.titles import LIVE_TITLE, PAPER_RULES, PLAIN_TITLE
 from learnetcd.view_model.pictures import TITLES
 from learnetcd.view_model.target import Target
 from learnetcd_tui.canvas import Line, width_of
@@ -90,7 +90,7 @@ def _choose_parts(state: StageState, width: int) -> set[Part]:
 
 
 def _has_other_rules(state: StageState) -> bool:
-    return state.view.rules not in ("", PROFILE_NAMES["paper"])
+    return state.view.rules not in ("", PAPER_RULES)
 
 
 def _spare_width(state: StageState, parts: Collection[Part], width: int, name_width: int) -> int:

@@ -18,7 +18,7 @@ from learnetcd.stepping.simulator.machine import NORMAL_RATE
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd.view_model.model import Frame
-from learnetcd.view_model.model.titles import PROFILE_NAMES, RuleOff
+from learnetcd.view_model.model.titles import PAPER_RULES, RuleOff
 
 EXTENSIONS = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
 """The settings that change who may lead, so that a profile's name alone would mislead."""
@@ -34,10 +34,14 @@ HELD_INPUTS = {
 
 
 def rules_of(setup: Setup) -> str:
-    """Whose rules a cluster follows: `etcd 3.5`, `etcd 3.3 with PreVote`."""
-    profile = PROFILES[setup.profile]
+    """Whose rules a cluster follows: `etcd`, `etcd without PreVote`.
+
+    etcd's profiles differ only in PreVote, so this names that difference and no release.
+    """
+    is_paper = setup.profile == "paper"
+    profile = PROFILES["paper" if is_paper else "etcd-3.5"]
     config = setup.config(setup.members[0])
-    words = [PROFILE_NAMES[setup.profile]]
+    words = [PAPER_RULES if is_paper else "etcd"]
     for preposition, is_on in (("with", True), ("without", False)):
         names = [
             name

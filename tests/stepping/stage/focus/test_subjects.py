@@ -92,9 +92,11 @@ def test_a_leader_is_outdated_once_a_later_term_has_one():
     ("setup", "rules"),
     [
         ("profile paper", "mostly the Raft paper"),
-        ("profile etcd-3.5", "etcd 3.5"),
+        ("profile etcd-3.5", "etcd"),
+        ("profile etcd-3.3", "etcd without PreVote"),
+        ("profile etcd-3.3; knob pre_vote on", "etcd"),
         ("profile paper; knob pre_vote on", "mostly the Raft paper with PreVote"),
-        ("profile etcd-3.5; knob pre_vote off", "etcd 3.5 without PreVote"),
+        ("profile etcd-3.5; knob pre_vote off", "etcd without PreVote"),
     ],
 )
 def test_the_stage_names_the_rules_that_it_follows(setup, rules):
