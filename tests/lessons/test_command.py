@@ -15,9 +15,10 @@ from learnetcd_lessons.checks.exercise import Right
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.cli import exercises, reading
-from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters, ids_of
+from learnetcd_lessons.content.chapter import Chapter, all_ids, chapter_by_number, chapters, ids_of
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import answer_sheet, folder, my_etcd
+from learnetcd_lessons.grading.folder import PROGRESS_FILE
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import placement
 from learnetcd_lessons.terminal.messages import format_result
@@ -230,7 +231,16 @@ def test_a_chapter_can_be_read_in_the_terminal(capsys: pytest.CaptureFixture[str
 @pytest.mark.parametrize(
     ("number", "code"), [("3", "can_vote = "), ("full", "knows_the_commits = ")]
 )
-def test_code_that_answers_an_exercise_is_at_the_end_of_the_text(number, code, capsys):
+def test_code_that_answers_an_exercise_is_at_the_end_once_that_is_settled(
+    number, code, capsys, tmp_path, monkeypatch
+):
+    assert main(["lesson", number]) == 0
+    text = capsys.readouterr().out
+    assert code not in text
+    assert "In a notebook" not in text
+    skipped = {id_: {"skipped": True} for id_ in all_ids()}
+    (tmp_path / PROGRESS_FILE).write_text(json.dumps(skipped))
+    monkeypatch.chdir(tmp_path)
     main(["lesson", number])
     text, _, answers = capsys.readouterr().out.partition("## Answers")
     assert code not in text

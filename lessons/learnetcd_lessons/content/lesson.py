@@ -63,6 +63,8 @@ LINK = re.compile(r"(^    .*$|`[^`]+`)|\[([^\]]+)\]\((https?://[^)]+)\)", re.M)
 """Matches either code or a link."""
 PAGE_LINK = re.compile(r"\[([^\[\]]+)\]\((\w+\.ipynb)\)")
 """A link to a page of the course."""
+FOR_A_NOTEBOOK = re.compile(r"\s*In\sa\snotebook,.*?\.(?=\s|\Z)", re.S)
+"""A sentence with the space before it. Any space in it may be a line break."""
 QUOTATION = re.compile(r"^>.*(?:\n>.*)*", re.M)
 ITEM = re.compile(r"^(?:- |\d+\. )", re.M)
 TABLE = re.compile(r"^\|.*\|(?:\n\|.*\|)+$", re.M)
@@ -460,6 +462,18 @@ def format_for_terminal(text: str, width: int = 0) -> str:
     if width:
         return TABLE.sub(lambda match: format_columns(match[0], width), text)
     return TABLE.sub(lambda match: format_as_list(match[0]), text)
+
+
+def outside_notebook(text: str) -> str:
+    """Drop the sentences that begin with "In a notebook,"."""
+    kept = []
+    for paragraph in text.split("\n\n"):
+        rest, dropped = FOR_A_NOTEBOOK.subn("", paragraph)
+        if not dropped:
+            kept.append(paragraph)
+        elif rest.strip():
+            kept.append(rest.strip())
+    return "\n\n".join(kept)
 
 
 def without_page_links(text: str) -> str:

@@ -266,9 +266,21 @@ def chapter_text(chapter: Chapter | unnumbered.UnnumberedPage, progress: Progres
             parts.append((chapter.subfolder(), lesson.Prose(offer)))
     texts = []
     answers: list[str] = []
+    latest: Exercise | None = None
     for owner, part in parts:
         label = f"Answer {len(answers) + 1}"
+        match part:
+            case lesson.ExercisePart(name):
+                latest = owner.owner_of(name).exercise(name)
         if solution := owner.solution_in(part):
+            solved = latest
+            if isinstance(part, lesson.Source):
+                solved = owner.exercise_solved_by(part.symbol)
+            id_ = owner.owner_of(solved.name).id_of(solved) if solved else ""
+            if id_ and not (progress and progress.is_done_or_skipped(id_)):
+                advice = f"To see it, solve or skip {name_of(id_)}."
+                texts.append(wrap_prose(f"({solution.fold}. {advice})"))
+                continue
             texts.append(
                 wrap_prose(f"({solution.fold}. See {label.lower()}, at the end of the chapter.)")
             )
@@ -288,7 +300,7 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
     lessons_dir = progress.folder if progress else None
     match part:
         case lesson.Prose(text):
-            return format_markdown(text)
+            return format_markdown(lesson.outside_notebook(text))
         case lesson.Cell() if part.is_interactive:
             return "    (The notebook has a slider here: learnetcd lab)"
         case lesson.Cell() if part.imports("matplotlib") and part in outputs(chapter):

@@ -17,7 +17,7 @@ INDENTED = re.compile(r"^    .*(?:\n+    .*)*", re.M)
 
 def prose_markdown(text: str) -> str:
     """Remove our own markup, fence the tables, and spell out the addresses of links."""
-    text = lesson.strip_markup_roles(text)
+    text = lesson.strip_markup_roles(lesson.outside_notebook(text))
     text = lesson.without_page_links(text)
     text = lesson.LINK.sub(lambda match: match[1] or f"{match[2]} ({match[3]})", text)
     return lesson.TABLE.sub(_fence_table, text)
