@@ -21,7 +21,7 @@ from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.grader_process import run_tests
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.jupyter import contents
+from learnetcd_lessons.jupyter import contents, method_cells
 from learnetcd_lessons.jupyter.cells import Lesson
 from tests.lessons.notebook_runs import run_generated_cell
 from tests.lessons.test_my_etcd import answer, check
@@ -97,6 +97,19 @@ def test_the_method_range_gives_a_notebook_back_pythons(lesson_folder):
         output = run_generated_cell('lesson.check("range", range)', "<check>", names)
         assert "now a part of your etcd" in output.text
         assert eval("list(range(2))", names) == [0, 1]
+
+
+def test_a_cells_method_hides_neither_a_built_in_nor_another_exercises():
+    ids = [METHODS["range"], "12.6", "12.7"]
+    names = {}
+    for id_ in ids:
+        run_generated_cell(answer(id_), f"<{id_}>", names)
+        method_cells.collect(names)
+    assert eval("list(range(2))", names) == [0, 1]
+    for id_ in ids:
+        chapter, exercise = exercise_by_id(id_)
+        chosen = method_cells.answer_to(exercise, chapter, eval(exercise.function, names), names)
+        assert chosen.__code__.co_filename == f"<{id_}>"
 
 
 def test_the_checks_need_no_trio(tmp_path):
