@@ -1,5 +1,6 @@
 """The last notebook, on real processes. These tests need the machine to themselves."""
 
+import os
 import signal
 from contextlib import chdir
 
@@ -11,7 +12,7 @@ from learnetcd.errors import UserError
 from learnetcd_lessons.cli import parser
 from learnetcd_lessons.content.chapter import chapter_by_id
 from learnetcd_lessons.content.unnumbered import FAULT_TEST
-from learnetcd_lessons.fault_test import PASSED_FILE, cluster
+from learnetcd_lessons.fault_test import PASSED_FILE, cluster, commands
 from learnetcd_lessons.fault_test.commands import run_commands
 from learnetcd_lessons.fault_test.mutants import mutant
 from learnetcd_lessons.fault_test.runner import NO_CRASH, run_test
@@ -67,6 +68,16 @@ def test_etcdctl_is_served_after_the_leader_is_killed(program, capsys):
     printed = capsys.readouterr().out
     assert printed.count("is the leader") == 2
     assert printed.endswith("color\nred\n")
+
+
+def test_a_command_that_never_ends_prints_at_once_and_can_be_stopped(monkeypatch, tmp_path):
+    def interrupt(line, **_):
+        raise KeyboardInterrupt(line)
+
+    monkeypatch.setattr(commands, "STALL_TIMEOUT_S", 600)
+    monkeypatch.setattr(commands, "print", interrupt, raising=False)
+    with pytest.raises(KeyboardInterrupt, match="event"):
+        commands._run("echo event; sleep 600", dict(os.environ), tmp_path)
 
 
 def test_a_command_that_crashes_the_store_shows_the_line(program):

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
-from contextlib import ExitStack
+import threading
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from textwrap import indent
 
@@ -14,6 +16,7 @@ from learnetcd.etcd.server.local.processes import attempts
 from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.etcd.server.local.tiny_kubernetes import FLAGS, find_leader, require_running
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
+from learnetcd.stepping.cluster.notebook import running_shell
 from learnetcd_lessons.fault_test.cluster import STALL_TIMEOUT_S, StallError, program_folder
 from learnetcd_lessons.jupyter.programs import search_path
 
@@ -23,6 +26,15 @@ def run_commands(program: str | Path, commands: str, *, kubernetes: bool = False
 
     The members start empty, and are deleted afterward.
     """
+    try:
+        _run_all(program, commands, kubernetes=kubernetes)
+    except KeyboardInterrupt:
+        if running_shell() is None:
+            raise
+        raise UserError("Stopped.") from None  # the usual end of a watch needs no traceback
+
+
+def _run_all(program: str | Path, commands: str, *, kubernetes: bool) -> None:
     with ExitStack() as stack:
         folder = TemporaryFolder()
         stack.callback(folder.release_and_remove)
@@ -57,21 +69,46 @@ def _environment(members: TinyMembers, leader: str) -> dict[str, str]:
 
 
 def _run(command: str, environment: dict[str, str], folder: Path) -> None:
-    try:
-        result = subprocess.run(
-            ["/bin/sh", "-c", command],
-            env=environment,
-            cwd=folder,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            timeout=STALL_TIMEOUT_S,
-            check=False,
+    """Print a command's output as it arrives, because a watch never ends by itself."""
+    process = subprocess.Popen(
+        ["/bin/sh", "-c", command],
+        env=environment,
+        cwd=folder,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        errors="replace",
+        process_group=0,
+    )
+    has_timed_out = threading.Event()
+
+    def kill() -> None:
+        with suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+
+    def time_out() -> None:
+        has_timed_out.set()
+        kill()
+
+    timer = threading.Timer(STALL_TIMEOUT_S, time_out)
+    timer.start()
+    with process:
+        try:
+            for line in process.stdout or ():
+                if not line.startswith('{"level":"warn"'):  # etcdctl logs an error, then prints it
+                    print(line.removesuffix("\n"), flush=True)
+            process.wait()
+        except KeyboardInterrupt:
+            kill()
+            raise
+        finally:
+            timer.cancel()
+    if has_timed_out.is_set():
+        raise StallError(
+            f"`{command}` has not ended within {STALL_TIMEOUT_S} s. "
+            f"To limit a watch, write `timeout 5 {command}`."
         )
-    except subprocess.TimeoutExpired:
-        raise StallError(f"`{command}` has not ended within {STALL_TIMEOUT_S} s.") from None
-    for line in (result.stdout + result.stderr).decode(errors="replace").splitlines():
-        if not line.startswith('{"level":"warn"'):  # etcdctl logs an error, and then prints it
-            print(line, flush=True)
 
 
 def _wait_for_leader(members: TinyMembers) -> str:
