@@ -278,9 +278,11 @@ syncs it. Even an intact file needs that, because a killed process may have left
 cache.
 """,
     hints=Hints(
-        question="After splitting at the newlines, what is the last piece of an undamaged file?",
+        question="After splitting at the newlines, what is the last piece of an undamaged file? "
+        "What is it after a torn write, and what if a bit of the last newline has flipped?",
         rule="A record whose fsync never returned was never acknowledged, so it may be dropped. "
-        "Any other record may be a promise.",
+        "Any other record may be a promise. A crash can cut a record short, but it cannot leave a "
+        "whole record with another byte in place of its newline.",
         near_solution="Split the data into lines and a tail. Refuse if a line is not intact, or if "
         "the tail is intact without its last byte. The latter only looks torn: its newline is "
         "damaged. Pass the data without the tail to `replace`.",
