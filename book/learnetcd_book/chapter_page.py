@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import html
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 from string import ascii_uppercase
 from typing import Any
@@ -39,6 +40,7 @@ from learnetcd_lessons.content.chapter import (
     Chapter,
     name_of,
 )
+from learnetcd_lessons.content.endings import ENDINGS
 from learnetcd_lessons.content.markup import heading_html, hints_html, inline_html
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
@@ -51,11 +53,19 @@ EXAMPLE = re.compile(r"`examples/\w+\.py`")
 """The name of an example, which becomes a link to the manual."""
 NOT_FOR_THE_SITE = re.compile(r"In a notebook,.*?\.(?: |$)", re.M)
 """A sentence, which an opening page must keep on one line."""
+HANDOVER = """\
+**A browser cannot run this.** To continue with the code that you have written here,
+[install learnetcd](manual/installing.md), export your work, and run:
+
+```console
+$ unzip raft.zip && learnetcd lesson start lessons && cd lessons
+$ {}
+```"""
 
 
 def chapter_page(chapter: Chapter, *, has_lab: bool = False) -> str:
     """Return a chapter's page, as the JSON of a notebook."""
-    page_cells = [part_cell(chapter, part) for part in chapter.body()]
+    page_cells = _cells_with_handover([(chapter, part) for part in chapter.body()], has_lab=has_lab)
     if has_lab:
         _link_to_notebook(page_cells, notebook.file_name(chapter))
     if chapter.appendix_text():
@@ -68,13 +78,29 @@ def unnumbered_page(page: unnumbered.UnnumberedPage, *, has_lab: bool = False) -
     parts = page.parts()
     if page in unnumbered.OPENING_PAGES:
         parts = [(chapter, _for_newcomers(part)) for chapter, part in parts]
-    page_cells = [part_cell(chapter, part) for chapter, part in parts]
+    page_cells = _cells_with_handover(parts, has_lab=has_lab)
     if has_lab and page is unnumbered.HOUR:
         _link_to_notebook(page_cells, page.file_name)
     if page.after:
         how = "*This page shows stored output. To run and change its cells, use `learnetcd lab`.*"
         page_cells.insert(1, notebook.markdown_cell(how))
     return notebook.serialize_notebook(page_cells + notebook.next_step_cells(page))
+
+
+def _cells_with_handover(
+    parts: Sequence[tuple[Chapter, lesson.Part]], *, has_lab: bool
+) -> list[dict[str, Any]]:
+    """Convert the parts. Where a page first names an ending's command, say how to get there."""
+    page_cells = []
+    pending = [ending.run_command for ending in ENDINGS if has_lab]
+    for chapter, part in parts:
+        page_cells.append(part_cell(chapter, part))
+        text = part.text if isinstance(part, lesson.Prose) else ""
+        if command := next((each for each in pending if each in text), None):
+            pending.remove(command)
+            export = raw_html('<div class="own-files"></div>')
+            page_cells.append(notebook.markdown_cell(f"{HANDOVER.format(command)}\n\n{export}"))
+    return page_cells
 
 
 def _for_newcomers(part: lesson.Part) -> lesson.Part:

@@ -55,6 +55,12 @@ def test_without_the_line_the_stale_member_wins_and_erases_a_write(acts: list[li
     assert [one.log[-1].was for one in acts[4][-1].after.members] == ["", "orders=42", "orders=42"]
 
 
+def test_the_shop_never_goes_back_to_an_earlier_request(acts: list[list[Beat]]):
+    for act in acts:
+        shown = [client.id for beat in act for client in beat.after.clients]
+        assert shown == sorted(shown)
+
+
 def test_the_last_sentence_points_at_the_lost_value(acts: list[list[Beat]]):
     assert Noun("42", "fault", ("entry-2-1", "entry-3-1")) in acts[4][-1].sentence
 

@@ -252,6 +252,17 @@ def test_python_waits_at_the_time_of_a_paused_race(page):
     assert page.evaluate("window.sent") == {"paused_ms": None}
 
 
+def test_going_to_a_cell_pauses_the_race(page):
+    user = open_with_still_clock(page, Session(new_cluster()))
+    user.bridge.has_cells = True
+    user.type(" ")
+    page.clock.run_for(1000)
+    page.evaluate("() => { model.send = (message) => { window.sent = message } }")
+    page.evaluate("document.body.appendChild(document.createElement('input')).focus()")
+    shown_s = float(user.stage.locator(".time").inner_text().removesuffix(" s"))
+    assert page.evaluate("window.sent") == {"paused_ms": round(1000 * shown_s)}
+
+
 def test_a_commit_rests_ahead_of_the_entry_that_was_sent_after_it(page):
     user = open_with_still_clock(page, Session(new_cluster()))
     press_and_finish(user, *["ArrowRight"] * 7, "P", "Enter", *["ArrowRight"] * 3)

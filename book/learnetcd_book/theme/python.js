@@ -175,11 +175,12 @@ function alive(first, request, told = () => {}, isLazy = false) {
     if (!isStarting) return { ...state, said: "" };
     if (!state.stage) return state;
     const notice = isQueuing ? QUEUED : "";
-    return { ...state, stage: { prompt: {}, ...state.stage, interactive: true, notice } };
+    return { ...state, stage: { prompt: {}, ...state.stage, interactive: true, is_recorded: !python, notice } };
   };
   const sendEarly = (message) => {
     const isRecorded = ["seek", "show"].includes(message.stage?.do);
-    if (!isRecorded) start();
+    const isRecordedTab = message.stage?.do === "tab" && ["why", ""].includes(message.stage.words);
+    if (!isRecorded && !isRecordedTab) start();
     if (message.stage?.do === "complete") return tell();
     if (message.stage?.do === "tab" && !isQueuing) {
       tab = message.stage.words;

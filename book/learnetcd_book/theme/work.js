@@ -144,9 +144,10 @@ async function writeHere(details) {
   };
   const button = (name, act) => {
     const made = action(name, async () => {
-      made.disabled = true;
+      if (made.ariaDisabled) return;
+      made.ariaDisabled = "true"; // `disabled` would drop the keyboard's focus
       await act().catch(({ message }) => say({ said: message }));
-      made.disabled = false;
+      made.ariaDisabled = null;
       reply.scrollIntoView({ block: "nearest" });
     });
     return made;

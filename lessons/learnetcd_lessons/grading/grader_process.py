@@ -17,8 +17,10 @@ import os
 import re
 import sys
 import tempfile
+from contextlib import redirect_stdout
 from dataclasses import replace
 from importlib.util import module_from_spec, spec_from_file_location
+from io import StringIO
 from pathlib import Path
 from types import ModuleType
 
@@ -81,7 +83,9 @@ def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
     if sys.platform == "emscripten":  # no processes: the web page stops code that takes too long
         if isinstance(exercise, Extension | Method) and not can_run_here(exercise):
             return result_from_mistake("This exercise needs trio, which cannot run in a browser.")
-        return grade_in_process(exercise, path)
+        with redirect_stdout(StringIO()) as printed:
+            result = grade_in_process(exercise, path)
+        return replace(result, printed=printed.getvalue()[:MAX_OUTPUT_CHARS])
     path = path.resolve()
     cpu_limit_s = time_factor(exercise) * CPU_LIMIT_S
     timeout_s = time_factor(exercise) * TIMEOUT_S

@@ -9,6 +9,7 @@ from learnetcd.checks.bench import site as bench
 from learnetcd_lessons.content.unnumbered import HOUR
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.site.pages import PYTHON_MS, SMALL_PHONE, python_requests
+from tests.lab.test_lab import save_screenshot
 
 
 def test_on_a_phone_a_scene_fits_and_ends_without_python(site: str, page: Page):
@@ -28,6 +29,21 @@ def test_on_a_phone_a_scene_fits_and_ends_without_python(site: str, page: Page):
     page.evaluate("scrollBy({top: 300, behavior: 'instant'})")
     place.get_by_role("button", name="One message").click()
     expect(page.get_by_text("Your action will follow")).to_be_in_viewport(ratio=1)
+
+
+def test_why_and_play_again_need_no_python(site: str, page: Page):
+    page.emulate_media(reduced_motion="reduce")
+    page.goto(f"{site}/{HOUR.slug}.html")
+    place = page.locator("details.stage").first
+    for _ in range(6):
+        place.locator(".next").press("Enter")
+    expect(place.locator(".next")).to_have_text("The end. Read on.")
+    place.get_by_role("button", name="Play").click()
+    expect(place.locator(".position")).to_contain_text("1 of")
+    place.get_by_role("button", name="Why?").click()
+    expect(place.get_by_role("tabpanel")).not_to_be_empty()
+    save_screenshot(page, "why without python")
+    assert python_requests() == []
 
 
 def test_on_a_phone_the_start_pages_button_hides_nothing(site: str, page: Page):

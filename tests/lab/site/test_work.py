@@ -134,6 +134,9 @@ def test_a_naive_method_plays_its_failure_and_a_right_one_passes(site: str, page
     expect(page.locator("[data-writes] .le-stage")).to_contain_text("granted=True")
     save_screenshot(page, "failed method")
     chapter, exercise = exercise_by_id("3.6")
+    editor.evaluate(SET_TEXT, f'{editor.evaluate(GET_TEXT).rstrip()}\n    print("my", "note")\n')
+    check.click()
+    expect(verdict).to_contain_text("my note", timeout=PYTHON_MS)
     editor.evaluate(SET_TEXT, chapter.attempt(exercise, "second.py"))
     assert page.evaluate(UNTIL_STORED, [chapter.attempt(exercise, "second.py")[-80:], PYTHON_MS])
     expect(page.locator(".ticked")).to_have_count(0)
@@ -156,6 +159,7 @@ def test_drafts_survive_a_second_tab_and_full_storage(site: str, browser: Browse
         # A tab that is out of date checks the newer text, and does not restore its own.
         first.get_by_role("button", name="Check").click()
         expect(first.get_by_text("Not yet")).to_be_visible(timeout=PYTHON_MS)
+        expect(first.get_by_role("button", name="Check")).to_be_focused()
         editors[0].click()
         first.keyboard.press("Control+z")
         assert editors[0].evaluate(GET_TEXT) == "# the second draft"

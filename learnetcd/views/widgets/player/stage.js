@@ -357,7 +357,8 @@ export class Stage {
     this.#popup.close();
     this.#picker.close();
     this.isPlaying = true;
-    const restarts = Boolean(this.#poster) || (this.#isAtEnd && !this.script?.interactive);
+    const canGoOn = this.script?.interactive && !(this.script.is_recorded && this.#hasSceneEnded);
+    const restarts = Boolean(this.#poster) || (this.#isAtEnd && !canGoOn);
     const isRecorded = !this.#isAtLastBeat && (this.beat?.last ?? 0) < this.#freeFrom;
     this.#stopsAtEnd = restarts || isRecorded;
     if (restarts) this.seek(0);

@@ -17,8 +17,8 @@ export class TabButtons {
 
   /** @param {Script} script @param {Beat} [beat] */
   show(script, beat) {
-    const { interactive, is_guided } = script;
-    this.#why.hidden = !(beat?.why || interactive) || Boolean(is_guided);
+    const { interactive, is_guided, is_recorded } = script;
+    this.#why.hidden = !(beat?.why || (interactive && !is_recorded)) || Boolean(is_guided);
     this.#code.hidden = !(interactive || carriesCode(script)) || Boolean(is_guided);
     this.#details.hidden = !interactive;
   }

@@ -404,6 +404,8 @@ interface Script {
   has_left_scene?: boolean;
   /** Whether Python is there to continue the run and to change it. */
   interactive?: boolean;
+  /** A recording serves the run, and Python would have to be downloaded first. */
+  is_recorded?: boolean;
   /** While a prediction is open: the things that answer it, such as `member 2`. */
   choices?: string[];
   /** The code of each beat, for a page without Python. */

@@ -69,6 +69,11 @@ function render({ model, el }) {
   const difference = model.get("shown").stage?.contrast ?? JSON.parse(el.dataset.contrast ?? "null");
   if (difference) stage.element.append(contrast(difference));
   keepCharacters(el, (key) => (onCall ?? stage).notify(`The key ${key} is not available here.`));
+  /** A reader who goes to a cell may run it, and Python knows the time only of a paused race. @param {Event} event */
+  const pauseForCell = (event) => {
+    if (stage.isPlaying && model.get("shown").has_cells && !event.composedPath().includes(el)) stage.pause();
+  };
+  document.addEventListener("focusin", pauseForCell);
   const stopFollowingTheme = followTheme(el);
   /** What the hooks have printed during the last click. */
   const output = html("pre", { className: "le-printed" });
@@ -102,6 +107,7 @@ function render({ model, el }) {
     model.off("change:shown", show);
     clearTimeout(alarm);
     stopFollowingTheme();
+    document.removeEventListener("focusin", pauseForCell);
     stage.close();
     onCall?.close();
   };
