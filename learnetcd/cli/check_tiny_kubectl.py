@@ -1,0 +1,30 @@
+"""The part of `learnetcd check tiny` that replays a recording of Kubernetes on a copy's store."""
+
+from pathlib import Path
+from textwrap import indent
+
+from learnetcd.stepping.kubectl.comparison import find_difference
+from learnetcd.stepping.kubectl.implementation import load
+from learnetcd.stepping.kubectl.recording import read_recording
+from learnetcd.util.debuggers import handling_breakpoints
+from learnetcd.util.platforms import shell_command
+
+NAME = "kubectl"
+SUMMARY = "respond to a recording of Kubernetes"
+TO_WATCH = "To follow it line by line, run this. Saving a fix replays the recording."
+
+
+def check(folder: Path, *, is_named: bool = False) -> int:
+    """Print the verdict, and return the exit code. Only `--scenario kubectl` demands a `v3/`."""
+    if not (is_named or (folder / "v3").is_dir()):
+        return 0
+    with handling_breakpoints(lambda _frame: None):
+        difference = find_difference(read_recording(), load(folder))
+        report = str(difference or "")
+    print(f"{'failed' if difference else 'passed':8} {NAME:15} {SUMMARY}")
+    if difference:
+        print(f"\n{indent(report, '  ')}")
+    if difference or is_named:
+        command = shell_command("learnetcd", "tui", "--tiny", folder.as_posix(), "--scenario", NAME)
+        print(f"\n{TO_WATCH}\n\n  {command}")
+    return 1 if difference else 0
