@@ -74,6 +74,10 @@ def test_the_menu_offers_the_switch_for_each_feature():
     use(tiny_app(), scenario, SMALL)
 
 
+def test_the_menu_says_that_a_member_does_not_exist():
+    assert "There is no member S9." in screen_after(tiny_app(), "/crash", "space", "S9", size=SMALL)
+
+
 def test_time_passes_while_messages_travel():
     async def scenario(user):
         times = []

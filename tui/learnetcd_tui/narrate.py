@@ -1,6 +1,6 @@
 r"""The controller without the TUI: reads lines of keys, and prints sentences and state lines.
 
-    $ printf 'n\nP x=1\nn\n' | learnetcd tui --narrate
+    $ printf 'n\nP x=1\nn\n' | learnetcd tui --narrate --full
     S1 F t0 v. c0 []
     S2 F t0 v. c0 []
     S3 F t0 v. c0 []
@@ -14,7 +14,6 @@ event, and finishes each response before reading the next line.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from string import ascii_uppercase
@@ -22,7 +21,6 @@ from string import ascii_uppercase
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.real.read_only import ReadOnlySession
 from learnetcd.stepping.session.views import ClusterView
-from learnetcd.util.text import printable
 from learnetcd.view_model.model.tasks import PredictionCard
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller import display
@@ -34,8 +32,6 @@ from learnetcd.views.figures.canvas.symbols import proxy_text, with_citation
 HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."
 ATTACHED_HINT = "Type a key and press Enter: v shows what has happened so far, F1 lists all keys."
 QUIT_COMMANDS = ("q", "quit")
-PAGE_WIDTH = 120
-PADDING = re.compile(" {3,}")
 RUN_MS = 1000
 """How long `space` runs, in milliseconds of cluster time."""
 
@@ -191,11 +187,9 @@ def print_keys(emit: Callable[[str], None]) -> None:
 def print_page(controller: Controller, name: str, emit: Callable[[str], None]) -> None:
     """Print a page of the TUI's tabs, without its alignment and rules."""
     from learnetcd.views.pages import Subject, catalog  # a slow import that is rarely needed
-    from learnetcd_tui.tabs.layout import lay_out
+    from learnetcd_tui.tabs.layout import as_plain_text
 
     selected = controller.selected or Target("member", controller.member)
     page = catalog.build(name, replace(Subject.of(controller), selected=selected, has_keys=True))
-    lines = lay_out(page, PAGE_WIDTH).lines
-    for text in (printable(page.heading), *(line.text for line in lines)):
-        if words := PADDING.sub("  ", text).strip("─ "):
-            emit(words)
+    for text in as_plain_text(page):
+        emit(text)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from typing import assert_never
 
+from learnetcd.util.text import printable
 from learnetcd.view_model.target import Target
 from learnetcd.views.pages.code import unabridged, without_comments
 from learnetcd.views.pages.page import (
@@ -27,6 +29,8 @@ from learnetcd_tui.tabs.dump import hex_dump
 
 MIN_WHOLE_ROWS = 10
 """With less room, a function is never tried whole."""
+PLAIN_WIDTH = 120
+PADDING = re.compile(" {3,}")
 
 
 @dataclass(slots=True)
@@ -71,6 +75,12 @@ class PageLayout:
         if 3 * count_ran(0) >= 2 * len(self.ran):
             return 0  # the summary is worth more than the last few lines
         return max(tops, key=count_ran)
+
+
+def as_plain_text(page: Page) -> list[str]:
+    """The lines of a page for `--narrate`, without their alignment and rules."""
+    texts = (printable(page.heading), *(line.text for line in lay_out(page, PLAIN_WIDTH).lines))
+    return [words for text in texts if (words := PADDING.sub("  ", text).strip("─ "))]
 
 
 def lay_out(page: Page, width: int) -> PageLayout:

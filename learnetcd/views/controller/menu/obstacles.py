@@ -10,6 +10,7 @@ from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.lists import LISTS
 from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.menu.search import find_unknown_member
 
 REQUEST_TO_MEMBER = re.compile(r"(?:read|write|kill|stop|wake|freeze)\b.*\bS([1-7])", re.I)
 """A search for something that only a running member can do."""
@@ -61,7 +62,4 @@ def typed_obstacle(controller: Controller, typed: str) -> str:
 def describe_unknown_member(controller: Controller, typed: str) -> str:
     """Say that a search names a member that the cluster lacks, or return ""."""
     names = [member.name for member in controller.session.view().members]
-    for name in re.findall(r"\bS\d+\b", typed.upper()):
-        if name not in map(str.upper, names):
-            return f"There is no member {name}. The members are {', '.join(names)}."
-    return ""
+    return find_unknown_member(typed, names)

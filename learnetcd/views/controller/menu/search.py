@@ -79,6 +79,14 @@ def explain_no_match(query: str, items: Sequence[MenuItem]) -> str:
     return find_obstacle(query, items) or NO_MATCH
 
 
+def find_unknown_member(query: str, names: Sequence[str]) -> str:
+    """Say that a search names a member that the cluster lacks, or return ""."""
+    for name in re.findall(r"\bS\d+\b", query.upper()):
+        if name not in map(str.upper, names):
+            return f"There is no member {name}. The members are {', '.join(names)}."
+    return ""
+
+
 def find_obstacle(query: str, items: Sequence[MenuItem]) -> str:
     """Say why the action that a search names is impossible now, if it names one."""
     for word in _words(query):
