@@ -9,7 +9,7 @@ from learnetcd_tui.option_names import FULL_OPTIONS, TINY_OPTIONS, selects_tiny
 from tests.tui.screen_helpers import ELECTION, SMALL, tiny_app
 from tests.tui.terminal_user import screen_after, use
 
-COMMON_OPTIONS = {"seed", "members", "snapshot_count", "light", "view", "no_animation"}
+COMMON_OPTIONS = {"seed", "members", "snapshot_count", "light", "view", "no_animation", "narrate"}
 NOT_OF_TUI = {"computes", "help_all", "version"}
 
 
@@ -30,7 +30,8 @@ def test_every_option_has_an_edition():
         ("split", False),
         ("--recording none --step 0", False),
         ("--profile etcd-3.5", False),
-        ("--narrate", False),
+        ("--narrate", True),
+        ("--narrate --full", False),
         ("--attach", False),
     ],
 )

@@ -117,7 +117,7 @@ def test_a_damaged_file_is_an_error(text, problem, tmp_path):
         tiny_app("a.run")
 
 
-@pytest.mark.parametrize("option", ["--full", "--seed=2", "--narrate"])
+@pytest.mark.parametrize("option", ["--full", "--seed=2"])
 def test_a_saved_run_takes_no_option_that_would_change_it(option, tmp_path):
     (tmp_path / "a.run").write_text(START)
     with pytest.raises(UserError, match="is a run of the tiny edition"):

@@ -27,6 +27,7 @@ from learnetcd.views.controller.menu.item import Place
 from learnetcd.views.controller.run_controller import VERBS, VIEW_ACTIONS
 from learnetcd.views.controller.run_menu import RunMenu
 from learnetcd.views.pages import catalog
+from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.tiny_application import TinyApplication
 from learnetcd_tui.tabs.layout import as_plain_text
 
@@ -51,7 +52,7 @@ SPOKEN_ACTIONS = ("why", "menu", "help", "quit")
 class Narrator:
     """Executes lines, and describes their results."""
 
-    def __init__(self, application: TinyApplication, emit: Callable[[str], None]) -> None:
+    def __init__(self, application: RunApplication, emit: Callable[[str], None]) -> None:
         self._application = application
         self._player = application.player
         self._emit = emit
@@ -63,7 +64,7 @@ class Narrator:
     def run(self, lines: Iterable[str]) -> None:
         """Describe the opening, and then execute each line, up to `q`."""
         self._lines = (line.strip() for line in lines)
-        self._say(f"{self._player.controller.run.title}.")
+        self._say(f"{self._player.controller.view().title}.")
         self._tell_step()
         self._say(self._application.screen_state().notice, HINT)
         for line in self._lines:
@@ -96,6 +97,12 @@ class Narrator:
         if rest:
             self._execute_line(rest)
 
+    @property
+    def _tiny(self) -> TinyApplication:
+        """For the keys that a recording of kubectl lacks."""
+        assert isinstance(self._application, TinyApplication)
+        return self._application
+
     def _has_key(self, key: Key) -> bool:
         is_for_screen = key.action in VIEW_ACTIONS and key.action not in SPOKEN_ACTIONS
         return self._player.controller.has_key(key) and not is_for_screen
@@ -115,14 +122,14 @@ class Narrator:
         elif key.action == "glossary":
             self._define(argument)
         elif key.action == "save":
-            self._application.save(argument)
+            self._tiny.save(argument)
             self._say(self._player.notice)
         elif key.action == "etcdctl":
             self._send_command(argument)
         elif key.argument == "safety":
-            self._say(controller.describe_safety())
+            self._say(self._tiny.player.controller.describe_safety())
         elif key.argument in ("clients", "messages"):
-            self._say(*controller.describe_bytes(key.argument))
+            self._say(*self._tiny.player.controller.describe_bytes(key.argument))
         elif key.action in VERBS:
             self._perform(controller.action_of(key), argument)
         else:
@@ -130,15 +137,15 @@ class Narrator:
 
     def _press_in_controller(self, key: Key) -> None:
         controller = self._player.controller
-        picture = controller.picture
+        picture = controller.view().picture
         if isinstance(tab := controller.press(key), str):
             self._tell_page(tab)
         elif key.action == "choose_member":
             self._say(f"{controller.frame.name(controller.selected_member)} is selected.")
         elif key.action == "effect" and controller.outline:
             self._say(controller.outline.selected.sentence)
-        elif controller.picture != picture:
-            self._say(f"The picture is {TITLES[controller.picture]}.")
+        elif controller.view().picture != picture:
+            self._say(f"The picture is {TITLES[controller.view().picture]}.")
 
     def _perform(self, action: Action, answer: str) -> None:
         self._change(partial(self._player.controller.perform, action, answer))
@@ -155,12 +162,12 @@ class Narrator:
             lines += [*iter(lambda: next(self._lines, ""), ""), ""]
         text = "\n".join(lines)
         prompt.parse_command(text)  # a mistake must not start v3
-        controller = self._player.controller
-        name = controller.frame.name(controller.target_member)
-        if not controller.run.sources.is_v3:
-            self._application.use_v3()
-            self._player.controller.show(DATA)
-        self._perform(self._player.controller.run.command_action("", name, text), "")
+        player = self._tiny.player
+        name = player.controller.frame.name(player.controller.target_member)
+        if not player.controller.run.sources.is_v3:
+            self._tiny.use_v3()
+            player.controller.show(DATA)
+        self._perform(player.controller.run.command_action("", name, text), "")
 
     def _search(self, words: str) -> None:
         """List what is possible, or do what the menu would offer first for some words."""
@@ -200,18 +207,20 @@ class Narrator:
         """Tell where a change leads, with any steps that it has skipped on the way."""
         controller = self._player.controller
         run = controller.run
-        start, moment, said = run.number, run.moment, self._said
+        old, said = run.view(), self._said
         change()
-        if run.moment is moment:
+        new = run.view()
+        if (new.number, new.beat) == (old.number, old.beat):
             self._tell_picture()
             if self._said == said:
                 self._say("Nothing changes.")
-        elif run.number < start:
-            self._say(f"Back at {controller.frame.now_ms / 1000:.2f} s.")
+        elif new.number < old.number:
+            self._say("Back at an earlier step.")
             self._tell_step()
         else:
-            shown = controller.round.start if controller.round else run.number
-            self._say(*(step.beat.caption for step in run.moments[start + 1 : shown]))
+            shown = controller.view().beat
+            passed = run.beats(old.number + 1, new.number)[:-1]
+            self._say(*(beat.caption for beat in passed if beat.last < shown.first))
             self._tell_step()
 
     def _tell_step(self) -> None:
