@@ -102,6 +102,10 @@ class Safety:
             reason = f"A quorum read missed the acknowledged {missed}."
             self._report(read.name, "linearizability", reason)
 
+    def report_stale_read(self, read: Request, change: str) -> None:
+        """A linearizable v3 read lacks a change that a client had seen before it."""
+        self._report(read.name, "linearizability", f"A linearizable read missed {change}.")
+
     def _check_leader(self, state: State) -> None:
         if state.role != "leader":
             self._leading.discard(state.name)

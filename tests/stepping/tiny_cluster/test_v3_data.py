@@ -135,13 +135,20 @@ def test_a_new_leader_starts_a_lease_s_clock_again():
     assert "(TTL 5 s) runs out after 10." in press_about("outliving-lease", "runs out").caption
 
 
-def test_the_race_fails_if_conditions_are_ignored(tmp_path):
+@pytest.mark.parametrize(
+    ("name", "file", "old", "new", "reason"),
+    [
+        ("racing-transactions", "store", "= all(", "= True or all(", "Both transactions succeeded"),
+        ("stale-read", "member", "await self.catch_up()", "pass", "read missed image=v2"),
+    ],
+)
+def test_a_scenario_fails_without_the_code_that_it_is_about(name, file, old, new, reason, tmp_path):
     write_released(tmp_path)
-    store = tmp_path / "v3/store.py"
-    store.write_text(store.read_text().replace("succeeded = all(", "succeeded = True or all("))
-    verdict = try_scenario(*find_scenarios("racing-transactions"), tmp_path)
+    path = tmp_path / f"v3/{file}.py"
+    path.write_text(path.read_text().replace(old, new))
+    verdict = try_scenario(*find_scenarios(name), tmp_path)
     assert verdict.outcome == "failed"
-    assert "Both transactions succeeded" in verdict.reason
+    assert reason in verdict.reason
 
 
 def test_a_v3_member_takes_the_snapshot_that_the_user_asks_for():
