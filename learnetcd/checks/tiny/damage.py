@@ -21,15 +21,21 @@ async def _restart(old: bytes, new: bytes, cluster: Cluster) -> str | None:
         with closing(module.Wal(Path(name))) as wal:
             wal.recover()
             await wal.save(records)
-        file = Path(name, "tiny.wal")
-        if not file.is_file() or not file.read_bytes().endswith(LAST_RECORD):  # another format
+        if not _damage(Path(name, "tiny.wal"), old, new):
             return None
-        file.write_bytes(file.read_bytes().replace(old, new))
         try:
             with closing(module.Wal(Path(name))) as wal:
                 return f"it starts with the votes {[each.voted_for for each in wal.recover()]}"
         except module.WalError:
             return REFUSAL
+
+
+def _damage(file: Path, old: bytes, new: bytes) -> bool:
+    """Return whether the WAL has our format, so that this has worked."""
+    if not file.is_file() or not file.read_bytes().endswith(LAST_RECORD):
+        return False
+    file.write_bytes(file.read_bytes().replace(old, new))
+    return True
 
 
 async def _start_twice(cluster: Cluster) -> str:
