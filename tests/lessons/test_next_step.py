@@ -126,10 +126,11 @@ def test_an_edited_method_has_one_status_and_one_piece_of_advice(home, capsys):
     my_etcd.add(home, parse_id("txn"), write_solution(home, "txn"))
     module = home / "my_etcd/v3/store.py"
     module.write_text(module.read_text().replace("succeeded = ", "succeeded = True or "))
-    status = "my_etcd: 1 of 11 methods are yours. Unchecked changes: txn."
-    assert status in printed(capsys)
-    out = printed(capsys, "check", "txn")
-    assert status in out
+    assert "unchecked changes: learnetcd lesson check txn" in printed(capsys)
+    assert main(["lesson", "check", "txn"]) == 1
+    out = capsys.readouterr().out
+    assert out.startswith("\nNot in your etcd")
+    assert "only if all of the conditions hold" in " ".join(out.split())
     assert "Next" not in out
     assert "Your methods: Store.txn." in my_etcd.summarize(home)
 
@@ -142,7 +143,7 @@ def test_an_edit_of_my_etcd_is_kept_by_copying_it_into_the_answer(home, capsys):
     module.write_text(module.read_text().replace(*edit))
     assert "copy it into your answer" in " ".join(printed(capsys, "check", "txn").split())
     folder.write(folder.path_of(home, parse_id("txn")), answer.replace(*edit))
-    assert "Unchecked" not in printed(capsys, "check", "txn")
+    assert "unchecked" not in printed(capsys, "check", "txn")
     assert edit[1] in module.read_text()
 
 
@@ -157,6 +158,17 @@ def test_a_failing_check_says_if_my_etcd_keeps_an_earlier_answer(home, capsys):
     out = check()
     assert "my_etcd keeps your earlier answer" in out
     assert "1 / 0" in out
+
+
+def test_a_done_answer_that_fails_a_newer_test_keeps_its_tick(home, capsys):
+    id_ = parse_id("range")
+    answer = write_solution(home, "range").replace("kv.version == 0", 'kv.value == ""')
+    folder.write(folder.path_of(home, id_), answer)
+    Progress.read(home).record(id_, PASSED)
+    my_etcd.add(home, id_, answer)
+    assert main(["lesson", "check", "range"]) == 1
+    assert "stays done" in capsys.readouterr().out
+    assert Progress.read(home).for_exercise(id_).done
 
 
 def test_reset_all_sets_the_notebooks_aside(home, capsys):

@@ -1,5 +1,6 @@
 """What chapter 17 says about each planted bug: which test finds it, and which tests miss it."""
 
+import ast
 import shlex
 from contextlib import closing
 from pathlib import Path
@@ -9,6 +10,7 @@ import pytest
 from learnetcd.checks.tiny import editions, harness, v3_faults, v3_store
 from learnetcd.cli import check_tiny_v3, main
 from learnetcd.etcd.server.local.tiny_members import NAMES, TinyMembers
+from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
 from learnetcd_lessons.grading import folder, my_etcd
@@ -75,6 +77,22 @@ def test_chapter_20_plants_a_transaction_that_ignores_its_condition(capsys):
     *_, expected, actual = str(v3_store.find_difference(BUGGY)).splitlines()
     assert "FAILURE" in expected
     assert "SUCCESS" in actual
+
+
+@pytest.mark.parametrize("margin", ["\t", "  ", "    "])
+def test_a_bug_is_planted_whatever_the_indentation(margin):
+    text = released_texts()["member.py"].replace("    ", margin)
+    tree = ast.parse(PLANTED_BUGS["local_read"].planted_in(text))
+    (submit,) = (each for each in ast.walk(tree) if getattr(each, "name", "") == "submit")
+    assert ast.unparse(submit.body[3].body) == "return self.store.apply(request)"
+
+
+def test_the_attack_first_finds_a_watcher_that_drops_deletes(capsys):
+    my_etcd.update(Path())
+    file = Path("my_etcd/v3/watch.py")
+    file.write_text(file.read_text("utf-8").replace("in keys]", "in keys and e.kv.version]"))
+    assert main(["lesson", "attack"]) == 1
+    assert "DELETE" in capsys.readouterr().out
 
 
 def test_about_one_seed_in_four_finds_the_commit_of_an_earlier_term():

@@ -143,9 +143,13 @@ def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = T
     if has_debugged:
         verdict = without_breakpoint_note(verdict)
     is_best = progress.record(id_, verdict)
+    is_method = verdict.passed and id_ in my_etcd.methods()
+    addition = my_etcd.add_file(lessons_dir, id_) if is_method else ""
+    if is_method and my_etcd.is_edited(lessons_dir, id_):
+        return check_edited_method(lessons_dir, id_, addition)
     print(f"\n{messages.format_result(id_, verdict)}")
-    if verdict.passed and id_ in my_etcd.methods():
-        print(wrap_feedback(my_etcd.add_file(lessons_dir, id_)))
+    if is_method:
+        print(wrap_feedback(addition))
         print(overview.describe_my_etcd(progress))
         if not my_etcd.methods()[id_].is_v3:  # the TUI does not run those
             print(f"To step through your etcd: learnetcd tui --tiny {OWN_FOLDER}")
@@ -156,6 +160,20 @@ def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = T
     if is_best and (tip := messages.solution_tip(id_)):
         print(tip)
     return verdict.passed
+
+
+def check_edited_method(lessons_dir: Path, id_: str, advice: str) -> bool:
+    """An answer passes, but other code runs in its place. Return whether that may be correct."""
+    from learnetcd.cli.check_tiny_v3 import check_store  # most checks start without it
+
+    exercise = my_etcd.methods()[id_]
+    print(f"\nNot in your etcd: {heading_of(id_)}")
+    print(wrap_feedback(f"The `{exercise.function}` in your answer passes. {advice}"), end="\n\n")
+    if exercise.is_v3:
+        print(f"Testing the code in {OWN_FOLDER} instead.")
+        return check_store(lessons_dir / OWN_FOLDER) == 0
+    print(f"To test the code in {OWN_FOLDER}: learnetcd check tiny {OWN_FOLDER}")
+    return True
 
 
 def debug_in_terminal(lessons_dir: Path, id_: str) -> bool:

@@ -38,10 +38,13 @@ class PlantedBug:
             text = splice(text, class_name, function, ours).text
         if self.old not in text:
             raise UserError(
-                f"This bug replaces `{self.old.strip()}`, which your {self.file} no longer has. "
+                f"This bug replaces `{self.old}`, which your {self.file} no longer has. "
                 "Undo that edit, or plant the bug in a new lessons folder."
             )
-        return text.replace(self.old, self.new, 1)
+        before, _, after = text.partition(self.old)
+        margin = before.rpartition("\n")[2]  # the learner's, which may consist of tabs
+        new = self.new.replace("    ", "\t") if "\t" in margin else self.new
+        return before + new.replace("\n", f"\n{margin}") + after
 
 
 PLANTED_BUGS = {
@@ -57,13 +60,13 @@ PLANTED_BUGS = {
     ),
     "local_read": PlantedBug(
         "member",
-        "        request_id = ",
+        "request_id = ",
         """\
-        is_leader = self.raft.role == "leader"
-        is_caught_up = self.raft.log.term_at(self.applied_index) == self.raft.term
-        if request.method == "GET" and is_leader and is_caught_up:
-            return self.store.apply(request)
-        request_id = """,
+is_leader = self.raft.role == "leader"
+is_caught_up = self.raft.log.term_at(self.applied_index) == self.raft.term
+if request.method == "GET" and is_leader and is_caught_up:
+    return self.store.apply(request)
+request_id = """,
         f"{_CHECK} --scenario deposed-leader",
     ),
     "create_revision": PlantedBug(

@@ -66,7 +66,7 @@ def _chapter_cell(chapter: Chapter, progress: Progress | None) -> str:
 
 
 def describe_my_etcd(progress: Progress | None) -> str:
-    """Say in one line how many methods are the learner's, and which ones they have changed."""
+    """Say in one line how many methods are the learner's, or else which one to check."""
     methods = my_etcd.methods()
     if progress is None:
         return f"You build an etcd, in {len(methods)} methods, and end by running kubectl on it."
@@ -75,7 +75,7 @@ def describe_my_etcd(progress: Progress | None) -> str:
     text = f"{OWN_FOLDER}: {own} of {len(methods)} methods are yours."
     changed = [id_ for id_ in methods if statuses[id_] not in ("answered", "unsolved", "broken")]
     if changed:
-        return shorten(f"{text} Unchecked changes: {', '.join(map(name_of, changed))}.", WIDTH)
+        return f"{OWN_FOLDER} has unchecked changes: learnetcd lesson check {name_of(changed[0])}"
     return f"{text} Kubernetes has run on it." if progress.has_reached(KUBECTL) else text
 
 

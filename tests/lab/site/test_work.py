@@ -36,8 +36,18 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
     expect(page.locator(".code-line.decisive")).to_contain_text("can_vote = True")
     expect(page.locator(".member.leader")).to_have_count(2)
 
+    # A later mistake in another run is not played from where this one stopped.
+    page.locator(".le-stage").press("Home")
     edit.click()
-    endless = editor.evaluate(GET_TEXT).replace("can_vote = True", "while True: pass")
+    first = editor.evaluate(GET_TEXT)
+    second = first.replace(EDITS[1].new, EDITS[1].old).replace(" and up_to_date", " or up_to_date")
+    editor.evaluate(SET_TEXT, second)
+    run.click()
+    expect(editor).to_be_hidden(timeout=PYTHON_MS)
+    assert "first mistake" in page.locator(".reason").inner_text()
+
+    edit.click()
+    endless = first.replace("can_vote = True", "while True: pass")
     editor.evaluate(SET_TEXT, endless)
     run.click()
     expect(outcome).to_contain_text("this loop never ends", timeout=PYTHON_MS)

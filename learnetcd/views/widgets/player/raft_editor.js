@@ -33,6 +33,7 @@ export function openWalk(parent, walk, host) {
   const show = (script, isEditing = false) => {
     if (stage.script?.beats === walk.beats) left = stage.number;
     stage.pause();
+    stage.script = undefined; // all edits' runs have one title, but none continues another
     stage.show(script);
     if (isEditing) return;
     closeEditor();
