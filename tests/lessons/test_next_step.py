@@ -162,7 +162,7 @@ def test_a_failing_check_says_if_my_etcd_keeps_an_earlier_answer(home, capsys):
 
 def test_a_done_answer_that_fails_a_newer_test_keeps_its_tick(home, capsys):
     id_ = parse_id("range")
-    answer = write_solution(home, "range").replace("kv.version == 0", 'kv.value == ""')
+    answer = write_solution(home, "range").replace("].version", "].value")
     folder.write(folder.path_of(home, id_), answer)
     Progress.read(home).record(id_, PASSED)
     my_etcd.add(home, id_, answer)

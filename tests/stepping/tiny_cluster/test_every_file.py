@@ -1,0 +1,67 @@
+"""Mechanical changes outside raft.py: the TUI's search finds each, or `survivors.txt` says why not.
+
+A checksum of its name decides whether a change is in the sample, so an edit elsewhere does not.
+`make long` also tries all the others, of which the search must find most.
+"""
+
+import ast
+import os
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from zlib import crc32
+
+import pytest
+
+from learnetcd.stepping.tiny_cluster.imports import simulated_files
+from learnetcd.stepping.tiny_cluster.scenarios.purposes import functions
+from learnetcd.stepping.tiny_cluster.scenarios.search import Search
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.util.edits import released_texts, write_released
+from tests.checks.raft_lab.mutation import mutate
+
+ONE_IN = 40
+
+
+def changes(keep):
+    """Yield the name, the file and the new text of each change whose name is kept."""
+    for file in sorted(set(simulated_files(v3=True)) - {"raft.py"}):
+        tree = ast.parse(released_texts()[file])
+        for place, function in functions(tree):
+            for change in mutate(function, is_tiny=False):
+                if keep(name := f"{file} {place}: {change}"):
+                    yield name, (file, ast.unparse(tree))
+
+
+SAMPLE = dict(changes(lambda name: crc32(name.encode()) % ONE_IN == 0))
+LINES = Path(__file__).with_name("survivors.txt").read_text("utf-8").splitlines()
+SURVIVORS = {line for line in LINES if line and not line.startswith("#")}
+
+
+def finding(file, text):
+    """The name of the failing run, the exchange that differs, or ""."""
+    with TemporaryDirectory() as name:
+        folder = Path(name)
+        write_released(folder)
+
+        (folder / file).write_text(text, "utf-8")
+        search = Search(Watcher(folder))
+        while not search.poll():
+            pass
+    return search.found.notice if search.found else search.problem
+
+
+@pytest.mark.parametrize("name", [name for name in SAMPLE if name not in SURVIVORS])
+def test_a_change_without_a_reason_is_found(name):
+    assert finding(*SAMPLE[name]), "Nothing fails. Close the gap, or say why in survivors.txt."
+
+
+def test_each_survivor_is_in_the_sample():
+    assert SURVIVORS <= set(SAMPLE)
+
+
+if "LEARNETCD_EVERY_RUN" in os.environ:
+
+    def test_most_of_all_changes_are_found():
+        every = dict(changes(lambda _: True))
+        missed = [name for name, change in every.items() if not finding(*change)]
+        assert len(missed) <= len(every) / 3, "\n".join(missed)
