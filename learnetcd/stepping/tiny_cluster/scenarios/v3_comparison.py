@@ -6,6 +6,7 @@ That check needs no simulator, so it tries far more requests than could be stepp
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from random import Random
@@ -15,6 +16,7 @@ from learnetcd.checks.tiny import v3_store
 from learnetcd.checks.tiny.endless_loops import EndlessLoopError, reporting_endless_loops
 from learnetcd.checks.tiny.v3_difference import Difference
 from learnetcd.checks.tiny.v3_steps import POLL, Expiry, describe, random_steps
+from learnetcd.errors import UserError
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
 from learnetcd.stepping.tiny_cluster.scenarios.catalog import V3_RESPONSES, Scenario
@@ -62,7 +64,10 @@ def repeat(difference: Difference, sources: Sources) -> Scenario | None:
     """The same requests as a scenario, if that fails too. It shows no restore and no history."""
     script = partial(_send, difference.steps)
     scenario = Scenario(V3_RESPONSES, SUMMARY, script, size=1, v3=True)
-    return scenario if Trial.unwatched(scenario, sources).finish().outcome == "failed" else None
+    with suppress(UserError):  # the simulator cannot load every design
+        if Trial.unwatched(scenario, sources).finish().outcome == "failed":
+            return scenario
+    return None
 
 
 def _send(steps: list[Any], driver: Driver) -> Script:
