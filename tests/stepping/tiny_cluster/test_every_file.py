@@ -12,10 +12,15 @@ from zlib import crc32
 
 import pytest
 
+from learnetcd.checks.tiny import exchanges
 from learnetcd.stepping.tiny_cluster.imports import simulated_files
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import RESPONSES, SCENARIOS, V3_SCENARIOS
+from learnetcd.stepping.tiny_cluster.scenarios.comparison import COMPARED_FILES, Comparison
 from learnetcd.stepping.tiny_cluster.scenarios.purposes import functions
-from learnetcd.stepping.tiny_cluster.scenarios.search import Search
-from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.stepping.tiny_cluster.scenarios.search import V3_STORE
+from learnetcd.stepping.tiny_cluster.scenarios.trial import Trial
+from learnetcd.stepping.tiny_cluster.scenarios.v3_comparison import StoreComparison
+from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd.util.edits import released_texts, write_released
 from tests.checks.raft_lab.mutation import mutate
 
@@ -38,16 +43,27 @@ SURVIVORS = {line for line in LINES if line and not line.startswith("#")}
 
 
 def finding(file, text):
-    """The name of the failing run, the exchange that differs, or ""."""
+    """What the search would report, or "". Its stages run cheapest first, to save time."""
     with TemporaryDirectory() as name:
         folder = Path(name)
         write_released(folder)
-
         (folder / file).write_text(text, "utf-8")
-        search = Search(Watcher(folder))
-        while not search.poll():
-            pass
-    return search.found.notice if search.found else search.problem
+        return next(filter(None, findings(file, folder)), "")
+
+
+def findings(file, folder):
+    is_v3 = file.startswith("v3/")
+    sources = read_sources(folder, v3=is_v3)
+    if file in V3_STORE:
+        comparison = StoreComparison(sources, folder)
+        list(comparison.play())
+        yield comparison.problem
+    yield from (str(each) for each in exchanges.compare(folder) if each.differs)
+    for scenario in V3_SCENARIOS if is_v3 else SCENARIOS:
+        if Trial.unwatched(scenario, sources).finish().outcome == "failed":
+            yield scenario.name
+    if file in COMPARED_FILES and Comparison(sources).finish():
+        yield RESPONSES
 
 
 @pytest.mark.parametrize("name", [name for name in SAMPLE if name not in SURVIVORS])
@@ -56,7 +72,7 @@ def test_a_change_without_a_reason_is_found(name):
 
 
 def test_each_survivor_is_in_the_sample():
-    assert SURVIVORS <= set(SAMPLE)
+    assert set(SAMPLE) >= SURVIVORS
 
 
 if "LEARNETCD_EVERY_RUN" in os.environ:
