@@ -29,6 +29,8 @@ GROUPS: list[tuple[set[str], str, Mapping[str, Observer]]] = [
     ({"v3/member.py", "v3/watch.py", "v3/api.py"}, "v3.member", v3_exchanges.EXCHANGES),
 ]
 """The files whose edits a group can show, the module of its members, and its exchanges."""
+_expected: dict[str, str | None] = {}
+"""The original's outcomes, which are the same after every save."""
 
 
 class Exchange(NamedTuple):
@@ -55,8 +57,9 @@ def compare(folder: Path) -> Iterator[Exchange]:
             if files & edited:
                 ours, theirs = (_load(each, module) for each in (original, folder))
                 for action, observer in observers.items():
-                    expected = _observe(original, ours, observer)
-                    yield Exchange(action, expected, _observe(folder, theirs, observer))
+                    if action not in _expected:
+                        _expected[action] = _observe(original, ours, observer)
+                    yield Exchange(action, _expected[action], _observe(folder, theirs, observer))
 
 
 def _load(folder: Path, module: str) -> editions.Edition:

@@ -21,7 +21,8 @@ class Client:
         self.cluster = cluster
         self.api = import_module(f"{cluster.edition.member.__package__}.api")
         self.name = cluster.leader()
-        self.member: Any = cluster.members[self.name]
+        members: dict[str, Any] = cluster.members
+        self.member = members[self.name]
         self.delay_s = 0
         """How long the client takes to receive a notice."""
         self.notices: list[Any] = []
