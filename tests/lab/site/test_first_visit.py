@@ -9,7 +9,6 @@ from learnetcd.checks.bench import site as bench
 from learnetcd_lessons.content.unnumbered import HOUR
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.site.pages import PYTHON_MS, SMALL_PHONE, python_requests
-from tests.lab.test_lab import save_screenshot
 
 
 def test_on_a_phone_a_scene_fits_and_ends_without_python(site: str, page: Page):
@@ -33,16 +32,21 @@ def test_on_a_phone_a_scene_fits_and_ends_without_python(site: str, page: Page):
 
 def test_why_and_play_again_need_no_python(site: str, page: Page):
     page.emulate_media(reduced_motion="reduce")
+    page.clock.install(time=0)
     page.goto(f"{site}/{HOUR.slug}.html")
     place = page.locator("details.stage").first
+    why = place.get_by_role("button", name="Why?")
+    place.locator(".next").wait_for()
+    expect(why).to_be_hidden()  # it would only repeat the caption
     for _ in range(6):
         place.locator(".next").press("Enter")
-    expect(place.locator(".next")).to_have_text("The end. Read on.")
-    place.get_by_role("button", name="Play").click()
-    expect(place.locator(".position")).to_contain_text("1 of")
-    place.get_by_role("button", name="Why?").click()
+        if why.is_visible() and not place.get_by_role("tabpanel").is_visible():
+            why.click()
     expect(place.get_by_role("tabpanel")).not_to_be_empty()
-    save_screenshot(page, "why without python")
+    expect(place.locator(".next")).to_have_text("The end. Read on.")
+    page.clock.pause_at(3600)
+    place.get_by_role("button", name="Play").press("Enter")
+    expect(place.locator(".position")).to_contain_text("1 of")
     assert python_requests() == []
 
 
