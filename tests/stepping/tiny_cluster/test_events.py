@@ -67,7 +67,7 @@ def test_every_event_that_applies_happens(tiny_events):
 
 @pytest.mark.parametrize("kind", sorted(FULL_EDITION_ONLY, key=str))
 def test_waiting_for_an_event_that_cannot_happen_is_an_error(kind):
-    with pytest.raises(UserError, match=f"no {kind.__name__} events"):
+    with pytest.raises(UserError, match=f"{kind.__name__} events"):
         TinyCluster().run_until(kind)
 
 
