@@ -8,6 +8,9 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
+from learnetcd.stepping.kubectl.live.command import RECORDING_FILE
+from learnetcd.stepping.kubectl.recording import read_recording
+from learnetcd.stepping.kubectl.story import tell
 from learnetcd.tiny.member import SNAPSHOT_COUNT
 from learnetcd.util.edits import write_released
 from tests.etcd.etcdctl.running import run_program
@@ -15,6 +18,7 @@ from tests.real_kubernetes.programs import Kubectl
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 NAMES = ("m1", "m2", "m3")
+SECRET = "hunter2"
 
 
 class Command:
@@ -22,7 +26,7 @@ class Command:
 
     def __init__(self, process, log):
         self.process, self.log = process, log
-        self.kubectl = Kubectl(Path(self.wait_for(r"(\S+) create deployment")[1]))
+        self.kubectl = Kubectl(Path(self.wait_for(r"alias kubectl=(\S+)")[1]))
 
     def wait_for(self, pattern):
         def find():
@@ -86,6 +90,10 @@ def use(command, folder):
     wait_until(lambda: "exists" in kubectl.attempt(*create).stderr)
     wait_until(lambda: len(command.pods()) == 2)
 
+    command.wait_for("replicaset-controller creates Pod web-")
+    kubectl("create", "secret", "generic", "db", f"--from-literal=password={SECRET}")
+    command.wait_for("kubectl creates Secret db")
+
     # The members recover from their WALs alone.
     pods = wait_until(command.pods)
     command.kill(*NAMES)
@@ -121,7 +129,8 @@ def use(command, folder):
     wait_until(lambda: all(command.has_local_pods(name, 3) for name in NAMES))
 
 
-def test_a_deployment_is_scaled_through_failovers_and_restarts(tmp_path):
+def test_a_deployment_is_scaled_through_failovers_and_restarts(tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     folder = tmp_path / "mine"
     write_released(folder)
     set_snapshot_count(folder, 10**6)
@@ -142,3 +151,8 @@ def test_a_deployment_is_scaled_through_failovers_and_restarts(tmp_path):
     assert "has failed" not in log.read_text()
     assert "Kubernetes has run on mine." in log.read_text()
     assert not command.kubectl.script.exists()
+    recording = read_recording(tmp_path / "learnetcd" / RECORDING_FILE)
+    assert SECRET not in repr([recording.snapshot, recording.items])
+    story = list(tell(recording))
+    assert "kubectl creates Secret db" in story
+    assert "kubectl updates Deployment web: spec.replicas 7 → 3" in story

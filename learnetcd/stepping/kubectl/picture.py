@@ -165,7 +165,7 @@ def _summarize(version: Version, previous: Version | None) -> str:
     changed = changes(previous.value, version.value) if previous and previous.value else {}
     paths = [path for path in changed if not path.startswith(("status", "spec.replicas"))]
     paths += ["spec.replicas", "status.phase", "reason"]
-    paths += (path for path in fields if path.startswith("data"))
+    paths += (path for path in fields if path.startswith("data") and fields[path] != '""')
     for path in filter(fields.__contains__, paths):
         is_count = path == "spec.replicas" and fields[path].isdecimal()
         return count(int(fields[path]), "Pod") if is_count else shorten(fields[path], TILE_LENGTH)

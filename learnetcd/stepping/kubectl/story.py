@@ -69,18 +69,14 @@ class Narrator:
         self._previous: Line | None = None
         self._folded: Counter[Fold] = Counter()
 
-    def begin(self, command: Command | None) -> Iterator[str]:
-        """Yield a command's heading, unless it has had one."""
-        if command and command is not self._command:
-            yield from self.count_folded()
-            yield heading(command)
-            self._command = command
-
-    def tell(self, step: Step, *, unfold: bool = False) -> Iterator[str]:
+    def tell(self, step: Step) -> Iterator[str]:
         """Yield a request's lines, or count it."""
-        yield from self.begin(step.command)
+        if step.command and step.command is not self._command:
+            yield from self.count_folded()
+            yield heading(step.command)
+            self._command = step.command
         line = describe(step)
-        if (fold := fold_after(self._previous, line)) and not unfold:
+        if fold := fold_after(self._previous, line):
             self._folded[fold] += 1
         else:
             self._previous = line

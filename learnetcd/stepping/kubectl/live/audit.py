@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from learnetcd.etcd.kubernetes.keys import RESOURCES
-from learnetcd.stepping.kubectl.story import APISERVER
+from learnetcd.stepping.kubectl.story import APISERVER, is_event
 from learnetcd.tiny.v3 import api
 
 POLICY = {
@@ -116,7 +116,7 @@ def _could_cause(call: Call, request: object) -> bool:
         case api.Range(api.Keys(key)):
             fits = call.verb != "watch"
         case api.Watch(api.Keys(key)):
-            fits = call.verb == "watch"
+            fits = call.verb == "watch" and is_event(key)  # any other is the watch cache's
         case _:
             return False
     parts = key.split("/")

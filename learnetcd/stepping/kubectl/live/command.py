@@ -27,8 +27,7 @@ from learnetcd.etcd.server.local.tiny_kubernetes import find_leader, record_run,
 from learnetcd.stepping.kubectl.comparison import find_difference
 from learnetcd.stepping.kubectl.implementation import load
 from learnetcd.stepping.kubectl.live.session import Session
-from learnetcd.stepping.kubectl.recording import Command, read_recording, write_recording
-from learnetcd.stepping.kubectl.replay import Step
+from learnetcd.stepping.kubectl.recording import read_recording, write_recording
 from learnetcd.stepping.kubectl.story import Narrator
 from learnetcd.util.edits import FOLDER
 from learnetcd.util.platforms import shell_command
@@ -123,7 +122,7 @@ class Console:
         self.ending = ""
         self._narrator = Narrator()
         self._path = user_state_path("learnetcd") / RECORDING_FILE
-        self._has_command = False
+        self._has_story = False
         self._has_news = False
         """Whether a line has been printed since the recording was last saved."""
         self._reported = {""}  # a bug in the store stops all three members at the same line
@@ -142,7 +141,7 @@ class Console:
         inputs = [sys.stdin]
         while True:
             self._session.plane.check()
-            self._tell(self._session.follow())
+            self._tell()
             if self._has_news and time.time() - self._session.recorder.last_time > QUIET_S:
                 self._print(self._narrator.count_folded())
                 if self._save() and sys.stdin.isatty():
@@ -159,31 +158,27 @@ class Console:
 
     def finish(self) -> None:
         """Keep the recording. The terminal may be gone, so that comes before any output."""
-        for item in self._session.follow(delay_s=0):
-            self._has_command |= isinstance(item, Command)
+        self._has_story |= bool([step for step in self._session.follow(delay_s=0) if step.command])
         is_saved = self._save()
         print(f"\n{self.ending}", flush=True)
         if is_saved:
             command = shell_command("learnetcd", *self._tui("--replay", str(self._path)))
             print(f"To step through your commands again: {command}", flush=True)
 
-    def _tell(self, items: Iterable[Command | Step]) -> None:
-        for item in items:
-            if isinstance(item, Command):
-                self._has_command = True
-                self._print(self._narrator.begin(item))
-            elif self._has_command:
-                self._print(self._narrator.tell(item))
+    def _tell(self) -> None:
+        for step in self._session.follow():
+            if step.command:
+                self._print(self._narrator.tell(step))
 
     def _print(self, lines: Iterable[str]) -> None:
         for line in lines:
             print(line, flush=True)
-            self._has_news = True
+            self._has_news = self._has_story = True
 
     def _save(self) -> bool:
         """A run without a command leaves the previous run's recording in place."""
         self._has_news = False
-        if not self._has_command:
+        if not self._has_story:
             return False
         try:
             self._path.parent.mkdir(parents=True, exist_ok=True)
@@ -194,11 +189,13 @@ class Console:
         return True
 
     def _open_tui(self) -> None:
-        if not self._has_command:
+        if not self._has_story:
             print("Run a kubectl command first.", flush=True)
         elif self._save():
+            print("Opening the TUI ...", flush=True)
             command = [sys.executable, "-P", "-m", "learnetcd"]
             subprocess.run([*command, *self._tui("--replay", str(self._path))], check=False)
+            print("Kubernetes is still running.\n", flush=True)
 
     def _tui(self, *options: str) -> list[str]:
         copy = [] if self._source == FOLDER.resolve() else ["--tiny", str(self._source)]

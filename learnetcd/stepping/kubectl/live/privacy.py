@@ -27,7 +27,7 @@ MAX_LINE_LENGTH = 200
 PUBLIC_FLAGS = {
     *("-f", "--filename", "-l", "--selector", "-n", "--namespace", "-o", "--output"),
     *("--image", "--replicas", "--current-replicas", "--resource-version", "--raw", "--type"),
-    *("--port", "--grace-period", "--chunk-size", "--cascade", "--timeout"),
+    *("--port", "--grace-period", "--chunk-size", "--cascade", "--timeout", "--wait", "--for"),
 }
 SWITCHES = {"-w", "--watch", "-A", "--all", "--all-namespaces", "--force", "--overwrite", "--now"}
 NAME = re.compile(r"[\w./,:-]+")

@@ -85,11 +85,6 @@ class Session:
         self.plane.start(lambda: require_running(self.members))
         self.plane.start_controllers()
 
-    def follow(self, delay_s: float = DELAY_S) -> Iterator[Command | Step]:
-        """Record what has happened since the last call, and yield it."""
-        for item in self.recorder.take(delay_s):
-            step = self.tape.add(item)
-            if isinstance(item, Command):
-                yield item
-            elif step:
-                yield step
+    def follow(self, delay_s: float = DELAY_S) -> Iterator[Step]:
+        """Record what has happened since the last call, and yield its requests."""
+        return filter(None, map(self.tape.add, self.recorder.take(delay_s)))
