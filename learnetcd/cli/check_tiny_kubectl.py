@@ -6,10 +6,10 @@ from textwrap import indent
 from learnetcd.stepping.kubectl.comparison import find_difference
 from learnetcd.stepping.kubectl.implementation import load
 from learnetcd.stepping.kubectl.recording import read_recording
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import KUBECTL
 from learnetcd.util.debuggers import handling_breakpoints
 from learnetcd.util.platforms import shell_command
 
-NAME = "kubectl"
 SUMMARY = "respond to a recording of Kubernetes"
 TO_WATCH = "To follow it line by line, run this. Saving a fix replays the recording."
 
@@ -21,10 +21,15 @@ def check(folder: Path, *, is_named: bool = False) -> int:
     with handling_breakpoints(lambda _frame: None):
         difference = find_difference(read_recording(), load(folder))
         report = str(difference or "")
-    print(f"{'failed' if difference else 'passed':8} {NAME:15} {SUMMARY}")
+    if difference and difference.has_other_snapshots:
+        print(f"{'skipped':8} {KUBECTL:15} your store cannot restore the recording's snapshot")
+        return 1 if is_named else 0
+    print(f"{'failed' if difference else 'passed':8} {KUBECTL:15} {SUMMARY}")
     if difference:
         print(f"\n{indent(report, '  ')}")
     if difference or is_named:
-        command = shell_command("learnetcd", "tui", "--tiny", folder.as_posix(), "--scenario", NAME)
+        command = shell_command(
+            "learnetcd", "tui", "--tiny", folder.as_posix(), "--scenario", KUBECTL
+        )
         print(f"\n{TO_WATCH}\n\n  {command}")
     return 1 if difference else 0

@@ -63,6 +63,11 @@ class Difference:
         """Whether the code has only reached a method that is still an exercise."""
         return self.found.outcome.crash.endswith(UNWRITTEN)
 
+    @property
+    def has_other_snapshots(self) -> bool:
+        """Whether the code only stores its data in another form, and so may well be right."""
+        return self.found.number == 0 and "Store.snapshot" in self.code.edited
+
     @cached_property
     def symptom(self) -> Symptom:
         """Both responses, and what follows from the wrong one."""

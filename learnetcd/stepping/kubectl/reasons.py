@@ -18,7 +18,7 @@ REASONS: dict[Kind, tuple[str, str]] = {
         "kube-apiserver reports this as AlreadyExists.",
     ),
     "stale": (
-        "kube-apiserver reads the key before it reports the error.",
+        "It reports the error only after it has seen the key's current version.",
         RESOURCE_VERSION,
     ),
     "read": (

@@ -221,7 +221,7 @@ def _describe_read(step: Step, actor: str, request: api.Range) -> Line:
     version = found.kvs[0].mod_revision
     detail = f"range: mod_revision is {version}"
     if step.record.status == 409:  # kube-apiserver has made sure that its cache is not stale
-        text = f"{actor} is rejected: {name_of(key)} is at resourceVersion {version}"
+        text = f"{APISERVER} reads {name_of(key)}, and rejects the write of {actor}"
         return Line("stale", text, detail, "retry")
     return Line("read", f"{text}: resourceVersion {version}", detail, "reread")
 

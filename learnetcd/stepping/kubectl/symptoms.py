@@ -66,7 +66,7 @@ def _wrong_response(step: Step, ours: api.Response, theirs: api.Response) -> Sym
     if ours.revision != theirs.revision:
         belief = "Kubernetes would get a resourceVersion that is not the revision of this change."
         if isinstance(step.record.message, api.Range) or not ours.succeeded:
-            belief = "Kubernetes would believe in a revision at which nothing has changed."
+            belief = "Kubernetes expects this request to write nothing, yet the revision changes."
         revisions = (f"the store is then at revision {one.revision}" for one in (ours, theirs))
         return Symptom(next(revisions), next(revisions), belief)
     wanted, got = ([kv for result in one.results for kv in result.kvs] for one in (ours, theirs))
@@ -89,7 +89,8 @@ def _wrong_branch(step: Step, name: str, *, should_hold: bool) -> Symptom:
         case api.Txn([api.Compare(_, target, relation, operand), *_]):
             condition = printable(f"{target} {relation} {operand}")
         case _:
-            condition, operand = "no condition", 0
+            belief = "Kubernetes would get no result. A request without conditions always succeeds."
+            return Symptom(succeeds, fails, belief)
     if should_hold:
         belief = f"Kubernetes would believe that another writer of {name} came first."
         return Symptom(f"{succeeds}, because {condition} holds", fails, belief)
@@ -112,7 +113,10 @@ def _belief_about_keys(wanted: list[api.KeyValue], got: list[api.KeyValue]) -> s
             return f"Kubernetes would believe that {name_of(key)} is at resourceVersion {version}."
     for key in wrong:
         if key not in right:
-            return f"Kubernetes would get {name_of(key)}, which is not part of what it asked for."
+            return (
+                f"Kubernetes would get {name_of(key)}, although it is deleted, "
+                "or outside the range, the revision or the limit."
+            )
     if list(right) != list(wrong):
         return "Kubernetes continues a list after its last key, so it would skip or repeat objects."
     return "Kubernetes would get other contents than it has stored."

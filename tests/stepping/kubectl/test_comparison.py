@@ -2,6 +2,7 @@
 
 import pytest
 
+from learnetcd.cli import main
 from learnetcd.errors import UserError
 from learnetcd.stepping.kubectl import replay
 from learnetcd.stepping.kubectl.comparison import find_difference
@@ -100,3 +101,29 @@ def test_a_copy_that_cannot_be_loaded_is_refused_with_its_line(tmp_path):
         load(copy_with(tmp_path, ("Store.range", RETURN, "return (")))
     with pytest.raises(UserError, match=r"has no v3/api\.py"):
         load(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("edits", "code", "verdict"),
+    [
+        ([], 0, "passed"),
+        ([BUGS["blind"]], 1, "The bug is in Store.txn"),
+        (
+            [
+                ("Store.snapshot", "return api.encode([self.", "return api.encode([0, self."),
+                (
+                    "Store.restore",
+                    "self.revision, self.compact_revision, self.history, leases =",
+                    "_, self.revision, self.compact_revision, self.history, leases =",
+                ),
+            ],
+            1,
+            "skipped",
+        ),
+    ],
+)
+def test_check_tiny_runs_it_alone(tmp_path, capsys, edits, code, verdict):
+    assert (
+        main(["check", "tiny", str(copy_with(tmp_path, *edits)), "--scenario", "kubectl"]) == code
+    )
+    assert verdict in capsys.readouterr().out

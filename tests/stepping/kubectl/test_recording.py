@@ -13,7 +13,7 @@ from learnetcd.etcd.kubernetes.values import encode
 from learnetcd.stepping.kubectl.implementation import released
 from learnetcd.stepping.kubectl.live import session
 from learnetcd.stepping.kubectl.live.privacy import abridge, censor
-from learnetcd.stepping.kubectl.recording import FORMAT, read_recording, write_recording
+from learnetcd.stepping.kubectl.recording import FORMAT, Recording, read_recording, write_recording
 from learnetcd.stepping.kubectl.replay import play
 from learnetcd.stepping.kubectl.story import fields_of
 from learnetcd.tiny.v3 import api
@@ -72,9 +72,7 @@ def test_a_wrong_file_is_refused(tmp_path, data, problem):
 def test_a_full_tape_keeps_the_latest_requests_with_the_same_outcomes(monkeypatch):
     monkeypatch.setattr(session, "MAX_ITEM_BYTES", 5_000)
     whole = read_recording()
-    tape = session.Tape(released())
-    tape.recording.snapshot = whole.snapshot
-    tape.reload(released())
+    tape = session.Tape(released(), Recording(whole.snapshot))
     for item in whole.items:
         tape.add(item)
     kept = [(step.record, step.outcome) for step in play(tape.recording) if step.command]

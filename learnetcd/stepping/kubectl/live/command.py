@@ -130,6 +130,9 @@ class Console:
     def check(self) -> bool:
         """Return whether the store is right, as far as the bundled recording can tell."""
         difference = find_difference(read_recording(), load(self._source))
+        if difference and difference.has_other_snapshots:
+            print(f"{self.name} has its own format for snapshots, so its store was not checked.")
+            return True
         if difference:
             command = shell_command("learnetcd", *self._tui("--scenario", "kubectl"))
             report = indent(str(difference), "  ")

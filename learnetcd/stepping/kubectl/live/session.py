@@ -31,8 +31,8 @@ MAX_ITEM_BYTES = 4_000_000
 class Tape:
     """A recording of bounded size. When it is full, it starts again from a snapshot."""
 
-    def __init__(self, code: Implementation) -> None:
-        self.recording = Recording()
+    def __init__(self, code: Implementation, start: Recording | None = None) -> None:
+        self.recording = start or Recording()
         self._size = 0
         self.reload(code)
 
