@@ -68,7 +68,8 @@ def read_file(path: str) -> str:
     try:
         return normalize_newlines(data.decode(str(Reader(data).encoding)))
     except ReaderError:
-        raise UserError(f"{path} is not valid UTF-8 text. Save it as UTF-8.") from None
+        expected = "Expected the configuration file, which is text that was saved as UTF-8."
+        raise UserError(f"{path} is not valid UTF-8. {expected}") from None
 
 
 def load_overrides(settings: Settings) -> Overrides:

@@ -8,7 +8,8 @@ Some editors start a file with a byte-order mark, and Windows uses CRLF line end
 functions normalize both. Keys, values and titles can contain any character, including terminal
 control codes, so the output functions escape those.
 
-Left out: encoding detection. A file that is not UTF-8 is rejected with advice on how to fix it.
+Left out: encoding detection. A file that is not UTF-8 is rejected. The error gives no
+advice to convert it, which would ruin a backup that was given by mistake.
 """
 
 from __future__ import annotations
@@ -48,7 +49,8 @@ def read_text(path: Path, kind: str, *, save_as: str = "UTF-8") -> str:
     except UnicodeDecodeError as error:
         line = "".join(pieces).count("\n") + error.object.count(b"\n", 0, error.start) + 1
         raise UserError(
-            f"{path} is not valid UTF-8 (line {line}). If it is the {kind}, save it as {save_as}."
+            f"{path} is not valid UTF-8 (line {line}). "
+            f"Expected the {kind}, which is text that was saved as {save_as}."
         ) from None
     except MemoryError:
         raise UserError(f"{path} does not fit into this computer's memory.") from None

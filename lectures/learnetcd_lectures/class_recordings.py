@@ -23,7 +23,7 @@ def revealed_votes(parts: Sequence[Part], record: ClassRecord) -> Iterator[Class
     question_line = ""
     for part in parts:
         if isinstance(part, QuestionPart):
-            question_line = str(part.number)
+            question_line = "" if part.is_about_edit else str(part.number)  # that is another run
         elif isinstance(part, AnswerPart):
             vote = record.votes.get(question_line)
             if vote is not None and vote.right == part.right:

@@ -21,7 +21,8 @@ from urllib.parse import urlsplit
 from learnetcd.checks.bench.figure import Figure, at_most, print_table
 from learnetcd.checks.bench.servers import SERVERS, pin_to_core, start_client
 from learnetcd.stepping.session.session import Session, StepSize
-from learnetcd_lectures.room import Question, Room
+from learnetcd_lectures.parts import Question
+from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_server import serve_room
 
 STUDENTS = 500

@@ -10,9 +10,10 @@ import { element, find, imageElement, lead, pointElements, press, send, shrinkTo
 /** @typedef {Progress & {say: string, later: string, is_voting: boolean, question?: Question}} Notes */
 
 const now = clickableStage(find("now"));
+now.stage.element.classList.add("steady");
 find("blank").before(now.buttons);
 const next = new Stage();
-next.element.classList.add("bare");
+next.element.classList.add("bare", "steady");
 next.element.tabIndex = -1;
 find("preview").prepend(next.element);
 
@@ -56,6 +57,7 @@ function drawScreen(screen) {
   outline = screen.outline ?? [];
   find("why").ariaPressed = String(Boolean(screen.why));
   find("return").hidden = !screen.is_detour;
+  find("what-if").hidden = Boolean(screen.is_film);
   find("hands").hidden = !screen.option_count;
   find("switch").hidden = !screen.switch;
   find("switch").textContent = screen.switch ?? "";

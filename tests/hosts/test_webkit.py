@@ -9,7 +9,8 @@ from selenium.webdriver import WebKitGTK, WebKitGTKOptions, WebKitGTKService
 from learnetcd.checks.bench.site import serve_folder
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.widgets.stage_page import render_stage_page
-from learnetcd_lectures.room import Question, Room
+from learnetcd_lectures.parts import Question
+from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_server import serve_room
 from tests.lab.test_stage import scene
 from tests.support.waiting import wait_until

@@ -11,9 +11,9 @@ from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.page_commands import PageCommand
-from learnetcd_lectures.parts import QuestionPart
+from learnetcd_lectures.parts import Question, QuestionPart
 from learnetcd_lectures.presentation import Presentation
-from learnetcd_lectures.room import Question, Room
+from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_server import lecturers_address, projector_address, serve_room
 from learnetcd_lectures.terminal.app import LectureApp
 from tests.lab.conftest import (

@@ -18,8 +18,9 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from learnetcd_lectures.class_record import read_records, record_paths
+from learnetcd_lectures.parts import Question
 from learnetcd_lectures.qr_code import qr_image
-from learnetcd_lectures.room import Question, Room
+from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_server import serve_room
 from tests.lab.conftest import (
     PAGE_ERRORS,

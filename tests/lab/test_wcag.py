@@ -11,7 +11,8 @@ from learnetcd.stepping.playground.sandbox import Sandbox
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.widgets.playground_bridge import PlaygroundBridge
 from learnetcd.views.widgets.scripts import script
-from learnetcd_lectures.room import Question, Room
+from learnetcd_lectures.parts import Question
+from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_server import serve_room
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.keyboard_users import TinyPage

@@ -6,7 +6,8 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session, StepSize
-from learnetcd_lectures.room import Question, RevealedAnswer, Room
+from learnetcd_lectures.parts import Question
+from learnetcd_lectures.room import RevealedAnswer, Room
 
 QUESTION = Question("Who stands first?", ("S1", "S2", "S3"))
 ANN, BEN = "a" * 22, "b" * 22

@@ -13,7 +13,8 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
-from learnetcd_lectures.room import Question, Room
+from learnetcd_lectures.parts import Question
+from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_server import lecturers_address, serve_room
 from tests.support.waiting import TIMEOUT_S, wait_until
 

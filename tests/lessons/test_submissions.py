@@ -123,7 +123,7 @@ def test_a_doubtful_row_gets_no_folder(tmp_path: Path, roster: str | bytes, mess
     ],
 )
 def test_a_roster_in_another_encoding_names_nobody(tmp_path: Path, roster: bytes):
-    with pytest.raises(UserError, match="save it as CSV UTF-8"):
+    with pytest.raises(UserError, match="saved as CSV UTF-8"):
         assign(tmp_path, roster)
 
 

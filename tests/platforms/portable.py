@@ -24,7 +24,8 @@ from learnetcd.checks.raft_lab.guard import Program
 from learnetcd.cli import main
 from learnetcd.student_code.subprocess_run import run_isolated
 from learnetcd.student_code.trial import load_after_trial
-from learnetcd_lectures.room import Question, Room
+from learnetcd_lectures.parts import Question
+from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_server import serve_room
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.grading import folder, grader_process

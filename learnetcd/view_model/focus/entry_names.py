@@ -79,7 +79,7 @@ def _arrow_label(message: Transit) -> str:
 
 
 def _range_label(indexes: range) -> str:
-    return Gist("entries").naming(f"{indexes[0]}–{indexes[-1]}")
+    return Gist("entries", len(indexes)).naming(f"{indexes[0]}–{indexes[-1]}")
 
 
 def _heartbeat_labels(beat: Beat) -> dict[tuple[str, Purpose], str]:

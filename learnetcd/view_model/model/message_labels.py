@@ -50,7 +50,7 @@ FORMS = {
     "old-term": Forms("✗ old term", spelled="your term is old"),
     # The log.
     "entry": Forms(_TEXT),
-    "entries": Forms("{n} entries", named=Label(abbreviation("entries ", "log "), _TEXT)),
+    "entries": Forms("{n} entries", named=abbreviation("entries {text}", "{n} entries")),
     "unknown-entries": Forms("append"),
     "ack": Forms("ack {n}", named=Label("ack ", _TEXT), spelled="ack"),
     "reject": Forms(
@@ -120,7 +120,7 @@ class Gist(NamedTuple):
         if part.text == _TEXT:
             return self.text
         short = part.short and part.short.format(n=self.number)
-        return Part(part.text.format(n=self.number), part.role, short)
+        return Part(part.text.format(n=self.number, text=self.text), part.role, short)
 
 
 def arrow_label(kind: str, ring_label: str) -> str:

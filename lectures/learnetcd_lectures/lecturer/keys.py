@@ -77,7 +77,7 @@ def meaning(key: str, presentation: Presentation, shown: Shown) -> Meaning:
         return KEYS[key]
     if key.isdecimal() and _takes_counts(presentation, shown):
         return "counts"
-    if shown == "picture":
+    if shown == "picture" and not presentation.film:
         return _meaning_on_picture(key, presentation)
     return SLIDE_KEYS.get(key, "stray")
 

@@ -15,16 +15,18 @@ from learnetcd_lectures.lecturer.projector import (
     preview_next_screen,
     speaker_notes,
 )
-from learnetcd_lectures.lecturer.scene_boards import scene_boards
+from learnetcd_lectures.lecturer.scene_boards import film_boards, scene_boards
 from learnetcd_lectures.parts import AnswerPart
 from learnetcd_lectures.presentation import Presentation
+
+UNCOVERING = {"kind": "message", "title": "The projector returns to the lecture"}
+"""What the next press does while the projector is blank, or shows the QR code."""
 
 
 class _Preview(NamedTuple):
     """What the next key press will show, and the place in the lecture for which it was built."""
 
-    position: int
-    is_away: bool
+    place: tuple[int, bool, str]
     screen: object
 
 
@@ -39,6 +41,7 @@ class Publisher:
         self._was_on_title_card = presentation.position == 0
         self._preview: _Preview | None = None
         self._scene_boards: dict[int, object] = {}
+        self._film_boards = film_boards(presentation.parts)
         self._has_warned = False
         """Whether the lecturer knows that the record cannot be written."""
 
@@ -58,8 +61,8 @@ class Publisher:
         self.publish_notes()
         screen = build_screen(presentation, self._address, overlays)
         ahead = {
-            "next": self._next_screen(),
-            "scenes": self._nearby_scenes(),
+            "next": UNCOVERING if overlays.cover else self._next_screen(),
+            "scenes": [*self._nearby_scenes(), *self._film_boards],
             "outline": build_outline(presentation.rehearsed),
         }
         presentation.room.set_screen(screen | ahead)
@@ -96,10 +99,9 @@ class Publisher:
 
     def _next_screen(self) -> object:
         """Preview the next key press, only once for each move, since it may replay a scene."""
-        position = self._presentation.position
-        is_away = self._presentation.record.is_away
-        preview = self._preview
-        if preview is None or preview.position != position or preview.is_away != is_away:
-            preview = _Preview(position, is_away, preview_next_screen(self._presentation))
-            self._preview = preview
-        return preview.screen
+        presentation = self._presentation
+        picture = presentation.controller.stage.chosen_picture
+        place = (presentation.position, presentation.record.is_away, picture)
+        if self._preview is None or self._preview.place != place:
+            self._preview = _Preview(place, preview_next_screen(presentation))
+        return self._preview.screen

@@ -5,11 +5,13 @@ They show the answers, so they go only to the lecturer's pages.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from learnetcd.stepping.stage import Stage
 from learnetcd.view_model.json_form import to_json
-from learnetcd_lectures.parts import AnswerPart, QuestionPart
+from learnetcd.view_model.pictures import DATA
+from learnetcd_lectures.parts import AnswerPart, FilmPart, Part, QuestionPart
 from learnetcd_lectures.rehearsal import RehearsedLecture
 
 MAX_BEATS = 40
@@ -26,6 +28,16 @@ def scene_boards(rehearsed: RehearsedLecture, scene: int) -> dict[str, Any]:
     boards = [{"board": to_json(beat.board), "has_question": beat.last in asking} for beat in beats]
     title = rehearsed.spoilers(positions.start).title
     return {"title": title, "picture": view.picture, "boards": boards}
+
+
+def film_boards(parts: Sequence[Part]) -> list[dict[str, Any]]:
+    """The same for each film that shows Data. Any of its boards may get a question."""
+    boards: dict[str, list[object]] = {}
+    for part in parts:
+        if isinstance(part, FilmPart) and (board := part.beats[-1].board):
+            shown = {"board": to_json(board), "has_question": True}
+            boards.setdefault(part.title, []).append(shown)
+    return [{"title": title, "picture": DATA, "boards": own} for title, own in boards.items()]
 
 
 def _steps_with_question(rehearsed: RehearsedLecture, positions: slice) -> set[int]:

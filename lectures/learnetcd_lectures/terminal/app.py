@@ -18,7 +18,7 @@ from learnetcd.views.controller.keys import Key
 from learnetcd_lectures.lecturer import keys
 from learnetcd_lectures.lecturer.cues import hands_example
 from learnetcd_lectures.lecturer.notes_mode import NotesMode
-from learnetcd_lectures.lecturer.presenter import VOTING_NOTICE, Presenter
+from learnetcd_lectures.lecturer.presenter import FILM_NOTICE, VOTING_NOTICE, Presenter
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
 from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.terminal.view import LectureView
@@ -94,7 +94,7 @@ class LectureApp(Application):
         if self.tab in ("why", "code") and self.presentation.is_voting:
             self.close_pane()
             self.controller.notice = VOTING_NOTICE
-        shows_why = self.tab == "why"
+        shows_why = self.presenter.shows_why if self.presentation.film else self.tab == "why"
         if self._observe(shows_why) != self._seen:
             self.presenter.follow_terminal(shows_why=shows_why)
             self._seen = self._observe(shows_why)
@@ -117,7 +117,11 @@ class LectureApp(Application):
         page = self.view.full_page(
             self.size.height, light=self.is_light, ascii_only=self._ascii_only
         )
-        return Parts(cover=page) if page else super().screen_parts()
+        if page:
+            return Parts(cover=page)
+        if self.presentation.film:  # a pane would describe the cluster behind it
+            return Parts(page=self.view.question_page())
+        return super().screen_parts()
 
     def page_widget(self) -> Widget | None:
         """A question or its answer."""
@@ -145,7 +149,7 @@ class LectureApp(Application):
             self.controller.notice = NO_VOTE_NOTICE  # these keys would advance
         elif name == "q":
             self._quit_if_meant(was_warned=was_warned)
-        elif name == "f1" or (name == "slash" and self.view.shown != "picture"):
+        elif name == "f1" or (name == "slash" and not self.view.takes_tui_keys):
             self._show_help()
         elif name == "t":
             self.toggle_theme()
@@ -186,6 +190,10 @@ class LectureApp(Application):
 
     def click(self, target: Target) -> None:
         """A click in the picture sets a question aside, so that the TUI's keys work."""
+        if target.kind != "press" and self.presentation.film:
+            self.controller.notice = FILM_NOTICE
+            self.redraw()
+            return
         if target.kind != "press":
             self.view.is_slide_aside = True
         super().click(target)
@@ -274,7 +282,7 @@ class LectureApp(Application):
         self.view.is_slide_aside = False
 
     def _follow_presenter(self) -> None:
-        if self.presenter.shows_why:
+        if self.presenter.shows_why and not self.presentation.film:
             self.show_explanation()
         if self.presentation.is_on_script:  # a detour may have opened a lesson, or predictions
             self.guide = None

@@ -28,6 +28,7 @@ from learnetcd_lectures.parts import (
     AnswerPart,
     Card,
     ClusterPart,
+    FilmPart,
     Part,
     QuestionPart,
     ScenePart,
@@ -104,7 +105,7 @@ def _describe(part: Part) -> str:
     match part:
         case Card(title=title):
             return f"The card: {title}"
-        case ClusterPart(caption=caption) if caption:
+        case ClusterPart(caption=caption) | FilmPart(caption=caption) if caption:
             return caption
         case ScenePart(scene=scene):
             return f"The scene {scene}"

@@ -75,6 +75,11 @@ class LectureView:
         return "slide" if self._presenter.cover or (self.has_slide and not is_aside) else "picture"
 
     @property
+    def takes_tui_keys(self) -> bool:
+        """Whether the terminal shows the cluster alone."""
+        return self.shown == "picture" and not self._presentation.film
+
+    @property
     def is_covered(self) -> bool:
         """Whether this terminal is blank, or shows the address for phones."""
         return bool(self._presenter.cover) and not self.shows_notes
@@ -90,11 +95,19 @@ class LectureView:
     def adapt(self, state: StageState, *, is_typing: bool) -> StageState:
         """Remove the spoilers from the TUI's state, and give it the lecture's hint and keys."""
         presentation = self._presentation
+        run = presentation.shown_run
+        if presentation.film:
+            view = run.view()
+            why = view.beat.why if self._presenter.shows_why else ""
+            state = StageState(view, History(run, view), aside=why, clock=" ", hides_answers=True)
         view = presentation.spoilers.remove_from_view(state.view)
-        view = replace(view, stops=view.stops[: view.number + 1])
+        lanes = tuple(member.id for member in view.beat.after.members)  # even under a partition
+        view = replace(view, stops=view.stops[: view.number + 1], lanes=lanes)
         if self.shown == "slide":  # an answer's explanation replaces the caption
             view = replace(view, beat=replace(view.beat, caption=""))
-        history = History(presentation.controller.stage, view)
+        history = History(run, view)
+        if presentation.film:  # it gets no timeline, on which a click could not rewind it
+            view = replace(view, stops=view.stops[-1:], number=0)
         state = replace(state, view=view, history=history, hides_future=False)
         if not is_typing:
             state = replace(state, keys=self._keys(state))
@@ -144,7 +157,7 @@ class LectureView:
         if not (presentation.is_voting or self.hides_picture):
             keys.append(WHY)
         keys.append(NOTES if self._window.state == "connected" else PROJECTOR)
-        keys.append(MENU if self.shown == "picture" else HELP)
+        keys.append(MENU if self.takes_tui_keys else HELP)
         return (*keys, BLANK, QR_CODE, QUIT)
 
     def question_page(self) -> Page | None:

@@ -71,7 +71,7 @@ def draw_board(
     if before and progress < 1:
         board, traveled = _interpolate_arrows(before, board, progress)
     grid = Grid(width, max(height, layout.height), subjects)
-    _draw_backdrop(grid, board, layout)
+    _draw_backdrop(grid, board, layout, {cell for path in paths.values() for cell in path})
     _draw_lines(grid, board, layout)
     started = [arrow for arrow in paths if traveled.get(arrow, 1) >= 0]
     # The most important arrows are drawn last, and so end up on top.
@@ -138,7 +138,9 @@ def _map_before_arrival(before: Board, after: Board) -> Board:
     return replace(after, tiles=(), arrows=())
 
 
-def _draw_backdrop(grid: Grid, board: Board, layout: BoardLayout) -> None:
+def _draw_backdrop(
+    grid: Grid, board: Board, layout: BoardLayout, arrows: set[tuple[int, int]]
+) -> None:
     """The bands, the titles of the groups, and the axis."""
     for band in board.bands:
         _draw_band(grid.of(band.id), band, board, layout)
@@ -148,13 +150,24 @@ def _draw_backdrop(grid: Grid, board: Board, layout: BoardLayout) -> None:
         if title or (first is not board.rows[0] and layout.density.has_group_separator):
             grid.put(0, y, "─" * grid.width, "rule")
         if title:
-            grid.put(1, y, clip_text(f" {title} ", grid.width - 2), "title")
+            _draw_title(grid, title, y, arrows)
     name = clip_text(board.axis, layout.head_width)
     grid.put(layout.head_width - width_of(name), layout.axis_y, name, "dim")
     for column, label in enumerate(board.columns):
         cells = layout.span(column, column)
         style = "here" if board.is_present(column) else "dim"
         grid.put(cells.start, layout.axis_y, center_text(label, len(cells)), style)
+
+
+def _draw_title(grid: Grid, title: str, y: int, arrows: set[tuple[int, int]]) -> None:
+    """A remark in parentheses moves to the right end, if an arrow would cover it."""
+    name, parenthesis, remark = title.partition(" (")
+    width = width_of(f" {title} ")
+    if remark and width + 2 < grid.width and any((x, y) in arrows for x in range(width + 1)):
+        remark = f"{parenthesis}{remark} "
+        grid.put(grid.width - 1 - width_of(remark), y, remark, "title")
+        title = name
+    grid.put(1, y, clip_text(f" {title} ", grid.width - 2), "title")
 
 
 def _draw_band(grid: Grid, band: ColumnBand, board: Board, layout: BoardLayout) -> None:

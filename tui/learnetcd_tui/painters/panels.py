@@ -40,7 +40,9 @@ MAX_SLOTS_BESIDE_RESULT = 3
 
 
 def draw_side_by_side(state: StageState, width: int, height: int) -> list[Line]:
-    """The timers on the left, and the quorum on the right."""
+    """The timers on the left, and the quorum on the right if there is a count."""
+    if not _has_count(state):
+        return draw_timer_panel(state, width, height)
     members = len(state.view.beat.after.members)
     left = width * TIMER_SHARES // (TIMER_SHARES + QUORUM_SHARES + members)
     pairs = zip(
@@ -52,7 +54,9 @@ def draw_side_by_side(state: StageState, width: int, height: int) -> list[Line]:
 
 
 def draw_stacked(state: StageState, width: int, height: int) -> list[Line]:
-    """The timers above the quorum."""
+    """The timers above the quorum, if there is a count."""
+    if not _has_count(state):
+        return draw_timer_panel(state, width, height)
     timer_rows = len(state.view.beat.after.members) + BORDER_ROWS
     quorum_rows = min(max(QUORUM_ROWS, int(height * QUORUM_HEIGHT)), height - timer_rows)
     timers = draw_timer_panel(state, width, height - quorum_rows)
@@ -87,11 +91,8 @@ def draw_quorum_panel(state: StageState, width: int, height: int) -> list[Line]:
         if height > SPACIOUS_ROWS:  # the border would be far from the boxes
             lines[-2] = Line().pad_to((size[0] - result.width) // 2).append(result)
             result = Line()
-    elif meters:
-        lines = draw_rivals(meters, frame, *size)
     else:
-        lines = [Line()] * size[1]
-        result = Line("no count in this step", "dim")
+        lines = draw_rivals(meters, frame, *size)
     title = Line(_title_of(meters), "dim" if is_quiet else "strong")
     return draw_frame(title, lines, result, width)
 
@@ -123,6 +124,11 @@ def draw_tally_row(state: StageState, width: int) -> Line:
     if len(meters) == 1:
         return draw_meter(meters[0], frame, width)
     return draw_row(meters, frame, width)
+
+
+def _has_count(state: StageState) -> bool:
+    meters, _, _ = _quorum(state)
+    return bool(meters)
 
 
 def _quorum(state: StageState) -> tuple[Sequence[Meter], Frame, bool]:

@@ -87,7 +87,7 @@ TERMS = {
         "one-way-cut",
     ),
     "nextIndex": ("log-backtracking", "log-backtracking-by-term"),
-    "no-op": ("fig8-etcd", "read-new-leader"),
+    "no-op": ("leader-no-op", "fig8-etcd", "read-new-leader"),
     "non-voting member": ("learner", "promote-learner"),
     "packet loss": ("unreliable-network", "lost-probe"),
     "pipelining": ("inflight-window",),

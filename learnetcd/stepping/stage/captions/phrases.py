@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.etcd.member.command import decode_command
 from learnetcd.etcd.raft.entry import Entry
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
 from learnetcd.stepping.labels.entries import entry_label
@@ -129,8 +130,18 @@ def describe_entry(entry: Entry, world: World) -> str:
     if label.verb == "delete":
         return DELETION
     if label.verb in OBJECT_NOUNS:
-        return Label(OBJECT_NOUNS[label.verb], *label.parts[1:])
+        return _describe_object_write(entry.payload)
     return describe_operation(label, entry_request_id(entry), world)
+
+
+def _describe_object_write(payload: bytes) -> Label:
+    """An entry's label is too short for a sentence: that of a Deployment lacks its kind."""
+    command = decode_command(payload)
+    assert isinstance(command, V3Command), "Kubernetes uses only the v3 API"
+    label = short_request_label(command.request)
+    _, *parts = label.parts
+    without_namespace = (part for part in parts if not (part.short == "" and "/" in part.text))
+    return Label(OBJECT_NOUNS[label.verb], *without_namespace)
 
 
 def describe_operation(label: Label, request_id: int, world: World) -> str:

@@ -102,11 +102,14 @@ def build_note(change: Change, beat: Sequence[Occurrence] = ()) -> Note:
         is_removal = change.kind in REMOVALS
         index = change.indexes[0] if is_removal else change.indexes[-1]
         element = f"entry-{change.party}-{index}"
-        if len(change.indexes) > 1:
-            words += " from" if is_removal else " up to"
+        more = len(change.indexes) - 1
+        if more and not is_removal:
+            words += " up to"
         # Every term has a no-op, and "up to get x" reads as if it were a purpose.
         if (is_no_op(text) or Label(text).verb == "get") and _has_other_entries(change, beat):
             text = abbreviation(f"entry {index}", str(index))
+        if more and is_removal:
+            text = Label(text, abbreviation(f" and {more} more", f" +{more}"))
     return Note(
         id=change.id,
         step=change.step,

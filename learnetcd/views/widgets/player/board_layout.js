@@ -43,9 +43,7 @@ export function arrange(board, grid, air, top) {
   board.rows.forEach((row, number) => {
     const { group } = row;
     if (group && group !== board.rows[number - 1]?.group) {
-      const title = block(`title ${row.id}`, "label", wrap(group, "muted bold", grid.right - grid.margin));
-      sheet.blocks.push({ ...title, x: grid.margin + title.width / 2, y: y + 3 + title.height / 2 });
-      [groupTop, y] = [y, y + title.height + 5];
+      [groupTop, y] = [y, addTitle(sheet, row, number, y)];
     }
     // A detour crosses over in the gap next to the row of its tile.
     for (const route of detours) {
@@ -122,6 +120,26 @@ function addHeader({ board, grid, blocks, air }, top) {
     if (label) blocks.push({ ...block(id, "label", spans), x: grid.center(column), y: y + 11 });
   });
   return y;
+}
+
+/** Add a group's title, and return its bottom. A remark in parentheses makes way for the arrows that enter.
+ * @type {(sheet: Sheet, row: BoardRow, number: number, top: number) => number} */
+function addTitle({ grid, routes, blocks }, { id, group }, number, top) {
+  /** @type {(key: string, words: string) => Block} */
+  const label = (key, words) =>
+    block(`${key} ${id}`, "label", wrap(words, "muted bold", grid.right - grid.margin));
+  const whole = label("title", group);
+  const y = top + 3 + whole.height / 2;
+  const above = crossing(routes, number - 0.5);
+  const [name, remark] = group
+    .split(/ (?=\()/)
+    .map((words, index) => label(index ? "remark" : "title", words));
+  const start = grid.margin + name.width;
+  const isCrossed = remark && above.some((x) => x > start && x < grid.margin + whole.width);
+  const x = isCrossed ? freeSpot(remark.width, start, grid.right, start, above) : undefined;
+  if (x === undefined) blocks.push({ ...whole, x: grid.margin + whole.width / 2, y });
+  else blocks.push({ ...name, x: grid.margin + name.width / 2, y }, { ...remark, x, y });
+  return top + whole.height + 5;
 }
 
 /** Put lines of blocks below each other, and return their bottom.

@@ -59,7 +59,7 @@ const withBreaks = (text) =>
     .map((part) => (part === "->" ? span("code-arrow", part) : part));
 
 /** @param {CodeLine} line */
-function row({ number, text, ran, value, is_decisive, clauses }) {
+function row({ number, text, ran, value, is_decisive, clauses, edit }) {
   const tokens = text.trimStart().split(TOKEN);
   const words = tokens.flatMap((token, index) =>
     index % 2 && !/^["']/.test(token) ? html(token[0] === "#" ? "i" : "b", {}, token) : withBreaks(token),
@@ -68,7 +68,7 @@ function row({ number, text, ran, value, is_decisive, clauses }) {
   const code = html(
     "div",
     {},
-    span("code-text", ...words),
+    span("code-text", ...(edit === "-" ? [html("del", {}, ...words)] : words)),
     ...(value ? [" ", span("code-value", value)] : []),
     ...clauses.map(([holds, reason]) => html("p", { className: holds ? "holds" : "fails" }, reason)),
   );

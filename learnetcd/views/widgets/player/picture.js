@@ -134,7 +134,9 @@ export class Picture {
     const zoom = Number.parseFloat(style.fontSize) / BASE_FONT;
     useFonts(style);
     this.#size = { width: this.element.clientWidth / zoom, height: this.element.clientHeight / zoom };
-    if (this.element.closest(".steady")) this.#steadyWidth = (STEADY_SHARE * innerWidth) / zoom;
+    // The presenter page shows the projector's window in a box.
+    const projector = this.element.closest(".screen")?.clientWidth ?? innerWidth;
+    if (this.element.closest(".steady")) this.#steadyWidth = (STEADY_SHARE * projector) / zoom;
     this.draw();
   });
 
@@ -287,8 +289,12 @@ export class Picture {
     // Beside a request, the bars would seem to show what it waits for.
     const isAboutRequest =
       after.follows_requests && layout.showsClient(tallied.beat.after) && !this.#shown.isRace;
+    // Without a leader, the timers decide what happens next, so a projector gives them any free room.
+    const isLeaderless = after.members.every(({ up, role }) => !up || role !== "leader");
+    const awaitsTimeout = isLeaderless && after.members.some(({ timer }) => timer != null);
+    const wantsTimers = this.showsTimers || (this.#steadyWidth && awaitsTimeout);
     const timers =
-      (this.showsTimers && !isAboutRequest && layout.hasPanel && (!isColumn || coversLogs)) || isPanelFree
+      (wantsTimers && !isAboutRequest && layout.hasPanel && (!isColumn || coversLogs)) || isPanelFree
         ? timerRace(tallied, timersTop)
         : [];
     const counts = layout.hasPanel && !isColumn ? meters(belowTimers(tallied, timers), this.isPlayed) : [];

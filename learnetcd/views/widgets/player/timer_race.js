@@ -8,6 +8,9 @@ import { group, shape, text } from "./shapes.js";
 const ROW = 56;
 const MIN_ROW = 17;
 const BAR = 20;
+const MIN_BAR = 30;
+/** In less room, the heading and the notes would be cut off. */
+const ROOMY = 240;
 /** The room for a member's name on the left, and for its time on the right. */
 const NAME = 40;
 const TIME = 84;
@@ -45,12 +48,17 @@ export function timerRace(moment, areaTop) {
   const { left, width } = layout.meters;
   const height = isShared ? ABOVE_METERS * layout.height : layout.height - areaTop;
   const row = Math.min(ROW, height / (members.length + 1));
-  if (row < MIN_ROW) return [];
+  if (row < MIN_ROW || width < NAME + MIN_BAR + TIME) return [];
   const top = areaTop + (height - row * members.length) / (areaTop || isShared ? 4 : 2);
   const rows = members.map((member, index) =>
     group({ x: 0, y: row * (index + 1) }, "", bar(moment, member, width, row)),
   );
-  const heading = text(width / 2, row / 7, "Time until election timeout", "dim");
+  const heading = text(
+    width / 2,
+    row / 7,
+    width < ROOMY ? "Election timers" : "Time until election timeout",
+    "dim",
+  );
   return [group({ x: left, y: top }, "timer-race", [heading, ...rows])];
 }
 
@@ -58,13 +66,14 @@ export function timerRace(moment, areaTop) {
 function bar(moment, member, width, row) {
   const name = text(NAME / 2, 0, member.name, "strong");
   const note = member.timer_note ?? "";
-  if (member.timer == null) return [name, text(NAME, 0, note, "dim no-timer")];
+  const [state] = note.split(":"); // as in "crashed: no timer"
+  if (member.timer == null) return [name, text(NAME, 0, width < ROOMY ? state : note, "dim no-timer")];
   const left = timerLeft(moment, member);
   const length = width - NAME - TIME;
   const height = Math.min(BAR, 0.6 * row);
   // The note is about this beat. A change from term 0 is not recorded, so term 1 always has it.
   const isNew = Boolean(member.was_term) || frameOf(moment).members.every(({ term }) => term <= 1);
-  const hasNote = note !== "" && isNew && row >= 2 * BAR;
+  const hasNote = note !== "" && isNew && row >= 2 * BAR && width >= ROOMY;
   const box = { x: NAME, y: -height / 2, height, rx: 4 };
   return [
     name,

@@ -226,6 +226,7 @@ interface CodeLine {
   value: string;
   is_decisive: boolean;
   clauses: [boolean, string][];
+  edit?: "" | "+" | "-";
 }
 
 interface CodeView {

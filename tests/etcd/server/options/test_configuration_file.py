@@ -164,7 +164,7 @@ def test_settings_file_with_bom_and_crlf_is_read(tmp_path: Path, flag: str, text
         file.write_bytes(f"\ufeff{text}".encode(encoding))
         assert read_settings([f"{flag}={file}"], {}, serve.read_file)[0] == settings
     file.write_bytes(text.encode("utf-16-le"))  # etcd needs the byte-order mark too
-    with pytest.raises(UserError, match="Save it as UTF-8"):
+    with pytest.raises(UserError, match="saved as UTF-8"):
         read_settings([f"{flag}={file}"], {}, serve.read_file)
 
 

@@ -104,9 +104,15 @@ class PlacedArrow:
         if not (self._is_complete and is_stopped and isinstance(arrow.receiver, int)):
             return
         words = []
+        if arrow.repeats > 1 and not self._shows_remark(arrow.label, self.room):
+            words.append(arrow.remark)
         if is_alone and abs(self._start - self._lanes.x(arrow.receiver)) > self._lanes.pitch:
             words.append(f"to {self._backdrop.name(arrow.receiver)}")
-        if arrow.is_lost_at_once and not _fits(arrow.remark, arrow.label, self.room):
+        if (
+            arrow.repeats == 1
+            and arrow.is_lost_at_once
+            and not self._shows_remark(arrow.label, self.room)
+        ):
             words.append(arrow.remark)
         text = clip_text(" ".join(words), self._lanes.pitch)
         x = self.tip + 2 if self._direction > 0 else self.tip - 1 - width_of(text)
@@ -152,9 +158,10 @@ class PlacedArrow:
         for party in (arrow.sender, arrow.receiver):
             if isinstance(party, str) and party not in self._lanes.clients:
                 label = Label(party, ": ", label)
-        for remark in (arrow.remark, delay):
-            if remark and _fits(remark, label, room):
-                label = Label(label, " ", remark)
+        if arrow.remark and self._shows_remark(label, room):
+            label = Label(label, " ", arrow.remark)
+        if delay and _fits(delay, label, room):
+            label = Label(label, " ", delay)
         if style == "focus":
             return f"▸{clip_text(label, room - 2, neighbors)}◂"
         if width_of(label) + 3 <= room:
@@ -162,6 +169,12 @@ class PlacedArrow:
         if room >= PADDED_ROOM and width_of(arrow.label) + 3 > room:
             return f" {clip_text(label, room - 3, neighbors)} "
         return clip_text(label, room, neighbors)
+
+    def _shows_remark(self, label: str, room: int) -> bool:
+        """A count of repeats is not worth shortening the label for."""
+        if self._arrow.repeats > 1:
+            return width_of(f"{label} {self._arrow.remark}") <= room
+        return _fits(self._arrow.remark, label, room)
 
     def _find_end(self) -> int:
         arrow = self._arrow

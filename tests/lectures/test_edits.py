@@ -1,0 +1,169 @@
+"""A lecture edits the tiny edition, and the run of that code answers the class's question."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
+from learnetcd_lectures.class_record import ClassRecord
+from learnetcd_lectures.class_recordings import save_recordings
+from learnetcd_lectures.edits.edit import Edit
+from learnetcd_lectures.lecture import InvalidLectureError, parse
+from learnetcd_lectures.lecturer.presenter import FILM_NOTICE, Presenter
+from learnetcd_lectures.page_commands import PageCommand
+from learnetcd_lectures.parts import ActionPart, AnswerPart, FilmPart
+from learnetcd_lectures.presentation import Presentation
+from learnetcd_lectures.rehearsal import rehearse
+from learnetcd_lectures.room import Room
+from learnetcd_lectures.slides.deck import draw_slides
+from tests.lectures.helpers import published_script, terminal_after
+
+TEXT = """\
+title: Mine
+api: v3
+scene: first-leader
+. .
+card: No comparison
+delete: `and up_to_date` in raft.py
+scenario: outdated-log
+show: MemberRestarted
+" S3 is back without x=1.
+ask: What breaks?
+- nothing
+- two leaders: violates election safety
+- a lost write: violates leader completeness
+show: VoteGranted S2
+" S2 votes for S3.
+why: Nothing stops it.
+! safe
+show: the end
+! violated: leader completeness
+card: The end
+"""
+CARD, FIRST, QUESTION, VOTE, LOSS, ANSWER = range(2, 8)
+
+
+def rehearsed(old: str = "", new: str = ""):
+    assert old in TEXT
+    return rehearse(parse("mine", TEXT.replace(old, new)))
+
+
+def at(position: int) -> Presentation:
+    record = ClassRecord.new("mine", TEXT, Path())
+    record.place = position
+    return Presentation(rehearsed(), record, Room(), Controller(Session.open()))
+
+
+def test_the_run_decides_the_answer():
+    parts = rehearsed().parts
+    assert parts[ANSWER].right == 2
+    assert "x=1 is lost" in parts[LOSS].beats[-1].after.violation
+    assert rehearsed("violates leader completeness", "VoteRejected").parts[ANSWER].right == 0
+    assert rehearsed("violates election safety", "VoteGranted S2").parts[VOTE + 1].right == 1
+
+
+def test_the_class_can_vote_on_the_card_before_any_step():
+    parts = rehearsed('show: MemberRestarted\n" S3 is back without x=1.\n').parts
+    assert parts[CARD + 1].hides_picture
+    assert [part.right for part in parts if isinstance(part, AnswerPart)] == [2]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("violates leader completeness", "correct", "line 10: the run decides this answer"),
+        ("violates election safety", "the end", "are both correct"),
+        ("violates election safety", "violates election safty", "violates election safety"),
+        ("show: the end\n! violated: leader completeness\n", "", "line 10: no step shows"),
+        ("! safe", "! violated: election safety", "line 17: expected ! violated: election"),
+        ("! safe", "> S1 L t1 v1 c0 []", "only check"),
+        ("VoteGranted S2", "2 VoteGranted", "It still has: .*VoteGranted, "),
+        ("card: The end", "show: BecameLeader", "cannot go past `the end`"),
+        ("delete: `and up_to_date`", "replace: `and up_to_date` with `and oops`", "exception"),
+        ("`and up_to_date`", "`up_to_date`", "line 6: .* more than once"),
+        ("`and up_to_date`", "`and up_to_dat e`", "has no `and up_to_dat e`"),
+        ("`and up_to_date`", "`can_vote and up_to_date`", "not valid Python"),
+        ("`and up_to_date`", "and up_to_date", "expected a line such as"),
+        ("raft.py", "rafts.py", "Did you mean 'raft.py'"),
+        ("and up_to_date", "can_vote and", "does not fail .* Try `scenario: two-candidates`"),
+        ("card: No comparison\n", "", "needs a card"),
+    ],
+)
+def test_a_mistake_is_reported_before_the_class(old, new, message):
+    with pytest.raises(InvalidLectureError, match=message):
+        rehearsed(old, new)
+
+
+def test_a_wrong_response_is_a_violation_and_v3_is_shown_in_data():
+    text = (
+        "title: Mine\ncard: Always\nreplace: `succeeded = all(` with `succeeded = 1 or all(` "
+        "in v3/store.py\nscenario: racing-transactions\nshow: the end"
+    )
+    lecture = rehearse(parse("mine", text))
+    beat = lecture.parts[1].beats[-1]
+    assert "Both transactions succeeded" in beat.after.violation
+    assert [tile.text for tile in beat.board.tiles] == ["nginx", "caddy", "httpd"]
+    assert len(list(draw_slides(lecture, Path()))) == 2
+
+
+def test_a_listing_shows_the_edit_but_no_comment_that_would_explain_it():
+    image = Edit.read(1, "delete", "`os.fsync(file.fileno())` in wal.py").draw()
+    assert b"line-through" in image.data
+    assert image.description.endswith("-         os.fsync(file.fileno())")
+    assert "power failure" not in image.description
+
+
+@pytest.mark.parametrize("client", ["Delete", "Replace", "Scenario", "Show"])
+def test_a_client_may_have_the_name_of_a_keyword(client):
+    lecture = parse("mine", f"title: Mine\nscene: one-write\n{client}: put S1 x=1")
+    assert isinstance(lecture.parts[-1], ActionPart)
+
+
+def test_the_pages_get_the_film_both_ways_and_then_the_cluster_again():
+    presenter = Presenter(at(CARD))
+    for action in ["next"] * (ANSWER - CARD) + ["back"] * (ANSWER - FIRST):
+        presenter.act(action)
+        lecture = presenter.presentation
+        (beat,) = published_script(lecture)["beats"]
+        assert beat["last"] == lecture.film.beats[-1].last
+        assert bool(beat["caption"]) == (lecture.position != QUESTION)
+        assert bool(beat["after"]["violation"]) == (lecture.position >= LOSS)
+    presenter.act("back")
+    assert "and up_to_date" in json.loads(lecture.room.public_events[-1])["card"][-1]
+    presenter.act("back")
+    assert published_script(lecture)["title"] == "Mine, scene 1"
+
+
+def test_code_and_why_are_about_the_film_which_nothing_can_change():
+    presenter = Presenter(at(VOTE))
+    lecture = presenter.presentation
+    presenter.act("code")
+    assert '"edit": "-"' in json.dumps(lecture.room.screen["code"])
+    presenter.act("why")
+    assert lecture.room.screen["why"]["lines"] == ["Nothing stops it."]
+    presenter.execute(PageCommand("crash", "member 1"))
+    assert lecture.room.screen["notice"] == FILM_NOTICE
+    presenter.act("play")
+    presenter.act("switch")
+    assert (lecture.is_on_script, lecture.controller.stage.chosen_picture) == (True, "")
+
+
+def test_the_terminal_shows_the_film_and_its_keys_change_nothing():
+    lecture = at(VOTE)
+    screen = terminal_after(lecture, "2", "K", "question_mark")
+    assert isinstance(lecture.part, FilmPart)
+    assert lecture.is_on_script
+    for words in ("S2 votes for S3.", "Nothing stops it.", "x=1"):
+        assert words in screen, screen
+
+
+def test_a_vote_on_a_film_is_not_saved_with_the_scene_before_it():
+    lecture = at(QUESTION)
+    lecture.enter_counts([1, 2, 3])
+    lecture.go_to(ANSWER)
+    lecture.record.write()
+    assert [vote.counts for vote in lecture.record.votes.values()] == [[1, 2, 3]]
+    assert save_recordings(lecture.rehearsed, lecture.record) == []
+    assert not lecture.rehearsed.spoilers(1).conflicts
