@@ -141,7 +141,7 @@ class LectureApp(Application):
         if self.presenter.playback.is_playing and name in ("q", "f1"):
             self.presenter.act("pause")  # the next beat would remove the response
         was_warned = self.controller.notice == QUIT_NOTICE
-        if self.view.shown != "picture" or was_warned:
+        if not self.view.takes_tui_keys or was_warned:
             self.controller.notice = ""
         is_between_counts = self._is_after_digit and name in keys.COUNT_SEPARATORS
         self._is_after_digit = name.isdecimal() or (is_between_counts and name != "enter")
