@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from os.path import commonprefix
+from collections.abc import Sequence
+from itertools import takewhile
 
 from textual import events
 from textual.suggester import Suggester
@@ -41,7 +42,7 @@ class CommandLine(ShellInput):
             self.replace(line if line.endswith("/") else f"{line} ", 0, cursor)
             return []
         if lines:
-            self.replace(commonprefix(lines), 0, cursor)  # noqa: RUF071 (not paths)
+            self.replace(common_prefix(lines), 0, cursor)
         return [printable(line.rpartition(" ")[2]) for line in lines]
 
     def action_recall(self, by: int) -> None:
@@ -69,5 +70,11 @@ class WordSuggester(Suggester):
         if value.endswith(" "):
             return None
         lines = self._controller.prompt.complete(value)
-        shared = commonprefix(lines)  # noqa: RUF071 (not paths)
+        shared = common_prefix(lines)
         return shared if shared and shared.isprintable() else None
+
+
+def common_prefix(lines: Sequence[str]) -> str:
+    """The longest text with which all of the lines begin."""
+    columns = takewhile(lambda column: len(set(column)) == 1, zip(*lines, strict=False))
+    return "".join(column[0] for column in columns)
