@@ -45,6 +45,14 @@ class Exchange(NamedTuple):
         """Whether it applies to the copy, and has another outcome there."""
         return self.actual not in (None, self.expected)
 
+    @property
+    def summary(self) -> str:
+        """One short paragraph, without the steps with which both outcomes begin."""
+        ours, theirs = (str(each).split(", ") for each in (self.expected, self.actual))
+        while len(ours) > 1 and len(theirs) > 1 and ours[0] == theirs[0]:
+            del ours[0], theirs[0]
+        return f"{self.action} With your edit: {', '.join(theirs)}. Originally: {', '.join(ours)}."
+
     def __str__(self) -> str:
         return f"{self.action}\n    original: {self.expected}\n    yours:    {self.actual}"
 

@@ -55,7 +55,9 @@ class Client:
         ids = [notice.id for notice in self.notices if notice.kind == "created"]
         words = []
         for notice in self.notices:
-            name = f"#{ids.index(notice.id) + 1}" if notice.id in ids else "the stream"
+            name = "the stream" if notice.id == -1 else f"the unknown ID {notice.id}"
+            if notice.id in ids:
+                name = f"watcher {ids.index(notice.id) + 1}"
             for event in notice.events:
                 previous = f" (was @{event.previous.mod_revision})" if event.previous else ""
                 words.append(f"{name} gets {event.kv.key}@{event.kv.mod_revision}{previous}")
@@ -87,7 +89,7 @@ async def cancel(client: Client) -> str:
 
 
 async def past(client: Client) -> str:
-    """A key is written twice. Two watchers start at the second write, and #2 wants old values."""
+    """Two watchers start at a key's second write, and the second wants old values."""
     await client.put("a", "a")
     await client.watch("a", start_revision=3)
     await client.watch("a", start_revision=3, wants_previous=True)
@@ -119,7 +121,7 @@ async def slow_progress(client: Client) -> str:
 
 
 async def idle(client: Client) -> str:
-    """Two watchers of an unchanged key wait for 15 s, and #2 has asked for progress notices."""
+    """Two watchers of an unchanged key wait for 15 s, and the second wants progress notices."""
     await client.watch("a")
     await client.watch("a", wants_progress=True)
     await client.put("b")

@@ -15,7 +15,7 @@ from typing import Any
 from learnetcd.checks.tiny import v3_store
 from learnetcd.checks.tiny.endless_loops import EndlessLoopError, reporting_endless_loops
 from learnetcd.checks.tiny.v3_difference import Difference
-from learnetcd.checks.tiny.v3_steps import POLL, Expiry, describe, random_steps
+from learnetcd.checks.tiny.v3_steps import HISTORY, POLL, Expiry, describe, random_steps
 from learnetcd.errors import UserError
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
@@ -61,7 +61,7 @@ class StoreComparison:
 
 
 def repeat(difference: Difference, sources: Sources) -> Scenario | None:
-    """The same requests as a scenario, if that fails too. It shows no restore and no history."""
+    """The same requests as a scenario, if that fails too. It cannot show a restore."""
     script = partial(_send, difference.steps)
     scenario = Scenario(V3_RESPONSES, SUMMARY, script, size=1, v3=True)
     with suppress(UserError):  # the simulator cannot load every design
@@ -80,6 +80,8 @@ def _send(steps: list[Any], driver: Driver) -> Script:
                 yield from client.send(api.Grant(step.TTL, step.ID))
             case Expiry():
                 yield from client.send(api.Revoke(step.id, step.renewals))
+            case str() if step == HISTORY:  # no client sees it, but a read may show the harm
+                yield from client.send(api.Range(api.Keys()))
             case str():  # a member polls by itself
                 pass
             case _:
