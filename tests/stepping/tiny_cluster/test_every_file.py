@@ -14,10 +14,14 @@ import pytest
 
 from learnetcd.checks.tiny import exchanges
 from learnetcd.stepping.tiny_cluster.imports import simulated_files
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import RESPONSES, SCENARIOS
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import RESPONSES
 from learnetcd.stepping.tiny_cluster.scenarios.comparison import COMPARED_FILES, Comparison
 from learnetcd.stepping.tiny_cluster.scenarios.purposes import functions
-from learnetcd.stepping.tiny_cluster.scenarios.search import V3_STORE, v3_scenarios_for
+from learnetcd.stepping.tiny_cluster.scenarios.search import (
+    V3_STORE,
+    v2_scenarios_for,
+    v3_scenarios_for,
+)
 from learnetcd.stepping.tiny_cluster.scenarios.trial import Trial
 from learnetcd.stepping.tiny_cluster.scenarios.v3_comparison import StoreComparison
 from learnetcd.stepping.tiny_cluster.sources import read_sources
@@ -59,7 +63,7 @@ def findings(file, folder):
         list(comparison.play())
         yield comparison.problem
     yield from (str(each) for each in exchanges.compare(folder) if each.differs)
-    for scenario in v3_scenarios_for({file}) if is_v3 else SCENARIOS:
+    for scenario in v3_scenarios_for({file}) if is_v3 else v2_scenarios_for({file}):
         if Trial.unwatched(scenario, sources).finish().outcome == "failed":
             yield scenario.name
     if file in COMPARED_FILES and Comparison(sources).finish():
