@@ -32,6 +32,7 @@ def test_etcdctl_sets_gets_swaps_watches_and_removes_through_any_member(tmp_path
         assert output(m1, "set", "/color", "red") == "red"
         assert output(m2, "get", "--quorum", "/color") == "red"
         assert output(m2, "get", "/color") == "red"
+        assert output(m2, "cluster-health").endswith("cluster is healthy")
         with etcdctl(m2, "watch", "--after-index=1", "/color") as watch:
             try:
                 error = output(m3, "set", "--swap-with-value=green", "/color", "blue")
