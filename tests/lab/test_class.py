@@ -11,7 +11,7 @@ from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.page_commands import PageCommand
-from learnetcd_lectures.parts import Question, QuestionPart
+from learnetcd_lectures.parts import FilmPart, Question, QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_server import lecturers_address, projector_address, serve_room
@@ -191,9 +191,7 @@ def test_a_phone_shows_the_summary(lecture: LectureApp, phones: list[Page]):
     assert phone.evaluate(CUT_OFF, "#title, #points li") == []
     save_screenshot(phone, "phone summary")
     phone.get_by_role("button", name="Back").click()
-    expect(phone.get_by_role("heading", name="The three roles")).to_be_visible()
-    phone.get_by_role("button", name="Back").click()
-    expect(phone.locator("#stage .leader .name")).to_have_text("S1")
+    expect(phone.locator("#stage .leader .name")).to_have_text("S3")  # with the edited code
     expect(phone.locator("#slide")).to_be_hidden()
     assert PAGE_ERRORS == []
 
@@ -411,7 +409,7 @@ def projected_frames(
         expect(page.locator(first)).to_be_visible()
         for _ in presentation.parts[2:]:
             presenter.act("next")
-            beat = presentation.spoilers.remove_from_beat(presenter.controller.stage.view().beat)
+            beat = presentation.spoilers.remove_from_beat(presentation.shown_run.view().beat)
             expect(page.locator(".sentence > p").first).to_have_text(beat.caption)
             has_question = presentation.room.screen["kind"] == "question"  # it arrives separately
             expect(page.locator("#panel")).to_be_visible(visible=has_question)
@@ -448,7 +446,8 @@ def test_the_boards_of_a_scene_share_one_large_scale(name, page, tmp_path, monke
         assert place == pytest.approx(first, rel=0.02), presentation.part
         assert board.evaluate(SMALLEST_TEXT) >= 20
         expect(page.locator("#answers")).to_be_hidden()  # nobody has voted
-    assert len(places) == len(presentation.rehearsed.scenes)
+    films = {part.title for part in presentation.parts if isinstance(part, FilmPart)}
+    assert len(places) == len(presentation.rehearsed.scenes) + len(films)
 
 
 def test_an_old_projector_has_large_labels_that_are_whole(page, tmp_path, monkeypatch):

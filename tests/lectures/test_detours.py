@@ -1,6 +1,7 @@
 """Leaving the script and returning, with the actions and commands of the lecturer's pages."""
 
 import random
+from pathlib import Path
 
 import pytest
 
@@ -17,7 +18,11 @@ CRASH = PageCommand("crash", "member 2")
 FIGURE_8 = PageCommand("logs", words="1 2 4\n1 2\n1 2\n1\n1 3")
 
 
-def present(position, *inputs, name="election"):
+WITHOUT_NO_OP = str(Path(__file__).with_name("election.txt"))
+"""The election of 0.18.0. As in most lectures, only a detour turns its no-op on."""
+
+
+def present(position, *inputs, name=WITHOUT_NO_OP):
     """Give a lecture actions and commands, and call the functions between them."""
     lecture = start_presentation(name)
     lecture.go_to(position)

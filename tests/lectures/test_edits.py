@@ -152,7 +152,7 @@ def test_code_and_why_are_about_the_film_which_nothing_can_change():
 
 def test_the_terminal_shows_the_film_and_its_keys_change_nothing():
     lecture = at(VOTE)
-    screen = terminal_after(lecture, "2", "K", "question_mark")
+    screen = terminal_after(lecture, "2", "K", "?")
     assert isinstance(lecture.part, FilmPart)
     assert lecture.is_on_script
     for words in ("S2 votes for S3.", "Nothing stops it.", "x=1"):

@@ -57,7 +57,8 @@ def test_the_stage_hides_annotations_during_a_vote(name: str):
     for _ in lecture.parts[1:]:
         lecture.go_forward()
         script = published_script(lecture)
-        assert script["title"].startswith(f"{lecture.rehearsed.lecture.title}, scene ")
+        title = lecture.film.title if lecture.film else f"{lecture.rehearsed.lecture.title}, scene "
+        assert script["title"].startswith(title)
         if isinstance(lecture.part, QuestionPart):
             assert lecture.room.is_open
             assert comments(script) == set(), lecture.part.text
