@@ -65,7 +65,11 @@ class Command:
         wait_until(lambda: len(self.pods()) == replicas)
 
     def pods(self):
-        return set(self.kubectl.attempt("get", "pods", "-o", "name").stdout.split())
+        """A deletion that times out leaves its Pod Terminating, since no kubelet finishes it."""
+        return {row.split()[0] for row in self.rows() if "Terminating" not in row}
+
+    def rows(self):
+        return self.kubectl.attempt("get", "pods", "--no-headers").stdout.splitlines()
 
     def has_local_pods(self, name, count):
         keys = "get", "/registry/pods/", "--prefix", "--keys-only", "--consistency=s"
@@ -126,7 +130,7 @@ def use(command, folder):
     command.restart(3)
     assert wait_until(command.pods) == pods
     command.scale(3)
-    wait_until(lambda: all(command.has_local_pods(name, 3) for name in NAMES))
+    wait_until(lambda: all(command.has_local_pods(name, len(command.rows())) for name in NAMES))
 
 
 def test_a_deployment_is_scaled_through_failovers_and_restarts(tmp_path, monkeypatch):

@@ -30,6 +30,7 @@ KUBECTL = "kubectl"
 EVENTS = "/registry/events/"
 MAX_CHANGES = 2
 MAX_NAME_LENGTH = 60
+WRITES = ("create", "update", "mark", "delete")
 DELETION = "metadata.deletionTimestamp"
 
 Fold = Literal["", "status update", "Event", "lease", "reread", "retry", "internal request"]
@@ -118,16 +119,24 @@ def describe(step: Step) -> Line:
     if outcome.crash:
         return Line(line.kind, line.text, printable(outcome.crash))
     fold = line.fold
-    if actor == APISERVER and line.kind not in ("grant", "revoke", "compact"):
+    if actor == APISERVER and _is_housekeeping(line, key_of(step)):
         fold = "internal request"
     elif actor == KUBECTL and fold != "internal request":
         fold = ""
     detail = line.detail
     if outcome.response and outcome.events:
         detail += f"; poll: {count(sum(map(len, outcome.events.values())), 'event')}"
-    elif line.kind in ("create", "update", "mark", "delete") and not is_event(key_of(step)):
+    elif line.kind in WRITES and not is_event(key_of(step)):
         detail += "; poll: no event"
     return Line(line.kind, line.text, detail, fold)
+
+
+def _is_housekeeping(line: Line, key: str) -> bool:
+    """A write of a user's object has no other actor if it took effect after its caller gave up."""
+    if line.kind in WRITES:
+        name = parse_key(_bytes(key))
+        return name is None or name.namespace == "" or name.namespace.startswith("kube-")
+    return line.kind not in ("grant", "revoke", "compact")
 
 
 def _describe_request(step: Step, actor: str) -> Line:

@@ -73,3 +73,11 @@ def test_a_range_is_named_as_kubectl_names_it(key, resource):
 def test_the_story_and_the_comparison_need_no_trio():
     code = "import sys; sys.modules['trio'] = None; import learnetcd.stepping.kubectl.run"
     subprocess.run([sys.executable, "-c", code], check=True)
+
+
+@pytest.mark.parametrize(("namespace", "is_folded"), [("default", False), ("kube-system", True)])
+def test_a_write_that_outlives_its_caller_is_not_taken_for_housekeeping(namespace, is_folded):
+    key = f"/registry/pods/{namespace}/web"
+    create = api.Txn([api.Compare(key, "mod_revision", "=", 0)], [api.Put(key, "")])
+    (step,) = play(Recording(items=[Record(api.encode(create), actor="kube-apiserver")]))
+    assert bool(describe(step).fold) == is_folded

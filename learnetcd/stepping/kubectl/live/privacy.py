@@ -29,7 +29,17 @@ PUBLIC_FLAGS = {
     *("--image", "--replicas", "--current-replicas", "--resource-version", "--raw", "--type"),
     *("--port", "--grace-period", "--chunk-size", "--cascade", "--timeout", "--wait", "--for"),
 }
-SWITCHES = {"-w", "--watch", "-A", "--all", "--all-namespaces", "--force", "--overwrite", "--now"}
+SWITCHES = {
+    "-w",
+    "--watch",
+    "-A",
+    "--all",
+    "--all-namespaces",
+    "--force",
+    "--overwrite",
+    "--now",
+    "--no-headers",
+}
 NAME = re.compile(r"[\w./,:-]+")
 FLAG_ALONE = re.compile(r"--[\w-]+|-\w")
 FLAG = re.compile(r"(--[\w-]+|-\w)(=?)(.*)", re.DOTALL)
