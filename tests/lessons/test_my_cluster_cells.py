@@ -7,7 +7,8 @@ from learnetcd_lessons.content.unnumbered import PAGES, folders_with_cells
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.terminal.cell_runner import run
-from learnetcd_lessons.terminal.output import code_cells
+from learnetcd_lessons.terminal.output import code_cells, outputs
+from learnetcd_lessons.terminal.recorded_blocks import RECORDED
 
 
 @pytest.fixture
@@ -18,7 +19,7 @@ def run_cells(lesson_folder):
         chapter = PAGES[place].subfolder() if place in PAGES else chapter_by_number(place)
         names = {"lesson": Lesson(chapter.number, lesson_folder)}
         for cell in code_cells(chapter):
-            if cell.runs_my_etcd:
+            if cell.runs_my_etcd and "v3=True" not in cell.code:
                 run(cell.code, names)
                 if place not in PAGES:
                     run(cell.code, names)  # a chapter's cell is safe to run again
@@ -99,3 +100,20 @@ def test_a_follower_catches_up_through_the_students_compaction(run_cells, lesson
     cluster.run_until(lambda: "d" in follower.store)
     assert sorted(follower.store) == ["a", "b", "c", "d"]
     assert len(follower.log) == 1
+
+
+@pytest.mark.parametrize(
+    ("number", "printed"),
+    [
+        (10, "elm SUCCESS at revision 3\nash FAILURE at revision 3\nrevision 2 still has oak"),
+        (11, "early: rome oslo lima\nlate:  oslo lima"),
+        (12, "at revision 4: ann 2\nat revision 3: `get visitors (revision 3)` at S1 was rejected"),
+        (15, "revision 4: web/host is deleted\nrevision 4: web/port is deleted"),
+    ],
+    ids=["txn", "poll", "compact", "revoke"],
+)
+def test_each_of_the_stores_chapters_steps_it_through_v3(number, printed):
+    shown = outputs(chapter_by_number(number))
+    [output] = [shown[cell] for cell in shown if "my_cluster(v3=True)" in cell.code]
+    assert output.printed.startswith(RECORDED)
+    assert printed in output.printed

@@ -17,9 +17,10 @@ from learnetcd.util.edits import released_texts, write_released
 from learnetcd_lessons.assignments.submission import classify
 from learnetcd_lessons.checks.breakpoints import Breakpoints, handling
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id, name_of
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.grader_process import run_tests
+from learnetcd_lessons.grading.methods.check import find_mistake
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import contents, method_cells
 from learnetcd_lessons.jupyter.cells import Lesson
@@ -48,7 +49,7 @@ def test_a_stub_fails_in_a_short_run_beside_etcd(name, step, etcd, yours, lesson
     assert last.startswith(step)
     assert expected.endswith(etcd)
     assert actual.endswith(yours)
-    assert rule.endswith(".")
+    assert rule.endswith(f".\nWatch it: learnetcd lesson film {name_of(METHODS[name])}")
 
 
 @pytest.mark.parametrize("name", METHODS)
@@ -86,8 +87,43 @@ def test_only_the_reported_run_prints_and_stops(lesson_folder, capsys):
 
 def test_film_shows_the_run_as_text(lesson_folder, monkeypatch, capsys):
     monkeypatch.chdir(lesson_folder)
-    assert main(["lesson", "film", "poll"])
-    assert "etcd:  [PUT a@2]" in capsys.readouterr().err
+    assert main(["lesson", "film", "poll"]) == 0
+    assert "but etcd responds `[PUT a@2]`" in " ".join(capsys.readouterr().out.split())
+
+
+@pytest.mark.parametrize(
+    ("name", "step"),
+    [
+        ("range", "get a --rev 1"),
+        ("txn", "if [version(a) = 1]"),
+        ("poll", "poll"),
+        ("store_compact", "compact 3"),  # only the next read gets a wrong response
+        ("revoke", "lease revoke 7"),
+    ],
+)
+def test_a_film_opens_on_the_students_lines_at_the_step_that_does_the_harm(
+    name, step, lesson_folder
+):
+    film = check(lesson_folder, METHODS[name]).film
+    beat = film["beats"][film["number"]]
+    assert beat["caption"].startswith(f"`{step}")
+    assert beat["why"]
+    path = folder.path_of(lesson_folder, METHODS[name])
+    assert beat["code"]["path"] == path.name
+    source = path.read_text().split("\n")
+    for line in beat["code"]["lines"]:
+        assert line["text"].strip() in source[line["number"] - 1]
+    assert all(each["board"] for each in film["beats"])
+
+
+def test_a_film_ends_with_the_version_that_etcd_has_kept(lesson_folder):
+    exercise = exercise_by_id(METHODS["store_compact"])[1]
+    mistake = find_mistake(exercise, folder.path_of(lesson_folder, METHODS["store_compact"]))
+    *_, yours, etcds = (
+        {tile.id: tile.style for tile in beat.board.tiles} for beat in mistake.beats
+    )
+    assert yours == {"key a at 2": "dashed", "key b at 3": "filled"}
+    assert etcds == {"key a at 2": "filled", "key b at 3": "filled"}
 
 
 def test_the_method_range_gives_a_notebook_back_pythons(lesson_folder):
@@ -112,18 +148,19 @@ def test_a_cells_method_hides_neither_a_built_in_nor_another_exercises():
         assert chosen.__code__.co_filename == f"<{id_}>"
 
 
-def test_the_checks_need_no_trio(tmp_path):
+def test_the_checks_and_their_films_need_no_trio(tmp_path):
     write_released(tmp_path)
+    path = tmp_path / "v3/watch.py"
+    path.write_text(path.read_text("utf-8").replace(">= since", "> since"), "utf-8")
     program = f"""\
 import sys; sys.modules.update(trio=None, h11=None)
 from pathlib import Path
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.grading.methods import store
-store.RUNS = 3
 exercise = Method("", "", "", None, class_name="Watcher", function="poll", succeeds="")
-print(store.find_mistake(exercise, Path({str(tmp_path / "v3/watch.py")!r})))
+print(store.find_mistake(exercise, Path({str(path)!r})).beats[-2].code.function)
 """
-    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "None\n"
+    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "poll\n"
 
 
 def test_five_answers_make_one_store_in_a_copy_from_before_v3(tmp_path):

@@ -150,7 +150,7 @@ def _add_exercise_commands(command: _AddCommand) -> None:
         "assemble", "combine your parts of the full edition into raft.py", exercises.run_assemble
     )
 
-    add = command("film", "step through a failing Raft lab test, line by line", run_film)
+    add = command("film", "step through the run that breaks your code", run_film)
     add(
         "id",
         nargs="?",

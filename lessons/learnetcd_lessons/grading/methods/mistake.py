@@ -26,7 +26,7 @@ class Mistake:
     text: str
     title: str = ""
     beats: Sequence[Beat] = ()
-    """Empty if the text describes a single call, or a run of the store alone."""
+    """Empty if the text describes a single call."""
     difference: Difference | None = None
     """A run of the store alone."""
 
