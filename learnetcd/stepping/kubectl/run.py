@@ -17,7 +17,7 @@ from learnetcd.stepping.kubectl.calls import Tracer
 from learnetcd.stepping.kubectl.comparison import find_difference
 from learnetcd.stepping.kubectl.implementation import Implementation
 from learnetcd.stepping.kubectl.picture import draw_boards, with_fault
-from learnetcd.stepping.kubectl.reasons import REASONS
+from learnetcd.stepping.kubectl.reasons import REASONS, RESOURCE_VERSION
 from learnetcd.stepping.kubectl.recording import Recording
 from learnetcd.stepping.kubectl.replay import Step, play
 from learnetcd.stepping.kubectl.story import (
@@ -91,10 +91,12 @@ class KubectlRun(Film):
             is_first = number == 0 or step.command is not self.steps[number - 1].command
             label = _label(step) if is_first else ""
             why = " ".join(REASONS[line.kind]).strip()
+            if RESOURCE_VERSION not in why:  # a run with a bug may open at any request
+                why += f"\n{RESOURCE_VERSION}"
             if folded[number]:
                 why += f"\nFolded before this request: {folded[number]}."
             caption = f"{line.text}."
-            animation.add("response", caption, frame, why=why, label=label, focus="")
+            animation.add("response", caption, frame, why=why.strip(), label=label, focus="")
             beat = replace(animation.beats[-1], aside=_aside(step, line, explained))
             yield with_boards(beat, boards[max(0, number - 1)], boards[number])
 
