@@ -44,7 +44,7 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
     editor.evaluate(SET_TEXT, second)
     run.click()
     expect(editor).to_be_hidden(timeout=PYTHON_MS)
-    assert "first mistake" in page.locator(".reason").inner_text()
+    expect(page.locator(".reason")).to_contain_text("first mistake")
 
     edit.click()
     endless = first.replace("can_vote = True", "while True: pass")
