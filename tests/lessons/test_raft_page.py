@@ -113,6 +113,7 @@ def test_each_rule_with_a_method_has_ways_to_break_it():
 )
 def test_a_broken_rule_fails_check_tiny_and_the_lab(file, edits, tmp_path, monkeypatch):
     monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # they are slow, and have their own tests
+    monkeypatch.setattr(check_tiny, "check_responses", lambda *_: 0)
     folder = copy_with(tmp_path, file, edits)
     assert main(["check", "tiny", str(folder), "--seeds", "5"]) == 1
     if file == "raft.py":

@@ -50,6 +50,7 @@ def test_a_planted_bug_is_found(bug, check, capsys):
 )
 def test_a_mistake_in_a_copy_is_reported(tmp_path, capsys, monkeypatch, file, old, new, expected):
     monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # they would find it before the search does
+    monkeypatch.setattr(check_tiny, "check_responses", lambda *_: 0)
     monkeypatch.setattr(check_tiny, "check_lab", lambda *_: 0)
     copy = shutil.copytree(editions.FOLDER, tmp_path / "mine")
     (copy / file).write_text((copy / file).read_text("utf-8").replace(old, new), "utf-8")

@@ -217,6 +217,7 @@ def test_the_timers_run_at_the_speed_of_the_copy(factor, tmp_path):
 
 def test_the_check_does_not_blame_a_member_for_its_own_wal(tmp_path, capsys, monkeypatch):
     monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # this is about the search
+    monkeypatch.setattr(check_tiny, "check_responses", lambda *_: 0)
     copy = copy_with(tmp_path, "member.py", {STEP: f"{STEP}; self.wal.path"})
     assert main(["check", "tiny", str(copy), "--seeds", "1"]) == 2
     assert "lacks `Wal.path`" in capsys.readouterr().err
