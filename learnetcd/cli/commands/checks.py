@@ -171,7 +171,7 @@ def add_tiny_options(parser: ArgumentParser) -> None:
     seeds.add_argument(
         "--scenario",
         metavar="NAME",
-        help="run only this scenario, or test a project: ttl, pre-vote or read-index",
+        help="run one scenario, or test a project: ttl, pre-vote, read-index, sorting or index",
     )
     parser.set_defaults(own_copies="learnetcd_lessons.terminal.menu:own_copies")
 

@@ -1,4 +1,4 @@
-"""`learnetcd lesson film`: step through a failing run of a method or the Raft lab, or the walk.
+"""`learnetcd lesson film`: step through a failing run of a method or a lab, or the walk.
 
 A *film* is a recorded run, and a *beat* is one of its steps, with a picture and a caption. The lab
 and the TUI are imported only when needed, so that the other commands start quickly.
@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 from learnetcd.errors import UserError
 from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import LabStage, Method
+from learnetcd_lessons.cli import store_lab
 from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import (
     chapters,
@@ -38,11 +39,14 @@ def run_film(args: Namespace) -> int:
     if args.id == "walk":
         return play_walk(light=args.light)
     lessons_dir = folder.find(Path())
-    id_ = parse_id(args.id, ["walk"]) if args.id else ""
+    id_ = parse_id(args.id, ["walk", "store"]) if args.id and args.id != "store" else ""
     exercise = exercise_or_none(id_) if id_ else None
     film: Film | Mistake | None
     opening = 0
-    if isinstance(exercise, Method):
+    if args.id == "store":
+        film = store_lab.film_first_failure()
+        opening = [bool(beat.label) for beat in film.beats].index(True) if film else 0
+    elif isinstance(exercise, Method):
         film, opening = _film_method(exercise, folder.path_of(lessons_dir, id_))
     else:
         film = _film_first_failure(lessons_dir, args.id)

@@ -21,6 +21,7 @@ from learnetcd_lessons.cli.attack import MUTANTS, run_attack
 from learnetcd_lessons.cli.film import run_film
 from learnetcd_lessons.cli.plant import run_plant
 from learnetcd_lessons.cli.search import run_search, with_literal_words
+from learnetcd_lessons.cli.store_lab import run_store_lab
 from learnetcd_lessons.content import unnumbered
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
@@ -36,7 +37,7 @@ start here:
   learnetcd lesson hour        tour etcd in an hour; a number opens a chapter"""
 
 SECTIONS = {
-    "exercises": ("check", "hint", "solution"),
+    "exercises": ("check", "hint", "solution", "store"),
     "find your way": ("list", "search", "path"),
     "for teachers": ("assign", "results"),
     "your folder": ("attack", "film", "plant", "skip", "reset", "assemble", "start"),
@@ -149,6 +150,8 @@ def _add_exercise_commands(command: _AddCommand) -> None:
     command(
         "assemble", "combine your parts of the full edition into raft.py", exercises.run_assemble
     )
+
+    command("store", "write the whole v3 store, in stages (optional)", run_store_lab)
 
     add = command("film", "step through the run that breaks your code", run_film)
     add(

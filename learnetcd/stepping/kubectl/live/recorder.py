@@ -19,6 +19,7 @@ from typing import NamedTuple
 from learnetcd.stepping.kubectl.live.audit import AuditLog
 from learnetcd.stepping.kubectl.live.privacy import abridge, censor
 from learnetcd.stepping.kubectl.recording import Command, Record
+from learnetcd.stepping.tiny_frames.v3_json import decode_known
 from learnetcd.tiny.v3 import api
 
 DELAY_S = 0.3
@@ -89,7 +90,7 @@ class Recorder:
                     continue  # another member has reported it
                 self._last_write = note[:3]
             yield from self._commands_until(note.time)
-            request = api.decode(note.request)
+            request = decode_known(note.request)
             actor, status = self._audit.cause_of(request, note.time)
             self.last_time = max(self.last_time, note.time)
             yield Record(api.encode(abridge(request)), note.watcher, actor, status)

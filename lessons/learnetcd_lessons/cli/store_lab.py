@@ -1,0 +1,83 @@
+"""`learnetcd lesson store`: begin the store lab, or test its stages until one fails.
+
+The checks are imported only when needed, so that the other commands start quickly.
+"""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from pathlib import Path
+from textwrap import fill, indent
+from typing import TYPE_CHECKING
+
+from learnetcd.errors import UserError
+from learnetcd.util.platforms import require_unix, shell_command
+from learnetcd_lessons.checks.breakpoints import muted
+from learnetcd_lessons.grading import folder
+
+if TYPE_CHECKING:
+    from learnetcd_lessons.grading.methods.mistake import Mistake
+
+FOLDER = "my_store"
+COMMAND = "learnetcd lesson store"
+
+
+def run_store_lab(_: Namespace) -> int:
+    """Create the lab's folder the first time. From then on, test it."""
+    from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
+    from learnetcd.checks.tiny.v3_store import play
+    from learnetcd.stepping.kubectl import comparison, implementation, recording
+    from learnetcd_lessons.checks import store_lab
+
+    copy = _find_copy()
+    if not copy.exists():
+        for name, text in store_lab.skeleton().items():
+            folder.write(copy / name, text)
+        print(f"Created {FOLDER}/ in your lessons folder. Write v3/store.py and v3/watch.py there.")
+        print(f"To test them, run this again: {COMMAND}")
+        return 0
+    with reporting_endless_loops(copy):
+        new_copy = store_lab.load(copy)
+        for stage, summary in store_lab.STAGES.items():
+            with muted():
+                failure = store_lab.find_failure(new_copy, stage)
+            print(f"{'failed' if failure else 'passed':8}{stage:14}{summary}", flush=True)
+            if failure:
+                play(new_copy, failure.difference.steps)  # only the reported run may print
+                print(f"\n{indent(str(failure.difference), '  ')}\n")
+                if failure.reason:
+                    print(fill(failure.reason, 79))
+                print("Watch it: learnetcd lesson film store")
+                return 1
+    with muted():
+        wrong = comparison.find_difference(recording.read_recording(), implementation.load(copy))
+        report = f"\n{indent(str(wrong), '  ')}" if wrong else "\nYour store is complete."
+    print(f"{'failed' if wrong else 'passed':8}{'kubectl':14}a real control plane's requests")
+    print(report)
+    place = shell_command(copy.relative_to(Path.cwd().resolve(), walk_up=True))
+    print(f"Watch it: learnetcd tui --tiny {place} --scenario kubectl")
+    return 1 if wrong else 0
+
+
+def film_first_failure() -> Mistake | None:
+    """Return the film of the first stage that differs from etcd's store."""
+    from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
+    from learnetcd_lessons.checks import store_lab
+    from learnetcd_lessons.grading.methods.mistake import Mistake
+    from learnetcd_lessons.grading.methods.store_film import TITLE
+
+    copy = _find_copy()
+    if not copy.exists():
+        raise UserError(f"You have not begun the store lab. To do so, run: {COMMAND}")
+    with reporting_endless_loops(copy), muted():
+        new_copy = store_lab.load(copy)
+        for stage in store_lab.STAGES:
+            if failure := store_lab.find_failure(new_copy, stage):
+                beats = store_lab.film_failure(failure, new_copy, copy)
+                return Mistake(failure.reason, TITLE, beats)
+    return None
+
+
+def _find_copy() -> Path:
+    require_unix("The store lab")
+    return folder.find(Path()).resolve() / FOLDER
