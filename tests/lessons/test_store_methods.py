@@ -16,7 +16,6 @@ from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd.util.edits import released_texts, write_released
 from learnetcd_lessons.assignments.submission import classify
 from learnetcd_lessons.checks.breakpoints import Breakpoints, handling
-from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id, name_of
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.grader_process import run_tests
@@ -88,7 +87,7 @@ def test_only_the_reported_run_prints_and_stops(lesson_folder, capsys):
 def test_film_shows_the_run_as_text(lesson_folder, monkeypatch, capsys):
     monkeypatch.chdir(lesson_folder)
     assert main(["lesson", "film", "poll"]) == 0
-    assert "but etcd responds `[PUT a@2]`" in " ".join(capsys.readouterr().out.split())
+    assert "but etcd responds “[PUT a@2]”" in " ".join(capsys.readouterr().out.split())
 
 
 @pytest.mark.parametrize(
@@ -106,7 +105,7 @@ def test_a_film_opens_on_the_students_lines_at_the_step_that_does_the_harm(
 ):
     film = check(lesson_folder, METHODS[name]).film
     beat = film["beats"][film["number"]]
-    assert beat["caption"].startswith(f"`{step}")
+    assert beat["caption"].startswith(f"“{step}")
     assert beat["why"]
     path = folder.path_of(lesson_folder, METHODS[name])
     assert beat["code"]["path"] == path.name
@@ -211,5 +210,5 @@ def test_unsolved_store_methods_leave_rafts_folds_in_place(tmp_path):
 def test_a_chapter_that_was_finished_with_0_17_stays_finished(number, required, lesson_folder):
     progress = Progress.read(lesson_folder)
     for suffix in [*required.split(), "quiz"]:
-        progress.add_result(f"{number}.{suffix}", ExerciseResult(True, ""))
+        progress.for_exercise(f"{number}.{suffix}").done = True  # as that version stored it
     assert "is complete" in contents.checklist(chapter_by_number(number), progress)

@@ -81,16 +81,16 @@ def _first_mistake(difference: Difference) -> int:
 
 
 def _caption(step: object, expected: Outcome, actual: Outcome, *, is_mistake: bool) -> str:
-    request = f"`{describe(step)}`"
+    request = f"“{describe(step)}”"
     if actual.has_crashed:
         return f"{request} gets no response from your store: {actual.text}."
     yours, etcds = _brief(actual.text), _brief(expected.text)
     if actual.text != expected.text:
         if yours == etcds:
             yours, etcds = actual.text, expected.text
-        return f"{request}: your store responds `{yours}`, but etcd responds `{etcds}`."
+        return f"{request}: your store responds “{yours}”, but etcd responds “{etcds}”."
     if not is_mistake:
-        return f"{request}: your store responds `{yours}`, as etcd does."
+        return f"{request}: your store responds “{yours}”, as etcd does."
     return f"{request} gets the right response, but {next(_leftovers(expected, actual))}."
 
 
@@ -106,7 +106,7 @@ def _leftovers(expected: Outcome, actual: Outcome) -> Iterator[str]:
         yield f"your history is now {kept}, and etcd's is {right}"
     for name in "revision", "compact_revision", "next_revision":
         if (found := getattr(theirs, name)) != (wanted := getattr(ours, name)):
-            yield f"`{name}` is now {found}, and etcd's is {wanted}"
+            yield f"your {name} is now {found}, and etcd's is {wanted}"
     if ours.leases != theirs.leases:
         yield f"your leases are now {sorted(theirs.leases)}, and etcd's are {sorted(ours.leases)}"
     yield "your history is in another order than etcd's"
