@@ -67,7 +67,7 @@ def test_the_film_shows_the_method_that_is_not_written(lab):
     new_copy = store_lab.load(lab)
     beats = store_lab.film_failure(store_lab.find_failure(new_copy, "keys"), new_copy, lab)
     [mistake] = (beat for beat in beats if beat.label)
-    assert mistake.code.function == "range"
+    assert (mistake.code.function, mistake.why) == ("range", "Write `range` next.")
     assert main(["lesson", "film", "store"]) == 0
 
 
@@ -75,3 +75,11 @@ def test_a_syntax_error_names_its_file(lab, capsys):
     (lab / "v3/watch.py").write_text("def poll(:\n", "utf-8")
     assert main(["lesson", "store"]) == 2
     assert "v3/watch.py" in capsys.readouterr().err
+
+
+def test_a_store_that_cannot_be_drawn_still_has_a_film(lab):
+    text = released_texts()["v3/store.py"].replace("_revision = revision", "_revision = None")
+    (lab / "v3/store.py").write_text(text, "utf-8")
+    new_copy = store_lab.load(lab)
+    failure = store_lab.find_failure(new_copy, "compaction")
+    assert all(beat.board for beat in store_lab.film_failure(failure, new_copy, lab))

@@ -7,8 +7,10 @@ one replays the recorded `kubectl`.
 from __future__ import annotations
 
 import ast
+import traceback
 from collections.abc import Iterator
-from itertools import chain
+from contextlib import suppress
+from itertools import chain, count
 from pathlib import Path
 from random import Random
 from typing import Any, NamedTuple
@@ -47,6 +49,11 @@ EARLY_RUNS = 30
 GIVEN = ("__init__", "apply", "current", "snapshot", "restore")
 """The methods that keep their bodies. The recorded `kubectl` starts from a snapshot."""
 UNWRITTEN_CLASSES = {"v3/store.py": "Store", "v3/watch.py": "Watcher"}
+OPERATION_METHODS: dict[type, str] = {
+    kv.RangeRequest: "range",
+    kv.PutRequest: "put",
+    kv.DeleteRangeRequest: "delete",
+}
 
 
 class Failure(NamedTuple):
@@ -93,8 +100,21 @@ def find_failure(new_copy: NewCopy, stage: str) -> Failure | None:
     if difference is None:
         return None
     difference = shrink(new_copy, difference)
+    if name := _unwritten_method(new_copy, difference):
+        return Failure(difference, f"Write `{name}` next.", name)
     reason = find_reason(new_copy, difference)
     return Failure(difference, reason.text, reason.method) if reason else Failure(difference)
+
+
+def _unwritten_method(new_copy: NewCopy, difference: Difference) -> str:
+    copy = new_copy()
+    with suppress(Exception):  # the difference already reports any other
+        try:
+            for step in difference.steps:
+                copy.try_step(step)
+        except NotImplementedError as error:
+            return traceback.extract_tb(error.__traceback__)[-1].name
+    return ""
 
 
 def _runs(stage: str) -> Iterator[list[Any]]:
@@ -125,14 +145,16 @@ def film_failure(failure: Failure, new_copy: NewCopy, folder: Path) -> list[Beat
     """Play a failure, with the call that is most worth reading in each step."""
     copy = new_copy()
     files = [folder.resolve() / name for name in UNWRITTEN_CLASSES]
+    positions = count()
 
     def take(step: object) -> Call | None:
         with record(files, only=lambda code: code.co_name not in GIVEN) as calls:
             outcome = copy.respond(step)
-        if outcome.has_crashed:  # the exception's text quotes its line
-            raised = [c for c in calls if c.lines and f"line {max(c.lines)}:" in outcome.text]
-            return next(reversed(raised or calls), None)
-        blamed = [call for call in calls if call.function == failure.method]
-        return blamed[-1] if blamed else next(iter(calls), None)
+        is_cause = next(positions) == failure.difference.cause
+        # The text of an exception quotes its line.
+        raised = [call for call in calls if any(f"line {n}:" in outcome.text for n in call.lines)]
+        blamed = [call for call in calls if is_cause and call.function == failure.method]
+        own = [call for call in calls if call.function == OPERATION_METHODS.get(type(step))]
+        return next(reversed(raised or blamed or own or calls[:1]), None)
 
     return film(failure.difference, copy, take, failure.reason)

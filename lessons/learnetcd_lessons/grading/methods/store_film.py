@@ -57,17 +57,19 @@ def film(
         beat = replace(animation.beats[-1], code=code)
         beats.append(with_boards(beat, beats[-1].board or board if beats else board, board))
 
-    add("The store is empty, at revision 1.", yours.draw(), NOT_CALLED)
+    board = yours.draw()
+    add("The store is empty, at revision 1.", board, NOT_CALLED)
     mistake = _first_mistake(difference)
     for position, (step, expected, actual) in enumerate(difference.exchanges):
         call = take(step)
         code = view_of(call, "") if call else NOT_CALLED
         with suppress(AttributeError, TypeError):  # after a wrong type, keep the last picture
             yours.take(step, actual, Keyspace.of(copy.store))
+            board = yours.draw()
         reference.respond(step)
         etcds.take(step, expected, _keyspace_of(reference))
         label = MISTAKE if position == mistake else ""
-        add(_caption(step, expected, actual, is_mistake=bool(label)), yours.draw(), code, label)
+        add(_caption(step, expected, actual, is_mistake=bool(label)), board, code, label)
     add("For comparison, this is etcd's store after the same steps.", etcds.draw(), NOT_CALLED)
     return beats
 
