@@ -167,3 +167,10 @@ def test_a_vote_on_a_film_is_not_saved_with_the_scene_before_it():
     assert [vote.counts for vote in lecture.record.votes.values()] == [[1, 2, 3]]
     assert save_recordings(lecture.rehearsed, lecture.record) == []
     assert not lecture.rehearsed.spoilers(1).conflicts
+
+
+def test_a_phone_that_steps_back_from_the_next_card_finds_the_film():
+    lecture = at(ANSWER)
+    film = published_script(lecture)
+    lecture.go_forward()
+    assert published_script(lecture) == film
