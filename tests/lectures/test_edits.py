@@ -75,7 +75,7 @@ def test_the_class_can_vote_on_the_card_before_any_step():
     [
         ("violates leader completeness", "correct", "line 10: the run decides this answer"),
         ("violates election safety", "the end", "are both correct"),
-        ("violates election safety", "violates election safty", "violates election safety"),
+        ("violates election safety", "violates election safetyy", "violates election safety"),
         ("show: the end\n! violated: leader completeness\n", "", "line 10: no step shows"),
         ("! safe", "! violated: election safety", "line 17: expected ! violated: election"),
         ("! safe", "> S1 L t1 v1 c0 []", "only check"),

@@ -208,7 +208,7 @@ def test_nobody_can_vote_on_an_outcome_that_the_lecturer_jumped_to():
 
 
 @pytest.mark.parametrize(
-    ("old", "new"), [("all votes", "all vote"), ("When does", "Wehn does"), ("with S1", "With S1")]
+    ("old", "new"), [("all votes", "all vote"), ("When does", "When dose"), ("with S1", "With S1")]
 )
 def test_a_typo_is_corrected_without_losing_votes_or_the_place(old, new):
     before = answered_prediction()
