@@ -1,11 +1,11 @@
-"""Chapter 20's restore on three nodes, played by the members of chapter 13's cluster."""
+"""Chapter 19's restore on three nodes, played by the members of chapter 13's cluster."""
 
 import re
 
 from tests.advice.printed import listings
 from tests.advice.tls_cluster import CHECK, shows_equal_hashes, shows_one_cluster
 
-_, RESTORE, NODE_CHECK, COMPARISON = listings(20, "Restoring etcd with kubeadm")
+RESTORE, NODE_CHECK, COMPARISON = listings(19, "Restoring etcd with kubeadm")
 PATHS = {
     "/opt/backup/etcd.db": "backup.db",
     "/var/lib/etcd-restored": "$NAME.restored",

@@ -118,7 +118,7 @@ def test_a_recorded_run_is_never_a_verdict_on_the_readers_code(name):
 
 def test_without_kubernetes_its_cells_show_a_recording_and_say_so(monkeypatch):
     monkeypatch.setenv("PATH", "")
-    cells = output.code_cells(chapter_by_number(20))
+    cells = [c for c in output.code_cells(chapter_by_number(20)) if ".kubernetes(" in c.code]
     failover, bug = (each.text for each in run_cells(cells, lesson=Lesson(20)).values())
     assert failover.startswith(RECORDED)
     assert failover.count("Pending") == 3

@@ -195,7 +195,7 @@ def test_the_tui_builds_no_index_until_something_is_typed():
 @pytest.mark.parametrize(
     ("heading", "text", "has_alert"),
     [
-        ("Renewing certificates with kubeadm", "kubeadm also issues", True),
+        ("Optional: on call for a kubeadm node", "These two incidents", True),
         ("Kubernetes on your etcd", "Reads at a revision", False),
     ],
 )

@@ -1,4 +1,4 @@
-"""The cells that end chapter 20, on a real control plane."""
+"""Chapter 20's live cells, on a real control plane."""
 
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.jupyter.cells import Lesson
@@ -8,7 +8,7 @@ from learnetcd_lessons.terminal.recorded_blocks import RECORDED
 
 
 def test_a_deployment_survives_the_leader_and_a_blind_transaction_creates_twice():
-    cells = code_cells(chapter_by_number(20))
+    cells = [cell for cell in code_cells(chapter_by_number(20)) if ".kubernetes(" in cell.code]
     failover, bug = (each.text for each in run_cells(cells, lesson=Lesson(20)).values())
     assert RECORDED not in failover
     assert failover.count("is the leader") >= 2

@@ -121,8 +121,8 @@ class Cell:
 
     @property
     def runs_my_etcd(self) -> bool:
-        """Whether it uses `lesson.kubernetes()`, or `lesson.my_cluster()`, which is `mine`."""
-        pattern = r"\blesson\.(my_cluster|kubernetes)\(|^mine[.\[]"
+        """Whether it asks `lesson` to run the learner's etcd, or uses `mine`, its cluster."""
+        pattern = r"\blesson\.(my_cluster|kubectl|kubernetes)\(|^mine[.\[]"
         return re.search(pattern, self.code, re.M) is not None
 
     @property

@@ -1,0 +1,48 @@
+"""Chapter 20 follows the recorded kubectl through the learner's store."""
+
+import re
+from itertools import pairwise
+
+import pytest
+
+from learnetcd.errors import UserError
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.lesson import Cell, Prose
+from learnetcd_lessons.grading import my_etcd
+from learnetcd_lessons.grading.recorded_kubectl import STEP_COMMAND, replay_commands
+from learnetcd_lessons.terminal.output import outputs
+
+
+@pytest.fixture
+def program(tmp_path):
+    my_etcd.build(tmp_path, {})
+    return tmp_path / "my_etcd"
+
+
+def test_the_text_cites_only_revisions_that_the_cell_before_it_prints():
+    chapter = chapter_by_number(20)
+    parts = chapter.body()
+    cited = 0
+    for cell, after in pairwise(parts):
+        if isinstance(cell, Cell) and "lesson.kubectl(" in cell.code:
+            assert isinstance(after, Prose)
+            numbers = set(re.findall(r"\b\d{2,3}\b", after.text)) - {"409", "410"}
+            printed = set(re.findall(r"\b\d+\b", outputs(chapter)[cell].text))
+            assert numbers - printed <= {"95"}, "the deletion is in the previous cell"
+            cited += len(numbers)
+    assert cited >= 8
+
+
+def test_a_wrong_store_ends_the_replay_at_its_first_wrong_response(program):
+    store = program / "v3/store.py"
+    store.write_text(store.read_text().replace("succeeded = all(", "succeeded = True or all("))
+    for words in (["create deployment"], ["delete pod"], []):
+        text = replay_commands(program, words)
+        assert "The bug is in Store.txn" in text
+        assert "marks Pod" not in text
+        assert text.endswith(STEP_COMMAND)
+
+
+def test_an_unknown_command_is_answered_with_the_recorded_ones(program):
+    with pytest.raises(UserError, match=r"(?s)'rollout'.*kubectl scale"):
+        replay_commands(program, ["rollout"])
