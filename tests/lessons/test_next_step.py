@@ -7,7 +7,7 @@ from learnetcd.tiny.v3 import store
 from learnetcd.util.edits import FOLDER, RAN_KUBERNETES_FILE
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id, name_of, parse_id
-from learnetcd_lessons.content.endings import ETCDCTL, KUBECTL
+from learnetcd_lessons.content.endings import ETCDCTL, FINISH, KUBECTL
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.grader_process import grade_in_process
 from learnetcd_lessons.grading.progress import Progress
@@ -73,7 +73,7 @@ def test_methods_lead_to_methods_and_then_to_the_endings(home, path):
         "commit recover append safe_commit loop range txn poll log_compact store_compact "
         "etcdctl revoke kubectl"
     )
-    assert progress.next_ending() is None
+    assert progress.next_ending() is FINISH
 
 
 def test_a_learner_who_follows_the_course_keeps_its_order(home):

@@ -32,7 +32,7 @@ def run_plant(args: argparse.Namespace) -> int:
     if copy.exists():
         shutil.rmtree(copy)
     folder.write(copy / MARKER, "")
-    left_out = shutil.ignore_patterns("__pycache__", ".git", PASSED_FILE)
+    left_out = shutil.ignore_patterns("__pycache__", ".git", PASSED_FILE, "README.md", "*.html")
     shutil.copytree(lessons_dir / OWN_FOLDER, copy, ignore=left_out, dirs_exist_ok=True)
     folder.write(copy / bug.file, text)
     command = bug.command

@@ -1,8 +1,8 @@
-"""The two points at which the learner's etcd does a real job, for `etcdctl` and for `kubectl`."""
+"""The steps that are no exercises: the learner's etcd does two real jobs, and is then finished."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from learnetcd.util.edits import RAN_KUBERNETES_FILE
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
@@ -23,9 +23,12 @@ class Ending:
     run_command: str
     read_command: str
     marker: str
-    """The file that a successful run leaves in `my_etcd`."""
+    """The file that a successful run leaves in `my_etcd`. Without one, it stays open."""
     tutorial: UnnumberedPage | None = None
     """The page that describes it, unless its chapter does."""
+    purpose: str = "run it"
+    """What `run_command` does."""
+    needs_unix: bool = True
 
     @property
     def page(self) -> Chapter | UnnumberedPage:
@@ -59,3 +62,22 @@ KUBECTL = Ending(
     marker=RAN_KUBERNETES_FILE,
 )
 ENDINGS = (ETCDCTL, KUBECTL)
+"""The two real jobs."""
+FINISH = Ending(
+    "finish",
+    "Finish your etcd",
+    chapter=20,
+    run_command="learnetcd lesson finish",
+    read_command="",
+    marker=".finished",
+    purpose="see what you have built, and write its README",
+    needs_unix=False,
+)
+EXTEND = replace(
+    FINISH,
+    name="extend",
+    title="Extend your etcd, in a lab or a project",
+    marker="",
+    purpose="list them, and update its README",
+)
+"""It follows `FINISH` for a learner whom the course would otherwise send back."""

@@ -37,7 +37,7 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.content.chapter.ids import predecessor_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER, method_exercises
 from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, PATHS
-from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, Ending
+from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, EXTEND, FINISH, Ending
 from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
 from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, require_unmoved, write
 from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES
@@ -202,13 +202,22 @@ class Progress:
     def _has_begun(self, chapter: Chapter) -> bool:
         return any(self.by_id.get(id_) not in (None, ExerciseProgress()) for id_ in ids_of(chapter))
 
-    def next_ending(self) -> Ending | None:
+    def next_ending(self, after: str = "") -> Ending | None:
         """Return the ending that comes before the next exercise, if there is one."""
-        return next((each for each in ENDINGS if self._is_due(each)), None)
+        if ending := next((each for each in (*ENDINGS, FINISH) if self._is_due(each)), None):
+            return ending
+        next_id = self.next_id(after)
+        if next_id is None or not (self.has_reached(FINISH) and self._is_due(EXTEND)):
+            return None
+        is_required = bool(after) and after in self.required_ids(chapter_by_id(after))
+        has_gone_back = is_required and not isinstance(exercise_or_none(after), Method)
+        is_in_lab = next_id in self._series(after)
+        is_ahead = chapter_by_id(next_id).number > EXTEND.chapter
+        return None if has_gone_back or is_in_lab or is_ahead else EXTEND
 
     def has_reached(self, ending: Ending) -> bool:
         """Whether the learner's etcd has done an ending's job."""
-        return (self.folder / OWN_FOLDER / ending.marker).exists()
+        return (self.folder / OWN_FOLDER / ending.marker).is_file()
 
     def _is_due(self, ending: Ending) -> bool:
         """An ending is due after its chapter, or sooner for one who writes only the methods."""

@@ -1,8 +1,9 @@
-"""The recorded `kubectl` on the learner's store, for chapter 20."""
+"""The recorded `kubectl` on the learner's store, for chapter 20 and for the course's ending."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.errors import UserError
@@ -10,7 +11,14 @@ from learnetcd.stepping.kubectl.comparison import find_difference
 from learnetcd.stepping.kubectl.implementation import load
 from learnetcd.stepping.kubectl.recording import read_recording
 from learnetcd.stepping.kubectl.replay import play
+from learnetcd.stepping.kubectl.run import KubectlRun
 from learnetcd.stepping.kubectl.story import Narrator, heading
+from learnetcd.view_model.code import CodeView
+from learnetcd.view_model.json_form import to_json
+from learnetcd.views.pages.code import add_own_code
+from learnetcd.views.pages.page import Code, Heading, Page
+from learnetcd.views.widgets.stage_page import render_page
+from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 
 STEP_COMMAND = f"learnetcd tui --tiny {OWN_FOLDER} --scenario kubectl"
@@ -37,3 +45,26 @@ def replay_commands(program: Path, words: Sequence[str]) -> str:
         lines += ["", "Your store gives a wrong response, so the replay ends here:", ""]
         lines += [str(difference), "", f"To step through it: {STEP_COMMAND}"]
     return "\n".join(lines).strip()
+
+
+def render_kubectl_page(program: Path) -> str:
+    """Build a web page that steps through the recording, with the lines that each request ran."""
+    run = KubectlRun(read_recording(), load(program))
+    beats, pages = [], []
+    for number, beat in enumerate(run.beats()):
+        command = run.seek(number).title
+        aside = str(run.difference) if run.is_at_difference else f"{command}\n{beat.aside}"
+        beats.append(replace(beat, aside=aside))
+        pages.append(to_json(_code_page(run.calls())))
+    script = build_film_script(f"kubectl on {OWN_FOLDER}", beats)
+    return render_page(script | {"code": pages, "is_guided": True}, light=False)
+
+
+def _code_page(calls: Sequence[CodeView]) -> Page:
+    """All calls of one request, one below the other."""
+    page = Page(starts_over=True)
+    if calls:
+        add_own_code(page, calls[0])
+    for call in calls[1:]:
+        page.blocks += [Heading(f"{call.function} in {call.path}"), Code(call)]
+    return page

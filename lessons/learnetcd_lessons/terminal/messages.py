@@ -38,7 +38,7 @@ from learnetcd_lessons.content.chapter import (
     title_of,
 )
 from learnetcd_lessons.content.course import INSIDE_ROUTE, PATHS
-from learnetcd_lessons.content.endings import Ending
+from learnetcd_lessons.content.endings import FINISH, Ending
 from learnetcd_lessons.content.offers import AS_COMMAND, offer_after
 from learnetcd_lessons.grading.answer_sheet import shuffled_options
 from learnetcd_lessons.grading.folder import (
@@ -80,11 +80,12 @@ def next_step_text(progress: Progress | None, first: int = 1, after: str = "") -
             f"To start reading:     learnetcd lesson {first}\n"
             "To do the exercises:  learnetcd lesson start DIR"
         )
-    if ending := progress.next_ending():
+    if ending := progress.next_ending(after):
         return _ending_step(ending)
     next_id = progress.next_id(after)
     if next_id is None:
-        return f"You have completed the course.{optional_route_note(progress)}"
+        finish = f"  {FINISH.run_command:<32} see what you have built"
+        return f"You have completed the course.\n{finish}{optional_route_note(progress)}"
     path = PATHS.get(progress.path)
     is_over = path is not None and progress.next_id() not in path.ids()
     is_over = is_over and not progress.follows_methods()  # the last method is beyond the path
@@ -106,7 +107,7 @@ def next_step_text(progress: Progress | None, first: int = 1, after: str = "") -
 
 def next_step_in_notebook(progress: Progress, after: str) -> str:
     """The next thing to do, with the notebook that has it."""
-    if ending := progress.next_ending():
+    if ending := progress.next_ending(after):
         return f"Next: {ending.title}, in {ending.page.slug}.ipynb."
     next_id = progress.next_id(after)
     if next_id is None:
@@ -118,9 +119,11 @@ def next_step_in_notebook(progress: Progress, after: str) -> str:
 
 
 def _ending_step(ending: Ending) -> str:
-    commands = {ending.run_command: "run it"} if platforms.IS_UNIX else {}
+    can_run = platforms.IS_UNIX or not ending.needs_unix
+    commands = {ending.run_command: ending.purpose} if can_run else {}
     notebook = f", or open {ending.tutorial.file_name}" if ending.tutorial else ""
-    commands[ending.read_command] = f"read about it{notebook}"
+    if ending.read_command:
+        commands[ending.read_command] = f"read about it{notebook}"
     commands["learnetcd lesson skip"] = "go on with the course"
     return _format_step(ending.title, commands)
 

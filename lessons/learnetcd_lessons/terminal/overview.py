@@ -7,7 +7,8 @@ from math import ceil
 from pathlib import Path
 from textwrap import wrap
 
-from learnetcd.util.text import count, shorten
+from learnetcd.util.edits import passed_projects
+from learnetcd.util.text import count, join_with_and, shorten
 from learnetcd_lessons.checks.exercise import NOT_SHOWN
 from learnetcd_lessons.content import unnumbered
 from learnetcd_lessons.content.chapter import (
@@ -76,6 +77,8 @@ def describe_my_etcd(progress: Progress | None) -> str:
     changed = [id_ for id_ in methods if statuses[id_] not in ("answered", "unsolved", "broken")]
     if changed:
         return f"{OWN_FOLDER} has unchecked changes: learnetcd lesson check {name_of(changed[0])}"
+    if projects := passed_projects(progress.folder / OWN_FOLDER):
+        return shorten(f"{text} You have added {join_with_and(projects)}.", WIDTH)
     return f"{text} Kubernetes has run on it." if progress.has_reached(KUBECTL) else text
 
 

@@ -1,0 +1,123 @@
+"""The course has an ending, which leaves a folder that can be shown to someone."""
+
+import pytest
+
+from learnetcd.cli import main
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import PROJECTS
+from learnetcd.util.edits import passed_projects, record_project
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import exercise_by_id, parse_id
+from learnetcd_lessons.content.endings import ENDINGS, EXTEND, FINISH, KUBECTL
+from learnetcd_lessons.grading import finish, my_etcd
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.terminal import messages
+
+PASSED = ExerciseResult(True, "")
+
+
+@pytest.fixture
+def program(lesson_folder, monkeypatch):
+    monkeypatch.chdir(lesson_folder)
+    my_etcd.update(lesson_folder)
+    return lesson_folder / "my_etcd"
+
+
+@pytest.fixture
+def without_page(monkeypatch):
+    monkeypatch.setattr(finish, "render_kubectl_page", lambda _program: "<p>A page")
+
+
+def printed(capsys, *words):
+    assert main(["lesson", *words]) == 0
+    return capsys.readouterr().out
+
+
+def solve(program, name, *edit):
+    chapter, exercise = exercise_by_id(parse_id(name))
+    text = chapter.attempt(exercise, "solution.py")
+    my_etcd.add(program.parent, parse_id(name), text.replace(*edit) if edit else text)
+
+
+def after_kubernetes(program):
+    progress = Progress(program.parent)
+    for id_ in KUBECTL.method_ids():
+        progress.add_result(id_, PASSED)
+    for ending in ENDINGS:
+        (program / ending.marker).touch()
+    return progress
+
+
+def test_the_readme_and_the_page_show_the_learners_code(program, capsys):
+    solve(program, "txn", "succeeded", "my_verdict")
+    (program / KUBECTL.marker).touch()
+    record_project(program, "pre-vote", has_passed=True)
+    out = printed(capsys, "finish")
+    assert "You wrote 1 of its 11 key methods." in " ".join(out.split())
+    assert "✓ pre-vote\n" in out
+    assert all(f"--scenario {name}\n" in out for name in PROJECTS.keys() - {"pre-vote"})
+    assert "learnetcd lesson 18\n" in out
+    assert max(map(len, out.splitlines())) <= 80
+    readme = (program / "README.md").read_text()
+    assert "| `Store.txn` | [v3/store.py](v3/store.py) | me;" in readme
+    assert "| `Store.range` | [v3/store.py](v3/store.py) | learnetcd |" in readme
+    for row in ("kubectl | passed", "fault test | not yet", "Kubernetes | passed", "vote | passed"):
+        assert row in readme
+    page = (program / "kubectl.html").read_text()
+    assert "my_verdict" in page
+    assert "kubectl scale deployment web" in page
+    assert str(program) not in page + readme
+
+
+@pytest.mark.usefixtures("without_page")
+def test_only_our_own_unedited_files_are_replaced(program, capsys):
+    readme = program / "README.md"
+    printed(capsys, "finish")
+    solve(program, "txn")
+    assert not (program / FINISH.marker).exists()
+    printed(capsys, "finish")
+    assert "I wrote 1 of" in readme.read_text()
+    for text in (f"Hi\n{readme.read_text()}", f"{readme.read_text()}Bye", "Mine", ""):
+        readme.write_text(text)
+        assert "stays as it is" in printed(capsys, "finish")
+        assert readme.read_text() == text
+    readme.rename(program / "readme.txt")
+    printed(capsys, "finish")
+    assert not readme.exists()
+
+
+def test_a_wrong_store_is_not_finished(program, capsys):
+    store = program / "v3/store.py"
+    store.write_text(store.read_text().replace("succeeded = all(", "succeeded = True or all("))
+    assert "The bug is in Store.txn" in " ".join(printed(capsys, "finish").split())
+    assert "kubectl | failed" in (program / "README.md").read_text()
+    assert "The bug is in Store.txn" in (program / "kubectl.html").read_text()
+    assert not (program / FINISH.marker).exists()
+
+
+def test_after_the_ending_nobody_is_sent_back_to_chapter_1_unasked(program):
+    progress = after_kubernetes(program)
+    assert FINISH.run_command in messages.next_step_text(progress)
+    (program / FINISH.marker).touch()
+    assert progress.next_ending() is progress.next_ending(parse_id("txn")) is EXTEND
+    for name in ("18.elections", "how_much_failure"):  # each leads to the one after it
+        progress.add_result(parse_id(name), PASSED)
+        assert progress.next_ending(parse_id(name)) is None
+    progress.skipped_endings.add(EXTEND.name)
+    assert progress.next_ending() is None
+
+
+def test_a_learner_who_follows_the_course_goes_on_to_chapter_21(program):
+    progress = after_kubernetes(program)
+    for id_ in progress.ids():
+        if int(id_.partition(".")[0]) <= 20:
+            progress.add_result(id_, PASSED)
+    assert progress.next_ending() is FINISH
+    (program / FINISH.marker).touch()
+    assert "learnetcd lesson 21" in messages.next_step_text(progress)
+
+
+def test_a_project_counts_until_its_check_fails(program, capsys):
+    record_project(program, "pre-vote", has_passed=True)
+    assert "You have added pre-vote." in printed(capsys)
+    assert main(["check", "tiny", "my_etcd", "--scenario", "pre-vote"]) == 1
+    assert passed_projects(program) == []
