@@ -47,6 +47,7 @@ from learnetcd_lessons.content.chapter import (
     name_of,
     title_of,
 )
+from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, KUBECTL
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
@@ -81,6 +82,7 @@ class CertificateWording:
     commands: str
     footer: str
     shows_ids: bool = True
+    jobs: str = ""
 
 
 FORMATS = {
@@ -101,6 +103,11 @@ FORMATS = {
     ),
 }
 FORMATS[3] = replace(FORMATS[2], shows_ids=False)  # IDs are not always in reading order
+FORMATS[4] = replace(
+    FORMATS[3], jobs="By the learner's own record, which is not regraded, their etcd has {jobs}."
+)
+JOBS = {ETCDCTL.name: "passed the fault test", KUBECTL.name: "run Kubernetes"}
+"""These are a part of the fixed text, too."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,6 +125,8 @@ class CertificateData:
     format: int = max(FORMATS)
     titles: dict[str, str] = field(default_factory=dict)
     """The titles of the chapters and exercises when the certificate was written, by ID."""
+    endings: list[str] = field(default_factory=list)
+    """The names of the real jobs that the learner's etcd has done."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,7 +183,10 @@ def write(lessons_dir: Path, name: str, out: Path, on_line: Callable[[str], None
     answers = Answers.read(lessons_dir).by_form
     today = date.today().isoformat()
     titles = current_titles(solutions)
-    work = CertificateData(solutions, answers, printable(name), today, titles=titles)
+    endings = [ending.name for ending in ENDINGS if progress.has_reached(ending)]
+    work = CertificateData(
+        solutions, answers, printable(name), today, titles=titles, endings=endings
+    )
     page = render_page(work, {id_: titles[id_] for id_ in solutions})
     if len(page.encode(errors="replace")) > SAVED_WORK.maximum:  # `verify` would not open it
         raise UserError(f"A certificate can hold at most {SAVED_WORK}. Shorten the largest answer.")
@@ -240,12 +252,17 @@ def render_page(work: CertificateData, lines: Mapping[str, str]) -> str:
     summary.append(f"<p>{wording.solved.format(date=escape(work.date), count=len(lines))}</p>")
     if marks:
         summary.append(f"<p>{wording.test.format(score=format_score(marks))}</p>")
+    if wording.jobs and work.endings:
+        jobs = " and ".join(JOBS[name] for name in work.endings)
+        summary.append(f"<p>{wording.jobs.format(jobs=jobs)}</p>")
     chapters_done = []
     for chapter, ids in groupby(lines, chapter_by_id):
         title = escape(f"{chapter.number} {work.titles[str(chapter.number)]}")
         items = [f"<li>{escape(lines[id_])}</li>" for id_ in ids]
         chapters_done += ["<section>", f"<h2>{title}</h2>", "<ul>", *items, "</ul>", "</section>"]
     data = asdict(work)
+    if not wording.jobs:
+        del data["endings"]
     if work.format == 1:
         del data["format"], data["titles"]
     # Without the escape, a `</script>` in a solution would end the element.
@@ -376,6 +393,7 @@ def _parse_embedded_data(page: str) -> CertificateData:
         version=str(payload["version"]),
         format=format_,
         titles={id_: str(titles[id_]) for id_ in current_titles(solutions)},
+        endings=[name for name in JOBS if name in payload.get("endings", ())],
     )
 
 

@@ -8,7 +8,7 @@ from learnetcd.util.edits import passed_projects, record_project
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id, parse_id
 from learnetcd_lessons.content.endings import ENDINGS, EXTEND, FINISH, KUBECTL
-from learnetcd_lessons.grading import finish, my_etcd
+from learnetcd_lessons.grading import finish, folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import messages
 
@@ -121,3 +121,14 @@ def test_a_project_counts_until_its_check_fails(program, capsys):
     assert "You have added pre-vote." in printed(capsys)
     assert main(["check", "tiny", "my_etcd", "--scenario", "pre-vote"]) == 1
     assert passed_projects(program) == []
+
+
+def test_the_certificate_names_the_real_jobs_and_still_verifies(program, capsys):
+    chapter, exercise = exercise_by_id(id_ := parse_id("split_vote"))
+    folder.write(folder.path_of(program.parent, id_), chapter.attempt(exercise, "solution.txt"))
+    Progress.read(program.parent).record(id_, PASSED)
+    after_kubernetes(program)
+    printed(capsys, "certificate")
+    page = (program.parent / "certificate.html").read_text()
+    assert "their etcd has passed the fault test and run Kubernetes." in page
+    assert "is valid" in printed(capsys, "verify", "certificate.html")

@@ -195,8 +195,8 @@ def test_the_tui_builds_no_index_until_something_is_typed():
 @pytest.mark.parametrize(
     ("heading", "text", "has_alert"),
     [
-        ("Optional: on call for a kubeadm node", "These two incidents", True),
-        ("Kubernetes on your etcd", "Reads at a revision", False),
+        ("The apiserver does not start", "kubeadm also issues", True),
+        ("Further reading", "specifies resourceVersion", False),
     ],
 )
 def test_an_incident_hides_neither_its_own_page_nor_the_next_section(heading, text, has_alert):

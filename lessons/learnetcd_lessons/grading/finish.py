@@ -59,7 +59,7 @@ and the lines of this store that respond. That page needs nothing installed.
 
 ## Checks
 
-The first one ran when this file was written. The others passed on the code as it was at their time.
+The first one ran when this file was written. The others may have passed on earlier code.
 
 | check | result | to run it |
 |---|---|---|
@@ -72,7 +72,7 @@ With learnetcd installed, run these in the folder above this one:
 ```
 python -m {folder} --v3                # three real members, for etcdctl
 learnetcd tui --tiny {folder}          # step through it, and crash members
-{check}         # all simulated tests
+{check}          # all simulated tests
 ```
 """
 
@@ -140,7 +140,7 @@ def _labs(progress: Progress) -> list[Check]:
         stages = [chapter.id_of(each) for each in chapter.exercises if isinstance(each, LabStage)]
         if stages:
             done = sum(progress.for_exercise(id_).done for id_ in stages)
-            title = f"{chapter.title} ({done} of {len(stages)} stages)"
+            title = f"In chapter {chapter.number} ({done} of {len(stages)} stages)"
             command = f"learnetcd lesson {chapter.number}"
             labs.append(Check(title, _result(done == len(stages)), command))
     return labs

@@ -12,11 +12,7 @@ from learnetcd.stepping.kubectl.implementation import load
 from learnetcd.stepping.kubectl.recording import read_recording
 from learnetcd.stepping.kubectl.replay import play
 from learnetcd.stepping.kubectl.run import KubectlRun
-from learnetcd.stepping.kubectl.story import Narrator, heading
-from learnetcd.view_model.code import CodeView
-from learnetcd.view_model.json_form import to_json
-from learnetcd.views.pages.code import add_own_code
-from learnetcd.views.pages.page import Code, Heading, Page
+from learnetcd.stepping.kubectl.story import Narrator, describe, heading
 from learnetcd.views.widgets.stage_page import render_page
 from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
@@ -50,21 +46,17 @@ def replay_commands(program: Path, words: Sequence[str]) -> str:
 def render_kubectl_page(program: Path) -> str:
     """Build a web page that steps through the recording, with the lines that each request ran."""
     run = KubectlRun(read_recording(), load(program))
-    beats, pages = [], []
+    beats = []
     for number, beat in enumerate(run.beats()):
         command = run.seek(number).title
-        aside = str(run.difference) if run.is_at_difference else f"{command}\n{beat.aside}"
-        beats.append(replace(beat, aside=aside))
-        pages.append(to_json(_code_page(run.calls())))
+        request, *others = run.calls() or [None]
+        why = f"{command} — {describe(run.step).detail}"
+        if run.is_at_difference and run.difference:
+            why = f"Found instead: {run.difference.symptom.found}. {run.difference.blame}"
+        beats.append(replace(beat, why=why, code=request))
+        poll = next((call for call in others if call.function.endswith("poll")), None)
+        if poll and run.step.outcome.events and not run.is_at_difference:
+            why = "The store's watcher reports that change to kube-apiserver."
+            beats.append(replace(beat, why=why, code=poll, label="", board_before=beat.board))
     script = build_film_script(f"kubectl on {OWN_FOLDER}", beats)
-    return render_page(script | {"code": pages, "is_guided": True}, light=False)
-
-
-def _code_page(calls: Sequence[CodeView]) -> Page:
-    """All calls of one request, one below the other."""
-    page = Page(starts_over=True)
-    if calls:
-        add_own_code(page, calls[0])
-    for call in calls[1:]:
-        page.blocks += [Heading(f"{call.function} in {call.path}"), Code(call)]
-    return page
+    return render_page(script | {"is_guided": True}, light=False)
