@@ -36,7 +36,7 @@ def test_the_text_cites_only_revisions_that_the_cell_before_it_prints():
 def test_a_wrong_store_ends_the_replay_at_its_first_wrong_response(program):
     store = program / "v3/store.py"
     store.write_text(store.read_text().replace("succeeded = all(", "succeeded = True or all("))
-    for words in (["create deployment"], ["delete pod"], []):
+    for words in (["create deployment"], ["delete pod"]):
         text = replay_commands(program, words)
         assert "The bug is in Store.txn" in text
         assert "marks Pod" not in text

@@ -21,7 +21,7 @@ STEP_COMMAND = f"learnetcd tui --tiny {OWN_FOLDER} --scenario kubectl"
 
 
 def replay_commands(program: Path, words: Sequence[str]) -> str:
-    """Tell the commands that have any of the words, or all. They end at a wrong response."""
+    """Tell the commands that have any of the words. They end at a wrong response."""
     recording, code = read_recording(), load(program)
     steps = [step for step in play(recording) if step.command]
     titles = {step.number: heading(step.command) for step in steps if step.command}
@@ -29,8 +29,7 @@ def replay_commands(program: Path, words: Sequence[str]) -> str:
         if not any(word in title for title in titles.values()):
             known = "\n".join(dict.fromkeys(titles.values()))
             raise UserError(f"No recorded command has {word!r} in it. They are:\n{known}")
-    if words:
-        steps = [step for step in steps if any(word in titles[step.number] for word in words)]
+    steps = [step for step in steps if any(word in titles[step.number] for word in words)]
     difference = find_difference(recording, code)
     # Up to the first difference, the learner's store has responded exactly as ours.
     agreed = [step for step in steps if not difference or step.number < difference.found.number]
