@@ -48,12 +48,12 @@ def render_kubectl_page(program: Path) -> str:
     beats = []
     for number, beat in enumerate(run.beats()):
         command = run.seek(number).title
-        request, *others = run.calls() or [None]
+        calls = run.calls()
         why = f"{command} — {describe(run.step).detail}"
         if run.is_at_difference and run.difference:
             why = f"Found instead: {run.difference.symptom.found}. {run.difference.blame}"
-        beats.append(replace(beat, why=why, code=request))
-        poll = next((call for call in others if call.function.endswith("poll")), None)
+        beats.append(replace(beat, why=why, code=calls[0] if calls else None))
+        poll = next((call for call in calls[1:] if call.function.endswith("poll")), None)
         if poll and run.step.outcome.events and not run.is_at_difference:
             why = "The store's watcher reports that change to kube-apiserver."
             beats.append(replace(beat, why=why, code=poll, label="", board_before=beat.board))
