@@ -55,7 +55,8 @@ def test_the_readme_and_the_page_show_the_learners_code(program, capsys):
     assert "You wrote 1 of its 11 key methods." in " ".join(out.split())
     assert "✓ pre-vote\n" in out
     assert all(f"--scenario {name}\n" in out for name in PROJECTS.keys() - {"pre-vote"})
-    assert "learnetcd lesson 18\n" in out
+    for offer in ("lesson 18", "lesson store", "--scenario sorting"):
+        assert f"{offer}\n" in out
     assert max(map(len, out.splitlines())) <= 80
     readme = (program / "README.md").read_text()
     assert "| `Store.txn` | [v3/store.py](v3/store.py) | me;" in readme

@@ -19,6 +19,7 @@ from learnetcd_lessons.cli import (
 )
 from learnetcd_lessons.cli.attack import MUTANTS, run_attack
 from learnetcd_lessons.cli.film import run_film
+from learnetcd_lessons.cli.finish import run_finish
 from learnetcd_lessons.cli.plant import run_plant
 from learnetcd_lessons.cli.search import run_search, with_literal_words
 from learnetcd_lessons.cli.store_lab import run_store_lab
@@ -40,7 +41,7 @@ SECTIONS = {
     "exercises": ("check", "hint", "solution", "store"),
     "find your way": ("list", "search", "path"),
     "for teachers": ("assign", "results"),
-    "your folder": ("attack", "film", "plant", "skip", "reset", "assemble", "start"),
+    "your folder": ("attack", "finish", "film", "plant", "skip", "reset", "assemble", "start"),
     "tests and certificates": ("placement", "test", "report", "certificate", "verify"),
     "appendices": ("commands", "claims"),
     "for authors": ("new", "lint"),
@@ -139,6 +140,8 @@ def _add_exercise_commands(command: _AddCommand) -> None:
 
     add = command("attack", "run etcdctl and the fault test on your etcd", run_attack)
     add("mutant", nargs="?", choices=MUTANTS, help="attack a copy with this bug instead")
+
+    command("finish", "see what you have built, and write its README", run_finish)
 
     add = command("reset", "restore an exercise's original file", exercises.run_reset)
     add("id", nargs="?", metavar="NAME", help="such as vote")

@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 
 FOLDER = "my_store"
 COMMAND = "learnetcd lesson store"
+PASSED_FILE = ".passed-store-lab"
+"""An empty file in the lab's folder, once all stages have passed."""
 
 
 def run_store_lab(_: Namespace) -> int:
@@ -56,6 +58,8 @@ def run_store_lab(_: Namespace) -> int:
     print(report)
     place = shell_command(copy.relative_to(Path.cwd().resolve(), walk_up=True))
     print(f"Watch it: learnetcd tui --tiny {place} --scenario kubectl")
+    if not wrong:
+        folder.write(copy / PASSED_FILE, "")
     return 1 if wrong else 0
 
 

@@ -13,14 +13,17 @@ from pathlib import Path
 from textwrap import fill
 from typing import NamedTuple
 
+from learnetcd.cli.check_tiny_projects import STORE_PROJECTS
 from learnetcd.stepping.kubectl.comparison import find_difference
 from learnetcd.stepping.kubectl.implementation import load
 from learnetcd.stepping.kubectl.recording import read_recording
 from learnetcd.stepping.tiny_cluster.scenarios.catalog import PROJECTS
 from learnetcd.util.edits import passed_projects
 from learnetcd_lessons.checks.exercise import LabStage
-from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.cli import store_lab
+from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
+from learnetcd_lessons.content.course import LAB_CHAPTER
 from learnetcd_lessons.content.endings import ETCDCTL, FINISH, KUBECTL
 from learnetcd_lessons.content.unnumbered import FAULT_TEST
 from learnetcd_lessons.grading import folder, my_etcd
@@ -130,20 +133,20 @@ def _result(has_passed: bool) -> str:
 
 def _projects(program: Path) -> Iterator[Check]:
     passed = passed_projects(program)
-    for name in PROJECTS:
+    for name in (*PROJECTS, *STORE_PROJECTS):
         yield Check(name, _result(name in passed), f"{CHECK_COMMAND} --scenario {name}")
 
 
 def _labs(progress: Progress) -> list[Check]:
-    labs = []
-    for chapter in chapters():
-        stages = [chapter.id_of(each) for each in chapter.exercises if isinstance(each, LabStage)]
-        if stages:
-            done = sum(progress.for_exercise(id_).done for id_ in stages)
-            title = f"In chapter {chapter.number} ({done} of {len(stages)} stages)"
-            command = f"learnetcd lesson {chapter.number}"
-            labs.append(Check(title, _result(done == len(stages)), command))
-    return labs
+    chapter = chapter_by_number(LAB_CHAPTER)
+    stages = [chapter.id_of(each) for each in chapter.exercises if isinstance(each, LabStage)]
+    done = sum(progress.for_exercise(id_).done for id_ in stages)
+    raft = f"Raft ({done} of {len(stages)} stages)"
+    has_store = (progress.folder / store_lab.FOLDER / store_lab.PASSED_FILE).exists()
+    return [
+        Check(raft, _result(done == len(stages)), f"learnetcd lesson {LAB_CHAPTER}"),
+        Check("The store", _result(has_store), store_lab.COMMAND),
+    ]
 
 
 def _rows(checks: list[Check]) -> list[str]:
