@@ -6,10 +6,14 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.tiny_cluster.moment import Command, v3_command
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.stepping.tiny_cluster.saved_run import read_run, write_run
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
+from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
 from learnetcd.stepping.tiny_cluster.sources import has_v3_edit
 from learnetcd.stepping.tiny_cluster.v3.examples import example_commands, example_txn
 from learnetcd.stepping.tiny_cluster.v3.prompt import parse_command
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.stepping.tiny_frames.v3_clients import compare_label
+from learnetcd.stepping.tiny_frames.v3_commands import command_label
 from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
@@ -47,6 +51,8 @@ def test_a_command_has_the_syntax_of_etcdctl(text, expected):
         ("member list", "full edition"),
         ("put x", "a key and a value"),
         ("txn\n\nput x", "a key and a value"),
+        ("watch", "watch pods/ --prefix"),
+        ("help", "Examples: put x 1"),
         ("put 'x", "quotation"),
         ("put '' 1", "key is not provided"),
         ("get x --revision=2", "unknown flag"),
@@ -61,6 +67,55 @@ def test_a_command_has_the_syntax_of_etcdctl(text, expected):
 def test_a_mistake_is_explained(text, problem):
     with pytest.raises(UserError, match=problem):
         parse_command(text)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "put é 'a b' --lease=0a24",
+        "get pods/ --prefix --rev=2 --consistency=s",
+        "get pods/*",
+        "get '' --prefix",
+        "get a --from-key",
+        "del a c",
+        "watch pods/ --prefix",
+        "compact 3",
+        "lease grant 5",
+        "lease keep-alive 0a24",
+        "lease revoke 0a24",
+    ],
+)
+def test_data_shows_a_request_as_it_is_typed(text):
+    assert command_label(parse_command(text, [LEASE])) == text
+
+
+@pytest.mark.parametrize("text", ['mod("x") = "2"', r'value("a b") != "\"é"', 'version("x") > "0"'])
+def test_data_shows_a_condition_as_it_is_typed(text):
+    assert compare_label(*parse_command(f"txn\n{text}").compares) == text
+
+
+def test_a_scenario_can_be_left_and_started_again():
+    watcher = ScenarioWatcher(None, find_scenarios("racing-transactions"))
+    app = FolderApplication(watcher.run, watcher, animates=False)
+    app.controller.show(DATA)
+
+    async def scenario(user):
+        await user.type("right", "left")
+        assert "next request" not in user.screen
+        await user.type("home")
+        assert "Press → for the next request." in user.screen
+        assert "? why" in user.screen
+        await user.type("right", "e")
+        assert "put in v3/store.py" in user.screen
+        await user.type("escape", "$", "get im*", "enter")
+        assert "replaces the rest of the scenario" in user.screen
+        assert "add --prefix" in user.screen
+        await user.type("$", "get image", "enter")
+        assert "replaces" not in user.screen
+        await user.type("/restart", "enter", "right", "right")
+        assert "Alice's get image" in user.screen
+
+    use(app, scenario, SMALL)
 
 
 def test_each_example_of_the_menu_succeeds():
@@ -94,7 +149,8 @@ def test_a_command_continues_a_v2_run_on_v3_and_txn_asks_for_its_parts():
         await user.type("$", "txn", "enter", 'mod("x") = "1"', "enter", "enter")
         assert "success requests" in user.screen
         await user.type("put x 2", "enter", "enter", "enter")
-        assert "if mod(x) = 1: false, it was 2" in user.screen
+        assert 'if mod("x") = "1": false' in user.screen
+        assert "x had last been modified at revision 2" in user.screen
         await user.type("/")
         assert "grant a lease" in user.screen
 

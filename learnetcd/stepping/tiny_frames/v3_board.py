@@ -27,12 +27,12 @@ from learnetcd.stepping.tiny_frames.v3_clients import (
     conditions_of,
     outcome_label,
 )
+from learnetcd.stepping.tiny_frames.v3_commands import command_label
 from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace, Version
 from learnetcd.stepping.tiny_frames.v3_labels import (
     key_name,
     keys_name,
     lease_name,
-    request_label,
     text_of,
 )
 from learnetcd.tiny.v3 import api
@@ -54,6 +54,7 @@ from learnetcd.view_model.model.board import (
     Text,
     Tile,
     TileStyle,
+    Tone,
 )
 
 MAX_REVISIONS = 7
@@ -95,7 +96,7 @@ def draw_store(
     for number, exchange in enumerate(exchanges):
         parts += _client(f"client {number}", exchange, store)
     for number, cursor in enumerate(cursors):
-        parts += _watcher(f"watcher {number}", cursor, history, axis, store.compacted)
+        parts += _watcher(f"watcher {number}", cursor, history, dropped, axis, store.compacted)
     parts += _leases(store, left_ms or {})
     summary = f"{owner} store is at revision {store.revision}."
     return build_board(REVISION_AXIS, axis.labels, parts, summary)
@@ -169,16 +170,14 @@ def _client(row: str, exchange: Exchange, store: Keyspace) -> Iterator[Part]:
         conditions = conditions_of(store, request, response) if response else []
         for condition in sorted(conditions, key=lambda condition: condition.holds):
             verdict = "true" if condition.holds else "false"
-            text = Label(
-                "if ", compare_label(condition.compare), f": {verdict}, ", condition.finding
-            )
-            notes.append(Text(text, "good" if condition.holds else "plain"))
+            text = Label("if ", compare_label(condition.compare), f": {verdict}")
+            tone: Tone = "good" if condition.holds else "plain"
+            notes += Text(text, tone), Text(condition.finding, tone)
             if condition.met:
                 evidence.append(_tile_id(condition.met.key, condition.met.revision))
         if not conditions:
             notes += (Text(Label("if ", compare_label(compare))) for compare in request.compares)
-    label = request_label(request)
-    lines = Text(label if label.verb == "get" else label.without_options, style="code"), status
+    lines = Text(command_label(request), style="code"), status
     card = Card(lines, status.tone)
     yield BoardRow(
         row, exchange.client, card, notes=tuple(notes[:MAX_NOTES]), evidence=tuple(evidence)
@@ -189,20 +188,32 @@ def _client(row: str, exchange: Exchange, store: Keyspace) -> Iterator[Part]:
 
 
 def _watcher(
-    row: str, cursor: Cursor, history: Sequence[Version], axis: Axis, compacted: int
+    row: str,
+    cursor: Cursor,
+    history: Sequence[Version],
+    dropped: set[Version],
+    axis: Axis,
+    compacted: int,
 ) -> Iterator[Part]:
-    """A bar up to a watcher's position, and a cross for each change that it lacks."""
+    """A bar up to a watcher's position, and each change that it lacks: a cross if that is gone."""
     is_overtaken = cursor.revision + 1 < compacted
     problem = cursor.problem or ("overtaken by a compaction" if is_overtaken else "")
     status = Text(problem, "bad") if problem else Text(f"up to revision {cursor.revision}")
     lacking = [one for one in history if one.revision > cursor.revision and one.key in cursor.keys]
     notes = []
     if problem:
-        verb = "missed" if is_overtaken else "not sent:"
         for version in lacking:
-            notes.append(Text(Label(f"{verb} ", change_label(version)), "bad"))
-            column = axis.column(version.revision)
-            yield Marker(f"{row} lacks {column}", row, column, "cross", tone="bad")
+            if version in dropped:
+                notes.append(Text(Label("missed ", change_label(version)), "bad"))
+            else:
+                state = "still stored: " if is_overtaken else "not sent: "
+                notes.append(Text(Label(state, change_label(version))))
+        gone = {axis.column(version.revision) for version in lacking if version in dropped}
+        for column in sorted({axis.column(version.revision) for version in lacking}):
+            if column in gone:
+                yield Marker(f"{row} lacks {column}", row, column, "cross", tone="bad")
+            else:
+                yield Marker(f"{row} lacks {column}", row, column, "dot")
         if len(notes) > MAX_NOTES:
             notes[MAX_NOTES - 1 :] = [Text(f"and {len(notes) - MAX_NOTES + 1} more", "bad")]
     lines = Text(Label("watch ", keys_name(cursor.keys)), style="code"), status

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any, NamedTuple
 
 from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace, Version
-from learnetcd.stepping.tiny_frames.v3_labels import key_name, lease_name, pair, text_of
+from learnetcd.stepping.tiny_frames.v3_labels import is_object, key_name, lease_name, pair, text_of
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import RELATIONS
 from learnetcd.util.text import count
-from learnetcd.view_model.labels import Label, value_label
+from learnetcd.view_model.labels import Label, key_label, value_label
 
 TARGETS = {"mod_revision": "mod", "create_revision": "create"}
 """What etcdctl calls the targets of a condition, where that differs."""
@@ -34,7 +35,7 @@ class Cursor(NamedTuple):
     revision: int
     """It has been sent every change up to this one."""
     latest: Version | None = None
-    """The last change that it has been sent."""
+    """The change that it has just been sent."""
     problem: str = ""
     """Why it receives nothing, such as `S3 is cut off`."""
 
@@ -71,10 +72,18 @@ class Condition(NamedTuple):
 
     @property
     def finding(self) -> Label:
-        """`it was 3`."""
-        if self.met is None or self.found is None:
+        """What it has met, in words that explain its target, such as `mod`."""
+        met = self.met
+        if met is None or met.value is None:
             return Label("there was no such key")
-        return Label("it was ", _operand(self.compare, self.found))
+        finding = {
+            "value": Label("had the value ", value_label(text_of(met.value))),
+            "version": f"had been put {count(met.number, 'time')}",
+            "create_revision": f"was created at revision {met.create_revision}",
+            "mod_revision": f"had last been modified at revision {met.revision}",
+            "lease": f"had {lease_name(met.lease) if met.lease else 'no lease'}",
+        }[self.compare.target]
+        return Label(key_name(met.key), " ", finding)
 
 
 def conditions_of(store: Keyspace, txn: api.Txn, response: api.Response) -> list[Condition]:
@@ -91,16 +100,17 @@ def conditions_of(store: Keyspace, txn: api.Txn, response: api.Response) -> list
 
 
 def compare_label(compare: api.Compare) -> Label:
-    """`mod(x) = 2`."""
+    """`mod("x") = "2"`, as etcdctl takes it."""
     target = TARGETS.get(compare.target, compare.target)
-    operand = _operand(compare, compare.operand)
-    return Label(f"{target}(", key_name(compare.key), f") {compare.relation} ", operand)
+    key = key_name(compare.key) if is_object(compare.key) else key_label(_quoted(compare.key))
+    operand = compare.operand
+    if compare.target == "lease" and operand:
+        operand = lease_name(int(operand)).removeprefix("lease ")
+    return Label(f"{target}(", key, f") {compare.relation} ", value_label(_quoted(str(operand))))
 
 
-def _operand(compare: api.Compare, operand: str | int) -> Label:
-    if isinstance(operand, str):
-        return value_label(text_of(operand))
-    return Label(lease_name(operand) if compare.target == "lease" and operand else str(operand))
+def _quoted(text: str) -> str:
+    return json.dumps(text_of(text), ensure_ascii=False)
 
 
 def change_label(version: Version) -> Label:

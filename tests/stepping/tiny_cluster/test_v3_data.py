@@ -13,7 +13,7 @@ from learnetcd.stepping.tiny_cluster.scenarios.trial import Trial, try_scenario
 from learnetcd.stepping.tiny_cluster.v3.data import with_data
 from learnetcd.stepping.tiny_cluster.v3.request_rounds import ends_request, request_so_far
 from learnetcd.stepping.tiny_frames.v3_board import draw_store
-from learnetcd.stepping.tiny_frames.v3_clients import Cursor, Exchange
+from learnetcd.stepping.tiny_frames.v3_clients import Cursor, Exchange, compare_label
 from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
@@ -26,27 +26,37 @@ def notes(board):
 
 
 @pytest.mark.parametrize(
-    ("compare", "note"),
+    ("compare", "verdict", "finding"),
     [
-        (api.Compare("x", "mod_revision", "=", 3), "if mod(x) = 3: true, it was 3"),
-        (api.Compare("x", "mod_revision", "=", 2), "if mod(x) = 2: false, it was 3"),
-        (api.Compare("x", "create_revision", "<", 3), "if create(x) < 3: true, it was 2"),
-        (api.Compare("x", "version", ">", 2), "if version(x) > 2: false, it was 2"),
-        (api.Compare("x", "value", "!=", "a"), "if value(x) != a: true, it was b"),
-        (api.Compare("y", "value", "!=", "a"), "if value(y) != a: false, there was no such key"),
-        (api.Compare("y", "version", "=", 0), "if version(y) = 0: true, there was no such key"),
+        (
+            api.Compare("x", "mod_revision", "=", 3),
+            "true",
+            "x had last been modified at revision 3",
+        ),
+        (
+            api.Compare("x", "mod_revision", "=", 2),
+            "false",
+            "x had last been modified at revision 3",
+        ),
+        (api.Compare("x", "create_revision", "<", 3), "true", "x was created at revision 2"),
+        (api.Compare("x", "version", ">", 2), "false", "x had been put 2 times"),
+        (api.Compare("x", "value", "!=", "a"), "true", "x had the value b"),
+        (api.Compare("x", "lease", "=", 0), "true", "x had no lease"),
+        (api.Compare("y", "value", "!=", "a"), "false", "there was no such key"),
+        (api.Compare("y", "version", "=", 0), "true", "there was no such key"),
     ],
 )
 @pytest.mark.parametrize("operation", [api.Put("x", "c"), api.Delete(api.only("absent"))])
-def test_a_condition_shows_what_it_met_even_after_later_writes(compare, note, operation):
+def test_a_condition_shows_what_it_met_despite_later_writes(compare, verdict, finding, operation):
     store = Store()
     store.apply(api.Put("x", "a"))
     store.apply(api.Put("x", "b"))
     txn = api.Txn([compare], [operation], [operation])
     response = store.apply(txn)
     store.apply(api.Put("x", "d"))
-    assert notes(draw_store(Keyspace.of(store), [Exchange("Alice", txn, response)])) == [note]
-    assert response.succeeded == ("true" in note)
+    board = draw_store(Keyspace.of(store), [Exchange("Alice", txn, response)])
+    assert notes(board) == [f"if {compare_label(compare)}: {verdict}", finding]
+    assert response.succeeded == (verdict == "true")
 
 
 def test_an_overtaken_watcher_shows_only_what_it_missed_of_its_own_keys():
@@ -110,7 +120,7 @@ def test_the_loser_of_a_race_is_told_who_changed_the_key():
     assert both_wait.board.description.count("waiting") == 2
     beat = press_about("racing-transactions", "Bob's transaction fails")
     assert "revision 2, but Alice changed it at 3" in beat.caption
-    assert "if mod(image) = 2: false, it was 3" in notes(beat.board)
+    assert 'if mod("image") = "2": false' in notes(beat.board)
     assert beat.code.function == "txn"
     assert "succeeded=False" in repr(beat.code)
 
@@ -126,7 +136,33 @@ def test_a_silent_watcher_lacks_changes_until_it_resumes():
 
 def test_a_canceled_watcher_shows_the_deletion_that_it_missed():
     beat = press_about("compacted-watcher", "cancels")
-    assert "missed the deletion of pods/a" in notes(beat.board)
+    assert notes(beat.board) == [
+        "missed the deletion of pods/a",
+        "missed pods/b=Pending",
+        "still stored: pods/b=Running",
+    ]
+    assert [marker.style for marker in beat.board.markers] == ["cross", "cross", "dot"]
+
+
+@pytest.mark.parametrize("words", ["cancels", "compaction drops"])
+def test_the_reason_is_the_compaction_and_not_raft(words):
+    beat = press_about("compacted-watcher", words)
+    assert "compaction" in beat.why
+    assert beat.citation == ""
+
+
+def test_an_event_has_an_arrow_only_when_it_arrives():
+    run = open_run(v3=True, size=1)
+    arrows = []
+    for request in api.Watch(api.only("x")), api.Put("x", "1"), api.Put("y", "1"):
+        while not run.moment.has_caught_up:
+            run.next()
+        run.perform(v3_command(request, "S1"))
+        while not ends_request(run.moments, run.number):
+            run.next()
+        beat = with_data(request_so_far(run.moments, run.number).beat, run.moments)
+        arrows.append(len(beat.board.arrows))
+    assert arrows == [0, 1, 0]
 
 
 def test_a_new_leader_starts_a_lease_s_clock_again():

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
 
 END = KeyHint("end", "End", "the end")
 NEXT_CALL = KeyHint("e", "e", "next call")
+CODE = NEXT_CALL._replace(text="code")
 
 
 def run_footer_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
@@ -30,18 +31,24 @@ def _run_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
         return *moves, *pane, END, keys.PAUSE if state.is_playing else keys.PLAY, keys.QUIT
     if state.selected:
         return selection_footer(state, keys.move_keys(state, *moves), pane)
-    moves = keys.move_keys(state, *moves, NEXT_CALL)
+    is_data = state.view.picture == DATA
+    if not is_data or app.tab == "code":
+        moves.append(NEXT_CALL)
+    elif app.next_explanation != "code":  # otherwise `?` has that label
+        moves.append(CODE)
+    moves = keys.move_keys(state, *moves)
     if state.pictures and state.is_away:
         following = state.pictures.neighbor(state.view.picture, +1)
         moves.append(KeyHint("tab", "tab", TITLES[following]))
-    cluster = keys.cluster_keys(state, controller.target_of, has_prompt=state.view.picture == DATA)
+    cluster = keys.cluster_keys(state, controller.target_of, has_prompt=is_data)
     if app.tab or state.shows_map:
         return *moves, *pane, *cluster, *keys.KEPT_KEYS
     if state.selected_member:
         cluster.insert(3, keys.DESELECT)
     if cluster[0] == keys.ONE_MESSAGE:  # beside `e`, it would crowd out the faults
         cluster.insert(2, cluster.pop(0))
-    return *moves, *cluster[:2], *pane, *cluster[2:], *keys.KEPT_KEYS
+    first = 1 if is_data else 2  # Data is about requests, so `?` matters more there than a fault
+    return *moves, *cluster[:first], *pane, *cluster[first:], *keys.KEPT_KEYS
 
 
 def selection_footer(

@@ -42,6 +42,16 @@ def ends_request(moments: Sequence[Moment], number: int) -> bool:
     return False
 
 
+def opening_step(moments: Sequence[Moment]) -> int:
+    """Where Data opens: after the first election, unless the user has acted before its end."""
+    for number, moment in enumerate(moments):
+        if moment.command.verb not in ("start", "next", "step"):
+            break
+        if moment.has_caught_up:
+            return number
+    return 0
+
+
 def request_so_far(moments: Sequence[Moment], number: int, since: int = 0) -> Round:
     """Merge the steps of the press that has led to a step, without any before `since`."""
     start = number

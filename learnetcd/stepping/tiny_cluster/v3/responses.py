@@ -13,7 +13,7 @@ from learnetcd.stepping.tiny_frames.v3_clients import (
     conditions_of,
 )
 from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace, version_of
-from learnetcd.stepping.tiny_frames.v3_labels import key_name, keys_name, lease_name, pair
+from learnetcd.stepping.tiny_frames.v3_labels import key_name, lease_name, pair
 from learnetcd.tiny.v3 import api
 from learnetcd.util.text import count, join_with_and
 from learnetcd.view_model.model.kinds import Topic
@@ -147,7 +147,7 @@ def _notification(request: Request, watch: api.Watch) -> Words:
         reason = f"it needs revision {needed}, but the history before {notice.revision} is gone"
         caption = compose("{who} cancels {0} watch: {1}.", whose, reason, who=who)
         return Words(caption, label="watch canceled", topic="compaction")
-    changes = f"{len(notice.events)} changes to {short(keys_name(watch.keys))}"
+    changes = f"{len(notice.events)} changes"
     if 0 < len(notice.events) <= MAX_NAMED_EVENTS:
         labels = [short(change_label(version_of(event.kv))) for event in notice.events]
         changes = join_with_and(labels)
