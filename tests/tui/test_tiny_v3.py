@@ -19,7 +19,8 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
 from learnetcd.util.edits import write_released
 from learnetcd.view_model.pictures import DATA
-from learnetcd_tui.app.folder_application import FolderApplication
+from learnetcd.views.controller.run_menu import RunMenu
+from learnetcd_tui.app.folder_application import START_AGAIN, FolderApplication
 from learnetcd_tui.players.tiny_controller import TinyController
 from tests.tui.screen_helpers import SMALL
 from tests.tui.terminal_user import use
@@ -194,3 +195,10 @@ def test_a_saved_v3_run_has_version_2_and_is_checked(tmp_path):
     path.write_text(path.read_text().replace(r"\"x\"", "7"))
     with pytest.raises(UserError, match="damaged"):
         read_run(path)
+
+
+def test_restart_means_a_member_while_one_is_down():
+    controller = TinyController(open_run(size=1))
+    assert RunMenu(controller, [START_AGAIN]).find("restart")[0].key == START_AGAIN
+    controller.run.perform(Command("crash", "S1"))
+    assert RunMenu(controller, [START_AGAIN]).find("restart")[0].text == "restart S1"
