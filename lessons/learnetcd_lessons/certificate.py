@@ -104,7 +104,8 @@ FORMATS = {
 }
 FORMATS[3] = replace(FORMATS[2], shows_ids=False)  # IDs are not always in reading order
 FORMATS[4] = replace(
-    FORMATS[3], jobs="By the learner's own record, which is not regraded, their etcd has {jobs}."
+    FORMATS[3],
+    jobs="By the learner's own record, which is not checked again, their etcd has {jobs}.",
 )
 JOBS = {ETCDCTL.name: "passed the fault test", KUBECTL.name: "run Kubernetes"}
 """These are a part of the fixed text, too."""

@@ -196,7 +196,7 @@ def test_the_tui_builds_no_index_until_something_is_typed():
     ("heading", "text", "has_alert"),
     [
         ("The apiserver does not start", "kubeadm also issues", True),
-        ("Further reading", "specifies resourceVersion", False),
+        ("Further reading", "Kubernetes API concepts", False),
     ],
 )
 def test_an_incident_hides_neither_its_own_page_nor_the_next_section(heading, text, has_alert):
