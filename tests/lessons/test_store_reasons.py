@@ -33,6 +33,8 @@ MISTAKES = [
     ("txn", "succeeded, results)", "succeeded)", "one result for each"),
     ("txn", "succeeded, results)", "True, results)", "reports the opposite"),
     ("txn", "del self.history[start:]", "pass", "undo"),
+    ("txn", "del self.history[start:]", "del self.history[max(start, len(self.history) - 1) :]",
+     "undo"),
     ("poll", "if since <", "if (self.request.start_revision or since) <", "has all of those"),
     ("poll", "if since <", "if self.request.start_revision <", "has all of those"),
     ("poll", "if since <", "if since <=", "has all of those"),
@@ -45,6 +47,7 @@ MISTAKES = [
     ("compact", " if kv.mod_revision < revision", "", "each change once"),
     ("revoke", "> request.renewals", ">= request.renewals", "seen every renewal"),
     ("revoke", "kv.lease == lease.id", "kv.lease", "does not have this lease"),
+    ("revoke", "only(key)", "Keys(key)", "has never had a lease"),
     ("revoke", "in keys]", "in keys[::-1]]", "order of the names"),
     ("revoke", DELETE, "[self.perform(Delete(only(key))) for key in keys]", "one new revision"),
 ]  # fmt: skip

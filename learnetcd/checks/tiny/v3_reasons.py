@@ -351,6 +351,8 @@ def _explain_revocation(case: _Case) -> str:
         return "A client's revocation, with `renewals` None, always counts. Yours changes nothing."
     our_keys, their_keys = ([each.key for each in made] for made in (ours, theirs))
     for key in _without(their_keys, our_keys):
+        if not _was_ever_leased(key, case.earlier):
+            return f"Yours deletes {show(key)}, which has never had a lease."
         return (
             f"Yours deletes {show(key)}, which does not have this lease now. Only a key's current "
             "version counts, because a put replaces the lease."
@@ -368,3 +370,8 @@ def _explain_revocation(case: _Case) -> str:
     if expected.leases < actual.leases:
         return "A revoked lease is gone from `leases`."
     return ""
+
+
+def _was_ever_leased(key: bytes, steps: list[Any]) -> bool:
+    requests = [each for step in steps for held in (True, False) for each in operations(step, held)]
+    return any(isinstance(r, kv.PutRequest) and r.key == key and r.lease for r in requests)

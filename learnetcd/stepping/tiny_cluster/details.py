@@ -11,8 +11,8 @@ from functools import lru_cache
 import trio
 
 from learnetcd.stepping.tiny_cluster.captions.words import writes_among
+from learnetcd.stepping.tiny_cluster.imports import file_name
 from learnetcd.stepping.tiny_cluster.machine import Machine
-from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.system.disk import FileState
 from learnetcd.stepping.tiny_cluster.tasks import is_held, task_name, waiting_frames

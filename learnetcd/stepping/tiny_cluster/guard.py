@@ -21,8 +21,9 @@ from typing import Any, NamedTuple
 import trio
 
 from learnetcd.errors import UserError, unwrap_exception_group
+from learnetcd.stepping.tiny_cluster.imports import file_name
 from learnetcd.stepping.tiny_cluster.outside.debugging import Debugging
-from learnetcd.stepping.tiny_cluster.sources import Sources, file_name
+from learnetcd.stepping.tiny_cluster.sources import Sources
 from learnetcd.stepping.tiny_cluster.system.threads import Blocked
 from learnetcd.stepping.tiny_cluster.system.unsupported import Unsupported
 from learnetcd.util.blame import EndlessLoop, error_text, outermost_loop, own_locations

@@ -11,8 +11,8 @@ from trio.lowlevel import Task
 from learnetcd.stepping.tiny_cluster.activity import TaskEvent
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.words import listed
+from learnetcd.stepping.tiny_cluster.imports import file_name
 from learnetcd.stepping.tiny_cluster.machine import Machine
-from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.tasks import CLIENT_HANDLER, LOOP, describe_awaited, task_name
 
 HANDOVERS = {

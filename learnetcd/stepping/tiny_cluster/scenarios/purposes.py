@@ -13,7 +13,8 @@ from functools import cache
 from pathlib import Path
 
 from learnetcd.stepping.tiny_cluster.changes import Change
-from learnetcd.stepping.tiny_cluster.sources import Sources, file_name
+from learnetcd.stepping.tiny_cluster.imports import file_name
+from learnetcd.stepping.tiny_cluster.sources import Sources
 
 FILE = Path(__file__).with_name("purposes.toml")
 OTHER_LINES = "*"
