@@ -7,7 +7,8 @@ from learnetcd.stepping.kubectl.recording import BUNDLED, read_recording
 from learnetcd.stepping.kubectl.run import KubectlRun
 from learnetcd.util.edits import FOLDER, write_released
 from learnetcd.views.controller.keys import KEYS_BY_NAME
-from learnetcd_tui.app.kubectl_application import PASSES, KubectlApplication
+from learnetcd_tui.app.kubectl_application import AT_END, NEXT_STEP, PASSES, KubectlApplication
+from learnetcd_tui.app.request_application import ONLY_ITS_KEYS, open_request
 from tests.stepping.kubectl.bugs import BUGS, copy_with
 from tests.tui.terminal_user import use
 
@@ -28,9 +29,45 @@ def test_each_press_is_one_request_that_fits_a_small_screen():
         for beat in user.app.story.beats():
             assert beat.caption in words(user)
             assert "enlarge the terminal" not in user.screen
+            assert user.app.story.step.command.purpose in user.screen
+            assert (NEXT_STEP in user.screen) == user.app.story.view().at_end
             await user.type("right")
+        assert AT_END in user.screen
 
     use(application(), scenario, size=(80, 24))
+
+
+def test_a_caption_changes_together_with_its_command():
+    async def scenario(user):
+        await user.type("right")
+        user.app.press("right")
+        state = user.app.screen_state()
+        assert state.elapsed_s is not None
+        assert not state.is_in_flight
+
+    run = KubectlRun(read_recording(), load(FOLDER))
+    use(KubectlApplication(run, folder=FOLDER, path=BUNDLED), scenario, size=(80, 24))
+
+
+def test_a_crash_needs_raft_and_why_does_not_squeeze_the_picture():
+    async def scenario(user):
+        await user.type("K")
+        assert "Press Enter to go down to Raft, and then K." in user.screen
+        await user.type("?")
+        assert "its watch cache" not in user.screen
+        assert "the name is free" in words(user).replace("│ │ ", "")
+
+    use(application(), scenario, size=(80, 24))
+
+
+def test_down_in_raft_a_crash_says_what_kubectl_gets():
+    async def scenario(user):
+        assert ONLY_ITS_KEYS in words(user)
+        await user.type("K", "right")
+        assert "kubectl gets an error" in words(user)
+
+    run, build = open_request(str(FOLDER), str(BUNDLED), application().story.step.number)
+    use(build(run, animates=False), scenario, size=(80, 24))
 
 
 def test_e_goes_through_the_calls_and_on_to_the_next_request():

@@ -22,6 +22,8 @@ from learnetcd.stepping.kubectl.symptoms import Symptom, symptom_of
 from learnetcd.util.text import join_with_and
 
 WIDTH = 76
+TELL_RESPONSE = ("exists", "conflict", "stale", "read", "missing", "too old", "missed")
+"""The kinds of request whose line in the story depends on the response."""
 
 
 class Cause(NamedTuple):
@@ -94,13 +96,18 @@ class Difference:
         return calls[fails - 1]
 
     @property
+    def request(self) -> str:
+        """The story's line, which must not pass for what the wrong code does."""
+        line = describe(self.expected)
+        return f"With a correct store, {line.text}" if line.kind in TELL_RESPONSE else line.text
+
+    @property
     def blame(self) -> str:
         """Where to look."""
         places = []
         for name in self.methods:
-            code = self.code.methods[name].__code__
-            place = f" ({Path(code.co_filename).name}, line {code.co_firstlineno})"
-            places.append(name + place if self.code.texts else name)
+            file = Path(self.code.methods[name].__code__.co_filename).name
+            places.append(f"{name} (v3/{file})" if self.code.texts else name)
         if not places:
             return "No single method is to blame. Check what the methods share."
         return f"The bug is in {join_with_and(places)}: with ours, the response is right."
@@ -109,7 +116,7 @@ class Difference:
         command, symptom = self.found.command, self.symptom
         lines = [heading(command)] if command else []
         lines += [
-            describe(self.expected).text,
+            self.request,
             f"    expected: {symptom.expected}",
             f"    yours:    {symptom.found}",
             fill(symptom.belief, WIDTH),

@@ -1,6 +1,8 @@
 """Why Kubernetes sends each kind of request. A run says the first sentence only once."""
 
-from learnetcd.stepping.kubectl.story import Kind
+from learnetcd.stepping.kubectl.replay import Step
+from learnetcd.stepping.kubectl.story import Kind, describe, is_event
+from learnetcd.tiny.v3 import api
 
 RESOURCE_VERSION = (
     "An object's resourceVersion is its key's mod_revision: the store's revision when that key "
@@ -79,3 +81,15 @@ REASONS: dict[Kind, tuple[str, str]] = {
     ),
     "other": ("", ""),
 }
+
+
+def reasons_for(step: Step) -> tuple[str, str]:
+    """Those of the request's kind. A list of the present has its own."""
+    kind, request = describe(step).kind, step.record.message
+    if kind == "list" and isinstance(request, api.Range) and not request.revision:
+        bypass = "Events are not in the watch cache, so etcd serves each list of them."
+        return (
+            "This list names no revision, so it reads the store as it is now.",
+            bypass if is_event(request.keys.start) else "",
+        )
+    return REASONS[kind]

@@ -157,7 +157,8 @@ class Replay:
         elif isinstance(error, NotImplementedError):
             problem = UNWRITTEN
         for place in own_locations(error, self._edited)[-1:]:
-            return f"{Path(place.path).name}, line {place.line}, in {place.function}: {problem}"
+            file = ("v3/" if place.path in self.code.texts else "") + Path(place.path).name
+            return f"{file}, line {place.line}, in {place.function}: {problem}"
         return problem
 
 

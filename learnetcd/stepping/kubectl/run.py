@@ -17,17 +17,16 @@ from learnetcd.stepping.kubectl.calls import Tracer
 from learnetcd.stepping.kubectl.comparison import find_difference
 from learnetcd.stepping.kubectl.implementation import Implementation
 from learnetcd.stepping.kubectl.picture import draw_boards, with_fault
-from learnetcd.stepping.kubectl.reasons import REASONS, RESOURCE_VERSION
+from learnetcd.stepping.kubectl.reasons import RESOURCE_VERSION, reasons_for
 from learnetcd.stepping.kubectl.recording import Recording
 from learnetcd.stepping.kubectl.replay import Step, play
 from learnetcd.stepping.kubectl.story import (
     Fold,
-    Kind,
     Line,
     describe,
     describe_folded,
     fold_after,
-    heading,
+    heading_parts,
 )
 from learnetcd.stepping.tiny_frames.drawing import Animation
 from learnetcd.tiny.raft import Log
@@ -85,17 +84,18 @@ class KubectlRun(Film):
             boards[-1] = with_fault(
                 boards[-1], is_in_events=ours == replace(theirs, events=ours.events)
             )
-        explained: set[Kind] = set()
+        explained: set[str] = set()
         for number, step in enumerate(self.steps):
             line = describe(step)
             is_first = number == 0 or step.command is not self.steps[number - 1].command
             label = _label(step) if is_first else ""
-            why = " ".join(REASONS[line.kind]).strip()
+            why = " ".join(reasons_for(step)).strip()
             if RESOURCE_VERSION not in why:  # a run with a bug may open at any request
                 why += f"\n{RESOURCE_VERSION}"
             if folded[number]:
                 why += f"\nFolded before this request: {folded[number]}."
-            caption = f"{line.text}."
+            is_wrong = difference and step is difference.expected
+            caption = f"{difference.request if difference and is_wrong else line.text}."
             animation.add("response", caption, frame, why=why.strip(), label=label, focus="")
             beat = replace(animation.beats[-1], aside=_aside(step, line, explained))
             yield with_boards(beat, boards[max(0, number - 1)], boards[number])
@@ -124,9 +124,13 @@ class KubectlRun(Film):
     def view(self) -> StageView:
         """The title is the current command."""
         command = self.step.command
-        return replace(
-            super().view(), title=heading(command) if command else "kube-apiserver starts"
-        )
+        title = heading_parts(command)[0] if command else "kube-apiserver starts"
+        return replace(super().view(), title=title)
+
+    @property
+    def purpose(self) -> str:
+        """What the current command is for, as a comment. Beside the title, it would be cut off."""
+        return heading_parts(self.step.command)[1] if self.step.command else ""
 
     def seek(self, number: int) -> StageView:
         """Go to a beat, and to its first call."""
@@ -156,8 +160,9 @@ def _label(step: Step) -> str:
     return " ".join(step.command.line.split()[1:2]) or "wait" if step.command else ""
 
 
-def _aside(step: Step, line: Line, explained: set[Kind]) -> str:
+def _aside(step: Step, line: Line, explained: set[str]) -> str:
     """What the store does, and for the first request of its kind, why."""
-    is_new = line.kind not in explained
-    explained.add(line.kind)
-    return f"{line.detail}\n{REASONS[line.kind][0]}".strip() if is_new else line.detail
+    reason = reasons_for(step)[0]
+    is_new = reason not in explained
+    explained.add(reason)
+    return f"{line.detail}\n{reason}".strip() if is_new else line.detail

@@ -98,11 +98,16 @@ def fold_after(previous: Line | None, line: Line) -> Fold:
 
 def heading(command: Command) -> str:
     """A command as its user saw it."""
+    return "  ".join(filter(None, heading_parts(command)))
+
+
+def heading_parts(command: Command) -> tuple[str, str]:
+    """A command's line, and its purpose as a comment."""
     line, raw, _ = command.line.partition(" --raw ")
     text = f"$ {line} --raw …" if raw and command.purpose else f"$ {command.line}"
     if not command.line:
         text = "(time passes)"
-    return printable(f"{text}  # {command.purpose}" if command.purpose else text)
+    return printable(text), printable(f"# {command.purpose}") if command.purpose else ""
 
 
 def describe_folded(folded: Counter[Fold]) -> str:

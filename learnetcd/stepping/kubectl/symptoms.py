@@ -71,7 +71,7 @@ def _wrong_response(step: Step, ours: api.Response, theirs: api.Response) -> Sym
         return Symptom(next(revisions), next(revisions), belief)
     wanted, got = ([kv for result in one.results for kv in result.kvs] for one in (ours, theirs))
     if wanted != got:
-        return Symptom(*_list_both(wanted, got, "key"), _belief_about_keys(wanted, got))
+        return Symptom(*_list_both(wanted, got, "key"), _belief_about_keys(step, wanted, got))
     counts = [[result.count for result in one.results] for one in (ours, theirs)]
     if len(counts[0]) != len(counts[1]):
         belief = "Kubernetes would not find the result of each operation that it has sent."
@@ -100,7 +100,7 @@ def _wrong_branch(step: Step, name: str, *, should_hold: bool) -> Symptom:
     return Symptom(f"{fails}, because {condition} fails", succeeds, belief)
 
 
-def _belief_about_keys(wanted: list[api.KeyValue], got: list[api.KeyValue]) -> str:
+def _belief_about_keys(step: Step, wanted: list[api.KeyValue], got: list[api.KeyValue]) -> str:
     right, wrong = ({kv.key: kv for kv in kvs} for kvs in (wanted, got))
     for kv in got:
         if not kv.version:
@@ -111,15 +111,26 @@ def _belief_about_keys(wanted: list[api.KeyValue], got: list[api.KeyValue]) -> s
         if wrong[key].mod_revision != kv.mod_revision:
             version = wrong[key].mod_revision
             return f"Kubernetes would believe that {name_of(key)} is at resourceVersion {version}."
-    for key in wrong:
+    for key, kv in wrong.items():
         if key not in right:
-            return (
-                f"Kubernetes would get {name_of(key)}, although it is deleted, "
-                "or outside the range, the revision or the limit."
-            )
+            return f"Kubernetes would get {name_of(key)}, although {_why_absent(step, kv, wanted)}."
     if list(right) != list(wrong):
         return "Kubernetes continues a list after its last key, so it would skip or repeat objects."
     return "Kubernetes would get other contents than it has stored."
+
+
+def _why_absent(step: Step, kv: api.KeyValue, wanted: list[api.KeyValue]) -> str:
+    """Why the right response lacks a key."""
+    request = step.record.message
+    if not isinstance(request, api.Range):
+        return "this request should not return it"
+    if kv.key not in request.keys:
+        return "it has not asked for that key"
+    if 0 < request.revision < kv.mod_revision:
+        return f"that version was written after revision {request.revision}"
+    if 0 < request.limit == len(wanted) and kv.key > wanted[-1].key:
+        return f"it has asked for only {count(request.limit, 'key')}"
+    return f"it was deleted by revision {request.revision}" if request.revision else "it is deleted"
 
 
 def _wrong_events(ours: Outcome, theirs: Outcome) -> Symptom:

@@ -47,7 +47,7 @@ def render_kubectl_page(program: Path) -> str:
     run = KubectlRun(read_recording(), load(program))
     beats = []
     for number, beat in enumerate(run.beats()):
-        command = run.seek(number).title
+        command = f"{run.seek(number).title}  {run.purpose}".rstrip()
         calls = run.calls()
         why = f"{command} — {describe(run.step).detail}"
         if run.is_at_difference and run.difference:

@@ -62,6 +62,22 @@ def test_the_first_call_that_is_shown_runs_the_wrong_line_with_a_value(tmp_path,
     assert line.value
 
 
+@pytest.mark.parametrize(
+    ("edit", "words"),
+    [
+        (
+            ("Store.range", "if event.kv.key in r", "if event.kv.version and event.kv.key in r"),
+            ["With a correct store, kubectl does not find Pod", "although it is deleted."],
+        ),
+        (BUGS["no-limit"], ["although it has asked for only 2 keys."]),
+    ],
+)
+def test_a_key_too_many_is_explained_by_its_one_reason(tmp_path, edit, words):
+    report = " ".join(str(difference_with(tmp_path, edit)).split())
+    for text in *words, "The bug is in Store.range (v3/store.py):":
+        assert text in report
+
+
 def test_a_poll_that_drops_deletes_is_explained_in_the_terms_of_kubernetes(tmp_path):
     report = " ".join(str(difference_with(tmp_path, BUGS["no-deletes"])).split())
     assert report.startswith("$ kubectl delete pod")

@@ -5,6 +5,7 @@ import json
 import pytest
 
 from learnetcd.stepping.kubectl.excerpt import excerpt
+from learnetcd.stepping.kubectl.fate import describe_fate
 from learnetcd.stepping.kubectl.implementation import load, released
 from learnetcd.stepping.kubectl.recording import read_recording
 from learnetcd.stepping.kubectl.run import KubectlRun
@@ -84,4 +85,34 @@ def test_the_next_leader_commits_a_write_that_only_its_predecessor_had_sent():
     moment = until(run, is_everywhere)
     assert revisions(moment) == {step.outcome.response.revision - 1}
     run.perform(Command("crash", moment.leader))
+    assert "kubectl gets an error. The write may still" in describe_fate(step, run.moment)
+    until(run, lambda now: "may still" not in describe_fate(step, now))
+    assert "Yet the write has taken effect" in describe_fate(step, run.moment)
     until(run, lambda now: revisions(now) == {step.outcome.response.revision})
+
+
+def test_a_write_that_no_follower_has_is_reported_as_lost():
+    step = first("create")
+    run = open_run(v3=True, recording=excerpt(RECORDING, step.number))
+    run.perform(Command("crash", until(run, lambda now: len(now.requests) == 2).leader))
+    moment = until(run, lambda now: "may still" not in describe_fate(step, now))
+    assert "The write is lost" in describe_fate(step, moment)
+    assert not moment.states[moment.leader].keyspace.current
+
+
+def test_a_rejected_write_is_committed_as_a_txn_and_not_as_an_update():
+    step = first("conflict")
+    run = open_run(v3=True, recording=excerpt(RECORDING, step.number))
+    moment = until(run, lambda now: describe_fate(step, now))
+    assert describe_fate(step, moment).endswith("writes nothing. kubectl reports Conflict.")
+    assert any("commits txn on Deployment web" in beat.caption for beat in run.beats())
+
+
+def test_only_a_list_at_a_revision_is_explained_as_an_old_one():
+    run = KubectlRun(RECORDING, released())
+    lists = {
+        (bool(step.record.message.revision), "old resourceVersion" in beat.why)
+        for step, beat in zip(run.steps, run.beats(), strict=True)
+        if describe(step).kind == "list"
+    }
+    assert lists == {(True, True), (False, False)}

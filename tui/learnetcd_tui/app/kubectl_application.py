@@ -9,8 +9,11 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.kubectl.implementation import FILES, load
+from learnetcd.stepping.kubectl.recording import BUNDLED
 from learnetcd.stepping.kubectl.run import KubectlRun
 from learnetcd.view_model.run import Run
+from learnetcd.views.controller.keys import KEYS_BY_NAME
+from learnetcd.views.controller.run_controller import VERBS
 from learnetcd_tui.app import handover
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.option_names import RAFT_VARIABLE
@@ -19,7 +22,7 @@ from learnetcd_tui.painters.state import KeyHint, StageState
 
 POLL_S = 0.3
 ROOMY_HEIGHT = 40
-"""From this height on, a whole method fits below the picture."""
+"""From this height on, the whole picture fits above a method or an explanation."""
 
 CODE = KeyHint("e", "e", "code")
 NEXT_CALL = CODE._replace(text="next call")
@@ -28,6 +31,12 @@ WHY = KeyHint("question_mark", "?", "why")
 WRONG = KeyHint("end", "End", "the wrong response")
 
 PASSES = "Every response is right now."
+LAST = "That was the last request."
+CONCLUSION = "The end: Kubernetes runs on conditional writes, reads and watches."
+ALL_RIGHT = "The end: your store got every response right."
+NEXT_STEP = "Next, follow your own commands: learnetcd kubernetes --tiny"
+AT_END = "The recording ends here. Press Home to start again, or q to quit."
+NO_MEMBERS = "This view has no members. Press Enter to go down to Raft, and then {}."
 
 
 class KubectlApplication(RunApplication):
@@ -73,6 +82,8 @@ class KubectlApplication(RunApplication):
             aside += f"\nexpected: {symptom.expected}\nyours:    {symptom.found}"
         elif self.tab == "code":
             aside = aside.partition("\n")[0]
+        elif view.at_end:
+            aside += f"\n{self._ending()}"
         return replace(
             state,
             aside=aside,
@@ -80,9 +91,16 @@ class KubectlApplication(RunApplication):
             marks=("wrong response",) if story.is_at_difference else (),
             clock=f"{view.number + 1}/{len(view.stops)}",
             can_play=False,
-            prefers_code=self.size.height < ROOMY_HEIGHT,
+            subtitle="" if self.tab == "code" else story.purpose,
+            is_in_flight=False,  # or the last caption would stand below the next command
+            prefers_pane=self.size.height < ROOMY_HEIGHT,
             keys=self._keys(state),
         )
+
+    def _ending(self) -> str:
+        if self._path != BUNDLED:
+            return LAST
+        return f"{ALL_RIGHT if self.story.implementation.edited else CONCLUSION}\n{NEXT_STEP}"
 
     def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
         story = self.story
@@ -95,10 +113,15 @@ class KubectlApplication(RunApplication):
 
     def press(self, name: str) -> None:
         """Handle a key."""
+        key = KEYS_BY_NAME.get(keys.normalize_case(name))
         if name == CODE.name:
             self._show_next_call()
         elif name == RAFT.name:
             self._open_raft()
+        elif key and key.action in VERBS:
+            self.player.notice = NO_MEMBERS.format(key.label)
+        elif name == keys.NEXT.name and self.story.view().at_end and not self.story.difference:
+            self.player.notice = AT_END
         else:
             super().press(name)
 

@@ -8,7 +8,9 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.stepping.kubectl.excerpt import excerpt
+from learnetcd.stepping.kubectl.fate import describe_fate
 from learnetcd.stepping.kubectl.recording import read_recording
+from learnetcd.stepping.kubectl.replay import Step, play
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.folder_application import FolderApplication
@@ -18,23 +20,31 @@ from learnetcd_tui.painters.state import KeyHint, StageState
 from learnetcd_tui.tiny import LATENCY_MS, MAX_OPENING_STEPS, SEEDS
 
 RETURN = KeyHint("escape", "Esc", "back to kubectl")
+ONLY_ITS_KEYS = "These simulated members hold only the keys that this request concerns, if any."
 NOT_SAVED = "A recorded request cannot be saved. Press Esc to return to kubectl."
 
 
 def open_request(folder: str, path: str, number: int) -> tuple[Run, Callable[..., RunApplication]]:
     """Elect a leader, create the watcher, and stop when the request has arrived."""
-    recording = excerpt(read_recording(Path(path)), number)
+    whole = read_recording(Path(path))
+    step = next(step for step in play(whole) if step.number == number)
+    recording = excerpt(whole, number)
     watcher = Watcher(Path(folder), SEEDS[3], latency_ms=LATENCY_MS, v3=True, recording=recording)
     run = watcher.run
     for _ in range(MAX_OPENING_STEPS):
         if len(run.moment.requests) > len(recording.watches) or run.moment.failures:
             break
         run.next()
-    return run, partial(RequestApplication, watcher=watcher)
+    return run, partial(RequestApplication, watcher=watcher, step=step)
 
 
 class RequestApplication(FolderApplication):
     """Esc returns to the TUI that waits behind this one."""
+
+    def __init__(self, run: Run, watcher: Watcher, step: Step, **options: bool) -> None:
+        super().__init__(run, watcher, None, **options)
+        self._step = step
+        self._opening = watcher.run.number
 
     @property
     def _can_leave(self) -> bool:
@@ -43,8 +53,13 @@ class RequestApplication(FolderApplication):
         return not (is_busy or self.tab or self.controller.selected or self.player.selected)
 
     def screen_state(self) -> StageState:
-        """Offer the way back, right after the keys that step."""
+        """Say what becomes of the request. The way back follows the keys that step."""
         state = super().screen_state()
+        run = self._watcher.run
+        is_opening = run.number == self._opening
+        aside = describe_fate(self._step, run.moment) or (ONLY_ITS_KEYS if is_opening else "")
+        if aside and self.tab != "code":
+            state = replace(state, aside=aside, hint="")
         if not self._can_leave:
             return state
         others = [key for key in state.keys if key.name not in (RETURN.name, "e", keys.QUIT.name)]

@@ -58,8 +58,8 @@ class StageState:
     shows_why: bool = False
     """Whether the tab Why is open. A table of logs then shows its verdicts."""
     shows_code: bool = False
-    prefers_code: bool = False
-    """Whether Code takes the picture's rows if it cannot go beside it."""
+    prefers_pane: bool = False
+    """Whether the pane takes the picture's rows if it cannot go beside it."""
     has_answer: bool = False
     """Whether Why answers a question, such as who can win, instead of explaining a row."""
 
@@ -69,6 +69,8 @@ class StageState:
     """Nor may a panel add to the caption there. A lecture vets only its title and its timeline."""
     marks: tuple[str, ...] = ()
     """For the title, besides the frame's own: `real members`, a watched value."""
+    subtitle: str = ""
+    """A row below the title."""
     clock: str = ""
     """What the title shows in place of the time and the step."""
     goals: tuple[GoalStatus, ...] = ()

@@ -30,7 +30,7 @@ MIN_NAME_WIDTH = 14
 
 
 def draw_title(state: StageState, width: int, *, offers_help: bool = True) -> list[Line]:
-    """One row, and more only for marks that do not fit and for goals."""
+    """One row, and more only for a subtitle, for marks that do not fit and for goals."""
     help_offer = Line()
     if offers_help:
         target = Target("press", name="f1")
@@ -41,6 +41,8 @@ def draw_title(state: StageState, width: int, *, offers_help: bool = True) -> li
     name_width = _spare_width(state, parts, room, name_width=0)
     left = _draw_left(state, parts, name_width).fit(room - corner.width)
     rows = [left.pad_to(room - corner.width).append(corner).append(help_offer)]
+    if state.subtitle:
+        rows.append(Line(clip_text(f"   {state.subtitle}", width), "title"))
     overflow = Line()
     if _has_other_rules(state) and "rules" not in parts:
         overflow.add(f" rules: {state.view.rules}", "dim")
