@@ -60,13 +60,15 @@ def test_a_crash_needs_raft_and_why_does_not_squeeze_the_picture():
     use(application(), scenario, size=(80, 24))
 
 
-def test_down_in_raft_a_crash_says_what_kubectl_gets():
+def test_down_in_raft_a_crash_says_what_kubectl_gets(tmp_path):
     async def scenario(user):
+        assert "searching" not in user.screen  # for a scenario, which would replace the request
         assert ONLY_ITS_KEYS in words(user)
         await user.type("K", "right")
         assert "kubectl gets an error" in words(user)
 
-    run, build = open_request(str(FOLDER), str(BUNDLED), application().story.step.number)
+    folder = copy_with(tmp_path, BUGS["no-limit"])
+    run, build = open_request(str(folder), str(BUNDLED), application().story.step.number)
     use(build(run, animates=False), scenario, size=(80, 24))
 
 

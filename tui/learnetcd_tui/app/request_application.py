@@ -56,7 +56,7 @@ class RequestApplication(FolderApplication):
         """Say what becomes of the request. The way back follows the keys that step."""
         state = super().screen_state()
         run = self._watcher.run
-        is_opening = run.number == self._opening
+        is_opening = run is self.own_run and run.number == self._opening
         aside = describe_fate(self._step, run.moment) or (ONLY_ITS_KEYS if is_opening else "")
         if aside and self.tab != "code":
             state = replace(state, aside=aside, hint="")
@@ -71,6 +71,11 @@ class RequestApplication(FolderApplication):
             self.exit(0)
         else:
             super().press(name)
+
+    def _update_search(self) -> None:
+        """Search only for `Y`. Otherwise, a failing scenario would replace the request unasked."""
+        if self._search:
+            super()._update_search()
 
     def is_worth_saving(self) -> bool:
         """A saved run has no place for the store that this one starts from."""
