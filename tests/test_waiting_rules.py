@@ -46,6 +46,8 @@ MAY_MEASURE_TIME = {
     "stepping/session/real/test_live.py",
     # This outlasts a TTL while the server is paused, and so cannot be asked.
     "etcd/server/v3/test_promises.py",
+    # This holds two requests back at paused members, which cannot be asked either.
+    "real_kubernetes/record_kubectl.py",
     # These imitate slow work or a slow server.
     "lessons/test_sandbox.py",
     "etcd/server/forwarding.py",

@@ -38,10 +38,20 @@ start here:
   learnetcd lesson hour        tour etcd in an hour; a number opens a chapter"""
 
 SECTIONS = {
-    "exercises": ("check", "hint", "solution", "store"),
+    "exercises": ("check", "hint", "solution"),
     "find your way": ("list", "search", "path"),
     "for teachers": ("assign", "results"),
-    "your folder": ("attack", "finish", "film", "plant", "skip", "reset", "assemble", "start"),
+    "your folder": (
+        "attack",
+        "finish",
+        "film",
+        "plant",
+        "store",
+        "skip",
+        "reset",
+        "assemble",
+        "start",
+    ),
     "tests and certificates": ("placement", "test", "report", "certificate", "verify"),
     "appendices": ("commands", "claims"),
     "for authors": ("new", "lint"),
