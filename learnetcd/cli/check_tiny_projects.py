@@ -91,7 +91,7 @@ def check_index(folder: Path) -> int:
 
 
 def _undone_writes() -> list[Any]:
-    """The random transactions are too short for an index to learn of a write that is undone."""
+    """No random run reads after a transaction that has undone several writes."""
     puts = PutRequest(b"a", b"1"), PutRequest(b"b", b"1"), PutRequest(b"c", b"1", lease=7)
     txn = TxnRequest(success=tuple(RequestOp(request_put=put) for put in puts))
     everything = RangeRequest(b"\0", NO_END)

@@ -92,9 +92,8 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
 def _without_later_chapters(mistake: Mistake, exercise: Method, spliced: Spliced) -> Mistake:
     """Fold the methods that the student writes later, and avoid the terms that they learn later."""
     numbers = {each: chapter.number for each, chapter in method_exercises().items()}
-    if (
-        exercise.is_v3 or exercise not in numbers
-    ):  # its film has no other code, or it is not in the course
+    # A film of the store has no other code to fold, and an exercise may not be in the course.
+    if exercise.is_v3 or exercise not in numbers:
         return mistake
     if numbers[exercise] < SAFETY_CHAPTER:
         mistake = mistake.in_plain_words()
