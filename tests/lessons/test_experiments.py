@@ -268,7 +268,7 @@ def test_a_watch_starts_at_its_revision(results):
 
 def test_an_isolated_member_reports_a_change_late_but_skips_none(results):
     run = results(11)
-    assert run.printed(2).endswith("S2 reports ['blue']\nS3 reports []")
+    assert run.printed(3).endswith("S2 reports ['blue']\nS3 reports []")
     assert run.tried("healed_watch").text.endswith("S3 reports ['blue', 'green']")
 
 
@@ -282,7 +282,7 @@ def test_a_follower_needs_a_snapshot_only_for_discarded_entries(results):
 
 def test_snapshots_bound_the_replay_except_after_a_burst(results):
     run = results(12)
-    assert run.printed(3).startswith("51 ")
+    assert run.printed(4).startswith("51 ")
     assert 15 <= max(map(max, run["replayed"].values())) < 20
     assert run.tried("burst").value >= 50
 

@@ -63,6 +63,7 @@ def test_a_notebook_counts_from_the_top_of_the_cell_as_it_was_typed(
 ):
     (chapter, exercise), (stub, body) = exercise_by_id(id_), stub_of(id_)
     shell = SimpleNamespace(history_manager=SimpleNamespace(input_hist_raw=[f"\n{stub}"]))
+    shell.events = SimpleNamespace(register=lambda *_: None)
     monkeypatch.setitem(sys.modules, "IPython", SimpleNamespace(get_ipython=lambda: shell))
     folder.start(tmp_path, only=[])
     result = Lesson(chapter.number, tmp_path).check_code(exercise, stub)

@@ -207,7 +207,7 @@ def test_a_chapter_that_was_finished_without_methods_stays_finished(
 ):
     progress = Progress.read(lesson_folder)
     for suffix in [*range(1, exercises + 1), "quiz"]:
-        progress.add_result(f"{number}.{suffix}", PASSED)
+        progress.for_exercise(f"{number}.{suffix}").done = True  # as earlier versions stored it
     assert "is complete" in contents.checklist(chapter_by_number(number), progress)
 
 

@@ -118,7 +118,9 @@ def test_every_application_is_a_terminal_app():
         file for folder in ("tui", "lectures", "lessons") for file in ROOT.glob(f"{folder}/**/*.py")
     )
     direct = [
-        file.name for file in files if re.search(r"^class \w+\(App\b", file.read_text(), re.M)
+        file.name
+        for file in files
+        if re.search(r"^class \w+(\[.*\])?\(App\b", file.read_text(), re.M)
     ]
     assert direct == ["terminal_app.py"]
 

@@ -120,10 +120,10 @@ def test_ctrl_z_leads_to_the_shell_and_fg_back(tmp_path: Path, wrapper: str):
 
 def test_the_offered_switch_presses_the_key_in_the_full_edition_and_q_returns(terminal: Tmux):
     terminal.wait_for("q quit")
-    terminal.press("Right", "$")
-    terminal.wait_for("Only the full edition has etcdctl")
+    terminal.press("Right", "o")
+    terminal.wait_for("Only the full edition has recordings")
     terminal.press("*")
-    terminal.wait_for("Tab complete")
+    terminal.wait_for("Esc")
     terminal.press("Escape")
     terminal.wait_for("q quit")
     terminal.press("q")

@@ -295,7 +295,7 @@ def test_a_commit_says_why_the_entry_goes_again_to_a_follower_that_lacks_it():
     assert "has not counted S3, so it resends" in controller.view().beat.why
 
 
-def test_only_unedited_code_has_guarantees_and_a_known_heartbeat(tmp_path):
+def test_only_unedited_code_has_guarantees_but_an_unrelated_edit_keeps_the_heartbeat(tmp_path):
     votes_twice = {"granted = can_vote and up_to_date": "granted = True"}
     for folder in (None, copy_with(tmp_path, "raft.py", votes_twice)):
         run = open_run(folder)
@@ -304,7 +304,7 @@ def test_only_unedited_code_has_guarantees_and_a_known_heartbeat(tmp_path):
         assert (common_reasons.COMMIT.guarantee in play_until(run, "commit").why) == (
             folder is None
         )
-        assert elected.after.members[0].heartbeat_ms == (None if folder else 100)
+        assert elected.after.members[0].heartbeat_ms == 100
 
 
 def test_a_crashed_leader_keeps_its_tag_until_it_restarts():

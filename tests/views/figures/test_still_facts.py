@@ -42,6 +42,18 @@ def slides(lecture):
     return list(draw_slides(rehearsed_lecture(lecture), Path()))
 
 
+@cache
+def slides_without_no_ops():
+    """The lecture `election`, on a scene whose empty logs leave room for timers and labels."""
+    text = rehearsed_lecture("election").lecture.text.replace("leader-no-op", "first-leader")
+    lines = [line for line in text.splitlines() if not line.startswith(">")]
+    return list(draw_slides(rehearse(parse("mine", "\n".join(lines))), Path()))
+
+
+def slide_without_no_ops(words):
+    return next(one.svg for one in slides_without_no_ops() if words in one.words)
+
+
 def slide(lecture, words):
     return next(one.svg for one in slides(lecture) if words in one.words)
 
@@ -55,7 +67,7 @@ def test_a_remembered_vote_is_visible_except_while_the_class_predicts_it():
 
 
 def test_a_slide_labels_the_heartbeats_and_the_new_term_of_its_caption():
-    svg = slide("election", "S2 sends heartbeats")
+    svg = slide_without_no_ops("sends heartbeats")
     assert (svg.count(">heartbeat<"), svg.count(">got heartbeat<")) == (0, 2)
     assert ">term 1→2<" in slide("split-vote", "S3 is first")
 
@@ -74,8 +86,8 @@ def test_a_last_heartbeat_says_that_it_was_sent_before_the_crash():
 
 
 def test_a_timer_says_that_it_ran_out_only_in_that_step():
-    assert slide("election", "time out together").count("was reset") == 2
-    assert "was reset" not in slide("election", "This is a split vote")
+    assert slide_without_no_ops("time out together").count("was reset") == 2
+    assert "was reset" not in slide_without_no_ops("This is a split vote")
 
 
 def test_a_read_index_is_not_drawn_as_an_entry():
@@ -89,7 +101,7 @@ def test_a_delivered_message_gives_way_to_its_acknowledgment():
 
 
 def test_a_resent_entry_stays_beside_its_acknowledgment():
-    svg = slide("election", "No committed write")
+    svg = slide_without_no_ops("No committed write")
     assert ">ack x=1<" in svg
     assert ">got x=1<" in svg
 

@@ -3,7 +3,7 @@
 Each function lists what it keeps, because a Secret's value can be anywhere else: in an annotation,
 an environment variable, a custom resource, a patch or a flag.
 
-    >>> censor("create secret generic db --from-literal=password=hunter2 -n shop".split())
+    >>> censor(["create", "secret", "generic", "db", "--from-literal=key=hunter2", "-n", "shop"])
     'kubectl create secret generic db --from-literal=… -n shop'
 """
 

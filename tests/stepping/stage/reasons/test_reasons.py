@@ -161,8 +161,8 @@ def test_an_ending_says_what_etcd_would_do_differently(script, caption, reason):
 def test_a_written_caption_has_the_reason_and_emphasis_of_the_event_that_it_names():
     (run,) = rehearsed_lecture("election").runs
     beat = find(Stage(run), "Both reject S2")
-    assert "S2's log is empty" in beat.why
-    assert {"entry-1-1", "entry-3-1"} <= set(beat.subjects)
+    assert "S2's log ends with entry 1 from term 1" in beat.why
+    assert {"entry-1-3", "entry-3-3"} <= set(beat.subjects)
     assert "lease 7 expires" in find(Stage.open("v3-lock-lost"), "freezes").why
 
 
