@@ -56,11 +56,10 @@ def run_start(args: argparse.Namespace) -> int:
     elif not had_program:
         print(f"Created {OWN_FOLDER} in {place}.")
     my_etcd.update(args.folder)
-    if renewed := fixes.renew_lab(args.folder):
-        print(f"Updated {count(renewed, 'module')} of the Raft lab that you had not edited.")
+    fixes.complete_lab(args.folder)
     if missing := fixes.describe_missing(args.folder):
         print(wrap_feedback("\n".join(missing)))
-    elif not (written or renewed) and had_program:
+    elif not written and had_program:
         print(f"Everything in {place} is up to date.")
     next_id = Progress.read(args.folder).next_id()
     number = chapter_by_id(next_id).number if next_id else 1
