@@ -63,6 +63,8 @@ class Tracer:
 
         with replay.guard(), record(self._code.texts, only=is_wanted) as calls:
             replay.take(step.record)
+        if step.outcome.error and not first:
+            first = POLL, 0  # it is what refuses a watch
         if first:
             calls.sort(key=lambda call: not first[0].endswith(f".{call.function}"))
         return [apply_folds(_whole_view(call), self._folds) for call in calls]

@@ -194,6 +194,8 @@ def _describe_write(step: Step, actor: str, key: str, old: int, write: api.Opera
         return Line("exists", f"{actor} cannot create {name}: it exists", detail, "retry")
     fold: Fold = "Event" if is_event(key) else ""
     detail = f"txn: mod_revision = {old} holds, so revision {response.revision}"
+    if (actual := found[0].mod_revision if found else 0) != old:  # only a bug can do this
+        detail = f"txn: writes, although mod_revision is {actual} and not {old}"
     if not isinstance(write, api.Put):
         return Line("delete", f"{actor} deletes {name}", detail, fold)
     if not old:

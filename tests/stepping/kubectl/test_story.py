@@ -81,3 +81,13 @@ def test_a_write_that_outlives_its_caller_is_not_taken_for_housekeeping(namespac
     create = api.Txn([api.Compare(key, "mod_revision", "=", 0)], [api.Put(key, "")])
     (step,) = play(Recording(items=[Record(api.encode(create), actor="kube-apiserver")]))
     assert bool(describe(step).fold) == is_folded
+
+
+def test_an_ignored_condition_is_not_said_to_hold():
+    class Blind(Store):
+        def holds(self, compare):
+            return True
+
+    steps = play(read_recording(), Implementation(Blind))
+    step = next(one for one in steps if one.command and "httpd" in one.command.line)
+    assert describe(step).detail.startswith("txn: writes, although mod_revision is ")
