@@ -207,7 +207,6 @@ def expand_module(source_module: SourceModule) -> str:
         )
         and getattr(node, "module", "") != "__future__"
     )
-    edits.append((first_import, first_import, IMPORTS))
     for node in source_module.classes.values():
         edits += generate_class_edits(source_module, node)
     for statement in source_module.tree.body:
@@ -218,6 +217,7 @@ def expand_module(source_module: SourceModule) -> str:
             edits += rename_exception_variables(function, lines)
     for first, end, text in sorted(edits, reverse=True):
         lines[first:end] = [text]
+    lines.insert(first_import, IMPORTS)  # last, so that it precedes a decorator added there
     text = "".join(lines)
     for pattern, replacement in REPLACEMENTS.items():
         text = re.sub(pattern, replacement, text, flags=re.MULTILINE)
