@@ -25,9 +25,27 @@ MAX_TEXT_LENGTH = 60
 MAX_LINE_LENGTH = 200
 
 PUBLIC_FLAGS = {
-    *("-f", "--filename", "-l", "--selector", "-n", "--namespace", "-o", "--output"),
-    *("--image", "--replicas", "--current-replicas", "--resource-version", "--raw", "--type"),
-    *("--port", "--grace-period", "--chunk-size", "--cascade", "--timeout", "--wait", "--for"),
+    "-f",
+    "--filename",
+    "-l",
+    "--selector",
+    "-n",
+    "--namespace",
+    "-o",
+    "--output",
+    "--image",
+    "--replicas",
+    "--current-replicas",
+    "--resource-version",
+    "--raw",
+    "--type",
+    "--port",
+    "--grace-period",
+    "--chunk-size",
+    "--cascade",
+    "--timeout",
+    "--wait",
+    "--for",
 }
 SWITCHES = {
     "-w",
