@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 import learnetcd  # loads `learnetcd.Member` on first use, so the tiny edition runs without it
 from learnetcd.errors import unknown_name_error
-from learnetcd.stepping.cluster.common.request import CommonRequest
-from learnetcd.stepping.cluster.entry import Entry
-from learnetcd.stepping.cluster.literals import Kind, Status
-from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
+from learnetcd.hooks.common.request import CommonRequest
+from learnetcd.hooks.entry import Entry
+from learnetcd.hooks.literals import Kind, Status
+from learnetcd.hooks.wrong_attributes import no_attribute_error
 from learnetcd.util.text import printable
 
 if TYPE_CHECKING:

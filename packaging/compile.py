@@ -60,7 +60,7 @@ etcd/server/v3/http_stream  etcd/server/v3/large_reads  etcd/server/v3/member_re
 stepping/simulator/clients  stepping/simulator/decisions/*  stepping/simulator/disks/disk
 stepping/simulator/disks/disk_faults  stepping/simulator/disks/file_disk
 stepping/simulator/disks/initial_disk  stepping/simulator/histories/history
-stepping/simulator/histories/linearizability  stepping/simulator/interventions
+util/linearizability  stepping/simulator/interventions
 stepping/simulator/invariants/*  stepping/simulator/machine  stepping/simulator/network
 stepping/simulator/request_syntax  stepping/simulator/setup  stepping/simulator/timeline
 stepping/simulator/transitions  stepping/simulator/world  stepping/simulator/world_queries

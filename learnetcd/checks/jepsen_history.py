@@ -51,7 +51,7 @@ from enum import Enum
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.simulator.histories.linearizability import (
+from learnetcd.util.linearizability import (
     DEFAULT_MAX_STEPS,
     IMPOSSIBLE,
     Impossible,

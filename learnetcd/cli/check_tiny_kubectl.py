@@ -3,10 +3,10 @@
 from pathlib import Path
 from textwrap import indent
 
-from learnetcd.stepping.kubectl.comparison import find_difference
-from learnetcd.stepping.kubectl.implementation import load
-from learnetcd.stepping.kubectl.recording import read_recording
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import KUBECTL
+from learnetcd.tiny_stepper.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.kubectl.implementation import load
+from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.scenarios.catalog import KUBECTL
 from learnetcd.util.debuggers import handling_breakpoints
 from learnetcd.util.platforms import shell_command
 

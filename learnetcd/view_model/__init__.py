@@ -1,6 +1,6 @@
 """The view model: what a view receives of a run, in either edition.
 
-    tiny -> stepping/tiny_cluster --+                  +--> the terminal's painters
+    tiny -> tiny_stepper --+                  +--> the terminal's painters
                                     +--> view_model ---+--> SVG images
     etcd -> ... -> stepping/stage --+                  +--> JSON, for the browser
 

@@ -4,7 +4,7 @@
 'S1 and S3 vote for S2 in term 1.'
 
 Each edition decides by itself which is true: the full one from trace events, and the tiny one by
-comparing states. See the `captions` of `stepping/stage` and of `stepping/tiny_cluster`.
+comparing states. See the `captions` of `stepping/stage` and of `tiny_stepper`.
 """
 
 from __future__ import annotations

@@ -5,7 +5,8 @@ import doctest
 import pytest
 
 from learnetcd.checks import jepsen_history
-from learnetcd.stepping.simulator.histories import history, linearizability
+from learnetcd.stepping.simulator.histories import history
+from learnetcd.util import linearizability
 
 
 @pytest.mark.parametrize(

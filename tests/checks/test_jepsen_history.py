@@ -14,7 +14,7 @@ from learnetcd.checks.jepsen_history import (
     operations_of,
 )
 from learnetcd.errors import UserError
-from learnetcd.stepping.simulator.histories.linearizability import Linearizable, check
+from learnetcd.util.linearizability import Linearizable, check
 
 YES, NO, UNKNOWN = Linearizable.LINEARIZABLE, Linearizable.NOT_LINEARIZABLE, Linearizable.UNKNOWN
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.model import StageView
 from learnetcd.views.widgets.display import tiny_player
 from tests.lab.stage_page import StagePage

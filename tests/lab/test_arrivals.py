@@ -6,10 +6,10 @@ import pytest
 from playwright.sync_api import expect
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from tests.lab.keyboard_users import TinyPage
 from tests.lab.stage_page import StagePage
-from tests.stepping.tiny_cluster.copies import act, play_until
+from tests.tiny_stepper.copies import act, play_until
 
 AIM = """(arrow, receiver) => {
   const { a, b, e, f } = arrow.getScreenCTM();

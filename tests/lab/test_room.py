@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.facts.log_columns import fit_columns, fold_text, named_indexes
 from learnetcd.view_model.json_form import to_json
 from learnetcd.views.widgets import scripts
@@ -21,7 +21,7 @@ from tests.samples.logs import (
     stage_after,
     varied_beats,
 )
-from tests.stepping.tiny_cluster.copies import act, play_until
+from tests.tiny_stepper.copies import act, play_until
 
 CELL = {"width": 934, "height": 650}
 """A cell of JupyterLab at 1366x768."""

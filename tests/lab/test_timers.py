@@ -5,8 +5,8 @@ from playwright.sync_api import expect
 
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.stepping.tiny_cluster.world import TICK_MS
+from learnetcd.tiny_stepper.runs.run import open_run
+from learnetcd.tiny_stepper.simulation.world import TICK_MS
 from tests.lab.keyboard_users import TinyPage
 from tests.lab.stage_page import StagePage
 

@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 
-from learnetcd.stepping.cluster.guesses.python_errors import hint_for
+from learnetcd.hooks.guesses.python_errors import hint_for
 from learnetcd.stepping.simulator.language.scene_runner import play
 from learnetcd.views.widgets.stage_script import build_poster
 from learnetcd_lessons.content import claims

@@ -19,7 +19,7 @@ from learnetcd_lessons.jupyter.notebook_file import NotebookFile
 from learnetcd_lessons.terminal.cell_runner import run_cells
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from tests.fault_test.programs import MUTANTS, run_without_clusters
-from tests.stepping.tiny_cluster.projects import ALL_PROJECTS, copy_of
+from tests.tiny_stepper.projects import ALL_PROJECTS, copy_of
 
 
 @pytest.fixture(scope="module")

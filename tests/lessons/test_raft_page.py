@@ -20,7 +20,7 @@ from learnetcd_lessons.content.unnumbered import RAFT
 from learnetcd_lessons.jupyter.layout import file_name
 from tests.checks.raft_lab.test_stages import first_failure
 from tests.lessons.page_rules import BREACHES
-from tests.stepping.tiny_cluster.copies import copy_with
+from tests.tiny_stepper.copies import copy_with
 
 PAGE = raft_page()
 SWITCHES = {guard.switch for guard in PAGE.guards if guard.switch}

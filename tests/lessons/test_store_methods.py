@@ -12,7 +12,7 @@ import pytest
 
 from learnetcd.checks.tiny.v3_store import find_difference
 from learnetcd.cli import main
-from learnetcd.stepping.tiny_cluster.sources import read_sources
+from learnetcd.tiny_stepper.loading.sources import read_sources
 from learnetcd.util.edits import released_texts, write_released
 from learnetcd_lessons.assignments.submission import classify
 from learnetcd_lessons.checks.breakpoints import Breakpoints, handling

@@ -1,7 +1,7 @@
 """The script that makes the bundled recording still makes one that would do in its place."""
 
 from tests.real_kubernetes.record_kubectl import record
-from tests.stepping.kubectl.bugs import BUGS, assert_is_whole_story, blamed, copy_with
+from tests.tiny_stepper.kubectl.bugs import BUGS, assert_is_whole_story, blamed, copy_with
 
 
 def test_a_new_recording_has_the_whole_story_and_catches_a_bug_in_each_method(tmp_path):

@@ -8,10 +8,10 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from learnetcd.stepping.kubectl.live.command import RECORDING_FILE
-from learnetcd.stepping.kubectl.recording import read_recording
-from learnetcd.stepping.kubectl.story import tell
 from learnetcd.tiny.member import SNAPSHOT_COUNT
+from learnetcd.tiny_stepper.kubectl.live.command import RECORDING_FILE
+from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.kubectl.story import tell
 from learnetcd.util.edits import write_released
 from tests.etcd.etcdctl.running import run_program
 from tests.real_kubernetes.programs import Kubectl

@@ -21,7 +21,7 @@ BOOK = {"book"}
 LECTURES = BOOK | {"lectures", "cli", "platforms", "stepping/scenarios", "test_*.py"}
 LESSONS = LECTURES | {"lessons", "checks/raft_lab"}
 TUI = LESSONS | {"tui", "truth"}
-VIEWS = TUI | {"views", "examples", "stepping/cluster", "stepping/stage", "stepping/tiny_cluster"}
+VIEWS = TUI | {"views", "examples", "stepping/cluster", "stepping/stage", "tiny_stepper"}
 STEPPING = VIEWS | {"stepping", "checks", "recipes", "student_code"}
 USERS_OF_COMMANDS = {
     *(f"etcd/{name}" for name in ("conformance", "etcdctl", "history", "server")),
@@ -42,6 +42,8 @@ RULES = {
     "learnetcd/view_model/": STEPPING,
     "learnetcd/stepping/stage/": VIEWS,
     "learnetcd/stepping/": STEPPING,
+    "learnetcd/tiny_stepper/": STEPPING,
+    "learnetcd/hooks/": STEPPING,
     "learnetcd/checks/": STEPPING,
     "learnetcd/cli/": STEPPING | USERS_OF_COMMANDS,
     "learnetcd/tiny/": STEPPING | {"tiny"},

@@ -77,7 +77,7 @@ QUICK = (
     "tiny/test_raft.py",
     "tiny/test_wal.py",
     # The stage and the views, which change most often.
-    "stepping/repeat/test_random_runs.py",
+    "stepping/tiny_code/test_random_runs.py",
     "stepping/stage/captions/",
     "stepping/stage/focus/test_subjects.py",
     "stepping/stage/model/test_member_map.py",
@@ -99,7 +99,7 @@ QUICK = (
     "lessons/test_chapter_commands.py",
     "lessons/test_lesson.py",
     "stepping/cluster/test_manual.py",
-    "stepping/tiny_cluster/test_cluster.py::test_an_example_of_the_manual",
+    "tiny_stepper/test_cluster.py::test_an_example_of_the_manual",
     "lectures/test_lecture_app.py::test_a_show_of_hands_is_explained",
     "lectures/test_presentation.py",
     "lectures/test_room",
@@ -128,9 +128,9 @@ LONG = (
     "oracle/test_their_v3_responses.py",
     "oracle/test_truth.py",
     "oracle/test_v3_ctl_cases.py::test_etcdctl_output_matches_the_recording[on theirs",
-    "stepping/tiny_cluster/test_projects.py::test_all_projects_together",
-    "stepping/tiny_cluster/test_projects.py::test_saving_replays",
-    "stepping/tiny_cluster/test_scenarios.py::test_another_correct_raft",
+    "tiny_stepper/test_projects.py::test_all_projects_together",
+    "tiny_stepper/test_projects.py::test_saving_replays",
+    "tiny_stepper/test_scenarios.py::test_another_correct_raft",
 )
 """Only `make long` runs these."""
 
@@ -147,9 +147,9 @@ SAMPLED = {
     "lessons/test_pages.py::test_every_page_of_every_chapter_opens": 4,
     "recipes/test_plays.py::test_a_naive_recipe_breaks_under_exactly_the_listed_faults": 3,
     "stepping/cluster/test_events.py::test_a_hook_sees_what_the_trace_lists": 3,
-    "stepping/tiny_cluster/test_projects.py::test_a_correct_design": 2,
-    "stepping/tiny_cluster/test_projects.py::test_a_wrong_design": 5,
-    "stepping/tiny_cluster/test_scenarios.py::test_another_correct_wal": 6,
+    "tiny_stepper/test_projects.py::test_a_correct_design": 2,
+    "tiny_stepper/test_projects.py::test_a_wrong_design": 5,
+    "tiny_stepper/test_scenarios.py::test_another_correct_wal": 6,
     "tui/test_first_run.py::test_the_tour_survives_common_keys_in_any_order": 4,
     "views/widgets/test_features_together.py::test_a_user_mixes_features": 3,
 }

@@ -11,11 +11,11 @@ from tempfile import TemporaryDirectory
 
 from animation import AnimationFrame, animate
 
-from learnetcd.stepping.tiny_cluster.scenarios.search import Search
-from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.scenarios.search import Search
 from learnetcd_tui.app.folder_application import FolderApplication
-from tests.stepping.tiny_cluster.copies import copy_with
 from tests.support.paths import ROOT
+from tests.tiny_stepper.copies import copy_with
 from tests.tui import screen_helpers
 
 PICTURE = ROOT / "tui" / "first-election.svg"

@@ -12,8 +12,8 @@ from learnetcd.stepping.session.explain.subjects import Subject
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.tiny_cluster.moment import Command
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.util.text import format_ms
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller.controller import Controller
@@ -27,7 +27,7 @@ from learnetcd_tui.painters.title import draw_title
 from learnetcd_tui.players.player import Player
 from learnetcd_tui.theme import ASCII, span_style
 from tests.stepping.stage.claims.reader import Reader
-from tests.stepping.tiny_cluster.copies import play_until
+from tests.tiny_stepper.copies import play_until
 
 ROOM = (80, 19)
 """The picture's room at 80x24."""

@@ -6,7 +6,7 @@ import pytest
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.run import Film
 from learnetcd.views.controller.keys import KEYS
 from learnetcd_lessons.terminal.menu import lessons

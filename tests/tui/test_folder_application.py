@@ -1,9 +1,9 @@
 """Keys that are pressed while a saved edit is being replayed."""
 
-from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd_tui.app.folder_application import FolderApplication
-from tests.stepping.tiny_cluster.copies import copy_with, play_until
-from tests.stepping.tiny_cluster.test_replay import replay, save
+from tests.tiny_stepper.copies import copy_with, play_until
+from tests.tiny_stepper.test_replay import replay, save
 
 
 def test_f_does_not_go_to_the_difference_of_the_save_before(tmp_path):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.terminal_app import TerminalApp
 from tests.tui.screen_helpers import ELECTION, new_app

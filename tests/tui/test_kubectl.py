@@ -2,14 +2,14 @@
 
 import pytest
 
-from learnetcd.stepping.kubectl.implementation import load
-from learnetcd.stepping.kubectl.recording import BUNDLED, read_recording
-from learnetcd.stepping.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.kubectl.implementation import load
+from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.util.edits import FOLDER, write_released
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.kubectl_application import AT_END, NEXT_STEP, PASSES, KubectlApplication
 from learnetcd_tui.app.request_application import ONLY_ITS_KEYS, open_request
-from tests.stepping.kubectl.bugs import BUGS, copy_with
+from tests.tiny_stepper.kubectl.bugs import BUGS, copy_with
 from tests.tui.terminal_user import use
 
 

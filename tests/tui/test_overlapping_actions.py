@@ -9,8 +9,8 @@ import pytest
 
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.moment import Command
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.layout.diagram.stories import reported_occurrences
 from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.views.controller.controller import Controller
@@ -21,7 +21,7 @@ from learnetcd_tui.painters.diagram.cards import CARD_ROWS
 from learnetcd_tui.painters.diagram.drawing import Viewport
 from learnetcd_tui.painters.timeline import draw_timeline
 from learnetcd_tui.players.player import Player
-from tests.stepping.tiny_cluster.copies import play_until
+from tests.tiny_stepper.copies import play_until
 from tests.tui.test_diagram import played, rows_of
 
 DIAGRAM_ROWS = 9

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from learnetcd.stepping.stage.reasons import restarts
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd_tui.app.run_application import RunApplication
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after, use

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.facts import race
 from learnetcd.view_model.layout.idle_beats import IDLE_KINDS
 from learnetcd.views.controller import idle_time

@@ -4,12 +4,12 @@ import pytest
 
 from learnetcd.cli import build_parser
 from learnetcd.errors import UserError
-from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.stepping.tiny_cluster.saved_run import read_run, write_run
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
-from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.runs.run import open_run
+from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
+from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
 from learnetcd_tui.option_names import selects_tiny
-from tests.stepping.tiny_cluster.copies import copy_with
+from tests.tiny_stepper.copies import copy_with
 from tests.tui.screen_helpers import ELECTION, SMALL, tiny_app
 from tests.tui.terminal_user import screen_after, use
 

@@ -11,7 +11,7 @@ from rich.color import Color, ColorSystem
 from learnetcd.stepping.session.opening import default_setup, new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.model.palette import PALETTE
 from learnetcd_tui.painters.log_grid import draw_log_grid
 from learnetcd_tui.painters.logs import draw_logs

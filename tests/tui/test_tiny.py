@@ -6,8 +6,8 @@ import pytest
 from textual.events import Resize
 from textual.widget import Widget
 
-from learnetcd.stepping.tiny_cluster.rounds import TOGETHER
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.rounds import TOGETHER
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.code import CodeLine, CodeView
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd.views.controller.run_menu import RunMenu

@@ -13,7 +13,7 @@ from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.painters.picture import draw_picture
 from learnetcd_tui.painters.state import StageState
-from tests.stepping.tiny_cluster.copies import act, is_worded, play_until
+from tests.tiny_stepper.copies import act, is_worded, play_until
 from tests.tui.tiny_rounds import after_healed_partition, after_write, captions_until, idle
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd.view_model.pictures import INSIDE
-from tests.stepping.tiny_cluster.copies import act
+from tests.tiny_stepper.copies import act
 from tests.tui.tiny_rounds import after_write, captions_until, idle
 
 

@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from learnetcd.stepping.tiny_cluster.moment import Command
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model import common_reasons, wording
 from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.view_model.layout.diagram.stories import in_context
@@ -15,7 +15,7 @@ from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.players.tiny_controller import TinyController
 from learnetcd_tui.players.tiny_player import TinyPlayer
-from tests.stepping.tiny_cluster.copies import act, copy_with, is_worded, play_until
+from tests.tiny_stepper.copies import act, copy_with, is_worded, play_until
 from tests.tui.tiny_rounds import after_healed_partition, after_write, captions_until, idle
 
 SEND_FIRST = {

@@ -1,8 +1,8 @@
 """Controllers of the tiny edition, played by rounds."""
 
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd_tui.players.tiny_controller import TinyController
-from tests.stepping.tiny_cluster.copies import act, is_about, play_until
+from tests.tiny_stepper.copies import act, is_about, play_until
 
 
 def captions_until(controller, topic, *nouns):

@@ -10,9 +10,9 @@ from functools import partial
 
 from learnetcd.checks.tiny.editions import FOLDER, find_copy
 from learnetcd.errors import UserError
-from learnetcd.stepping.kubectl.implementation import load
-from learnetcd.stepping.kubectl.recording import BUNDLED, read_recording
-from learnetcd.stepping.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.kubectl.implementation import load
+from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.util.text import user_path
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.kubectl_application import KubectlApplication

@@ -20,9 +20,9 @@ from typing import Any
 from learnetcd.checks.bench.figure import Figure, ratio_figure
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.moment import Command
-from learnetcd.stepping.tiny_cluster.run import TinyRun, open_run
-from learnetcd.stepping.tiny_cluster.sources import FOLDER
+from learnetcd.tiny_stepper.loading.sources import FOLDER
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.fake_terminal import TimingDriver

@@ -152,7 +152,7 @@ class Narrator:
 
     def _send_command(self, command: str) -> None:
         """`txn` takes its three parts from the following lines, as in `etcdctl txn -i`."""
-        from learnetcd.stepping.tiny_cluster.v3 import prompt  # lazy: it loads the parser
+        from learnetcd.tiny_stepper.v3 import prompt  # lazy: it loads the parser
 
         if not command:
             raise UserError("Expected an etcdctl command after $, as in: $ put x 1")

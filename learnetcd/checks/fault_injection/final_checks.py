@@ -29,7 +29,7 @@ from learnetcd.checks.fault_injection.deadlines import check_deadlines
 from learnetcd.checks.fault_injection.index_order import ReplayedKeys, check_index_order
 from learnetcd.checks.fault_injection.v3.checks import check_v3_history
 from learnetcd.stepping.simulator.histories.history import KeyVerdict, check_histories
-from learnetcd.stepping.simulator.histories.linearizability import Linearizable
+from learnetcd.util.linearizability import Linearizable
 
 MAX_STEPS_PER_KEY = 300_000
 

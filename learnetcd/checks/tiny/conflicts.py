@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from learnetcd.checks.jepsen_history import Operation, check_each_key, operations_of
-from learnetcd.stepping.simulator.histories.linearizability import Linearizable
+from learnetcd.util.linearizability import Linearizable
 
 HistoryRow = tuple[int, str, str, tuple[str, str | None]]
 """An event in the format of `jepsen_history`."""

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from learnetcd.checks.tiny import connections, damage, editions, v3_exchanges
 from learnetcd.checks.tiny.cluster import Cluster, MissingWalAttributeError, simulate
 from learnetcd.checks.tiny.endless_loops import EndlessLoopError, reporting_endless_loops
-from learnetcd.stepping.cluster.programs.determinism import deterministic
+from learnetcd.hooks.determinism import deterministic
 from learnetcd.util.blame import error_text
 
 type Observer = Callable[[Cluster], Awaitable[str | None]]

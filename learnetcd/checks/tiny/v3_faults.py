@@ -18,7 +18,7 @@ from learnetcd.checks.tiny import harness, v3_history
 from learnetcd.checks.tiny.cluster import Cluster, Step, simulate
 from learnetcd.checks.tiny.editions import Edition
 from learnetcd.checks.tiny.invariants import Invariants, ViolationError
-from learnetcd.stepping.cluster.programs.determinism import deterministic
+from learnetcd.hooks.determinism import deterministic
 
 KEYS = ("x", "y")
 CLIENTS = 3

@@ -7,11 +7,10 @@
     ObservedStep -> events -> hooks         a hook's actions go back to the runner
 
 Programs import these classes from `learnetcd`, and the events from `learnetcd.events`.
-`docs/python.md` is their manual.
+`docs/python.md` is their manual. What they share with `TinyCluster` is in `learnetcd.hooks`.
 
-Modules, in reading order: `cluster`, `base`, `member`, `client`, `request`, `message`, `entry`,
-`literals`, `decoding`, `runner`, `hooks`, `observer`, `event_table`, `leaders`, `command_lines`,
-`commands`, `membership`, `explanations`, `script`, `settings`, `arguments`, `wrong_attributes`,
-`results`, `notebook`, `live`, `breakpoints`, `transaction`, and the packages `common`,
-`programs` and `guesses`.
+Modules, in reading order: `cluster`, `base`, `member`, `client`, `request`, `message`, `decoding`,
+`runner`, `observer`, `event_table`, `leaders`, `command_lines`, `commands`, `membership`,
+`explanations`, `script`, `settings`, `live`, `breakpoints`, `transaction`, and the package
+`programs`.
 """

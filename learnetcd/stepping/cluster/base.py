@@ -10,26 +10,27 @@ from typing import TYPE_CHECKING, Any, ClassVar, TypeAlias
 
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
 from learnetcd.events import Event, HttpRequestReceived, InvariantViolated
-from learnetcd.stepping.cluster import arguments, commands, explanations, leaders, notebook
-from learnetcd.stepping.cluster.arguments import Duration
-from learnetcd.stepping.cluster.client import ClientMethods
-from learnetcd.stepping.cluster.common.cluster import CommonCluster, Filter
-from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest
-from learnetcd.stepping.cluster.guesses.errors import corrects_guesses, with_advice
-from learnetcd.stepping.cluster.hooks import (
+from learnetcd.hooks import arguments, notebook
+from learnetcd.hooks.arguments import Duration
+from learnetcd.hooks.common.cluster import CommonCluster, Filter
+from learnetcd.hooks.common.request import LIMIT_MS, CommonRequest
+from learnetcd.hooks.guesses.errors import corrects_guesses, with_advice
+from learnetcd.hooks.hooks import (
     ALL_EVENTS,
     EventTypes,
     Hook,
     parse_event_types,
 )
+from learnetcd.hooks.results import WhyResult
+from learnetcd.hooks.wrong_attributes import no_attribute_error
+from learnetcd.stepping.cluster import commands, explanations, leaders
+from learnetcd.stepping.cluster.client import ClientMethods
 from learnetcd.stepping.cluster.member import Member
 from learnetcd.stepping.cluster.message import Message
 from learnetcd.stepping.cluster.programs import links as client_links
 from learnetcd.stepping.cluster.programs.links import NamedClient, client_name
 from learnetcd.stepping.cluster.request import Request
-from learnetcd.stepping.cluster.results import WhyResult
 from learnetcd.stepping.cluster.runner import Runner
-from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.language.scene_header import PICTURES
 

@@ -7,8 +7,8 @@ import re
 from learnetcd.errors import UserError, did_you_mean, unknown_name_error
 from learnetcd.etcd.tracing import member_name
 from learnetcd.events import Event, HttpRequestReceived
+from learnetcd.hooks.hooks import EVENT_TYPES
 from learnetcd.stepping.cluster.event_table import events_of
-from learnetcd.stepping.cluster.hooks import EVENT_TYPES
 from learnetcd.stepping.cluster.observer import Observer
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.session import free_run

@@ -12,13 +12,14 @@ from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.events import Event
-from learnetcd.stepping.cluster import arguments, commands, explanations, membership
-from learnetcd.stepping.cluster.arguments import Duration
+from learnetcd.hooks import arguments
+from learnetcd.hooks.arguments import Duration
+from learnetcd.hooks.common.cluster import check_filter
+from learnetcd.hooks.common.request import LIMIT_MS
+from learnetcd.hooks.guesses.errors import corrects_guesses
+from learnetcd.hooks.hooks import parse_event_types
+from learnetcd.stepping.cluster import commands, explanations, membership
 from learnetcd.stepping.cluster.base import BaseCluster
-from learnetcd.stepping.cluster.common.cluster import check_filter
-from learnetcd.stepping.cluster.common.request import LIMIT_MS
-from learnetcd.stepping.cluster.guesses.errors import corrects_guesses
-from learnetcd.stepping.cluster.hooks import parse_event_types
 from learnetcd.stepping.cluster.member import Member
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.cluster.script import Script

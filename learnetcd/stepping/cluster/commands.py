@@ -15,6 +15,8 @@ from typing import Any
 from learnetcd.errors import RequestError, UserError
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import discard
+from learnetcd.hooks.common.request import LIMIT_MS
+from learnetcd.hooks.results import Output
 from learnetcd.stepping.cluster.command_lines import (
     SEPARATOR,
     check_lines,
@@ -22,9 +24,7 @@ from learnetcd.stepping.cluster.command_lines import (
     is_scene_command,
     split_lines,
 )
-from learnetcd.stepping.cluster.common.request import LIMIT_MS
 from learnetcd.stepping.cluster.request import Request
-from learnetcd.stepping.cluster.results import Output
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.simulator import load
 from learnetcd.stepping.simulator.decisions import Decision, FireTimer, Submit

@@ -8,7 +8,7 @@ from learnetcd.etcd.raft import entry as raft
 from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutRequest
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
-from learnetcd.stepping.cluster.entry import Change, Entry
+from learnetcd.hooks.entry import Change, Entry
 from learnetcd.stepping.simulator.formatting import change_text, command_text
 from learnetcd.util.text import bytes_to_text, strictly_printable
 

@@ -33,9 +33,9 @@ from learnetcd.etcd.tracing import (
 )
 from learnetcd.etcd.wire.rpcpb.values import Response
 from learnetcd.events import Event, Origin
+from learnetcd.hooks.entry import Entry
+from learnetcd.hooks.hooks import EventTypes
 from learnetcd.stepping.cluster.decoding import decode_change, decode_entry
-from learnetcd.stepping.cluster.entry import Entry
-from learnetcd.stepping.cluster.hooks import EventTypes
 from learnetcd.stepping.cluster.message import Message
 from learnetcd.stepping.cluster.observer import ObservedStep
 from learnetcd.stepping.cluster.request import Request, status_of

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from learnetcd.errors import UserError
 from learnetcd.events import Event
-from learnetcd.stepping.cluster import arguments
+from learnetcd.hooks import arguments
 from learnetcd.stepping.cluster.member import Member
 from learnetcd.stepping.cluster.message import Message
 from learnetcd.stepping.cluster.request import Request

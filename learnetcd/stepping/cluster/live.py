@@ -17,10 +17,10 @@ from pathlib import Path
 from typing import Self
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.cluster import notebook
+from learnetcd.hooks import notebook
+from learnetcd.hooks.hooks import Hook
 from learnetcd.stepping.cluster.base import BaseCluster
 from learnetcd.stepping.cluster.cluster import Cluster
-from learnetcd.stepping.cluster.hooks import Hook
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.cluster.settings import build_setup
 from learnetcd.stepping.session.real.live import LiveSession

@@ -14,8 +14,8 @@ from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb.errors import LEARNER_NOT_READY, NOT_ENOUGH_STARTED, UNHEALTHY
+from learnetcd.hooks.common.request import LIMIT_MS
 from learnetcd.stepping.cluster import leaders
-from learnetcd.stepping.cluster.common.request import LIMIT_MS
 from learnetcd.stepping.cluster.request import Request
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.cluster.settings import MAX_MEMBERS

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, cast
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft import messages
+from learnetcd.hooks.entry import Entry
+from learnetcd.hooks.literals import Kind
+from learnetcd.hooks.wrong_attributes import no_attribute_error
 from learnetcd.stepping.cluster.decoding import decode_entry
-from learnetcd.stepping.cluster.entry import Entry
-from learnetcd.stepping.cluster.literals import Kind
-from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stepping.simulator.network import Packet
 

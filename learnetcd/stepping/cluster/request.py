@@ -17,10 +17,10 @@ from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.errors import NO_SPACE
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
-from learnetcd.stepping.cluster.common.request import LIMIT_MS, CommonRequest
+from learnetcd.hooks.common.request import LIMIT_MS, CommonRequest
+from learnetcd.hooks.entry import Change
+from learnetcd.hooks.literals import Status
 from learnetcd.stepping.cluster.decoding import decode_change
-from learnetcd.stepping.cluster.entry import Change
-from learnetcd.stepping.cluster.literals import Status
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Cancel
 from learnetcd.stepping.simulator.formatting import request_text

@@ -20,9 +20,10 @@ from typing import TYPE_CHECKING, Any, NoReturn
 
 from learnetcd.errors import TimeLimitError, UserError
 from learnetcd.events import Event
-from learnetcd.stepping.cluster import arguments, leaders
+from learnetcd.hooks import arguments
+from learnetcd.hooks.hooks import EventTypes, Hook, Hooks
+from learnetcd.stepping.cluster import leaders
 from learnetcd.stepping.cluster.event_table import events_of
-from learnetcd.stepping.cluster.hooks import EventTypes, Hook, Hooks
 from learnetcd.stepping.cluster.member import Member
 from learnetcd.stepping.cluster.observer import Observer
 from learnetcd.stepping.session.cursor import ListenerError

@@ -7,7 +7,7 @@ from dataclasses import fields, replace
 
 from learnetcd.errors import UserError, closest_match
 from learnetcd.etcd.raft.config import Config, ReadOption
-from learnetcd.stepping.cluster import arguments
+from learnetcd.hooks import arguments
 from learnetcd.stepping.simulator.defaults import default_setup, with_timeouts
 from learnetcd.stepping.simulator.setup import SettingValue, Setup
 

@@ -26,7 +26,6 @@ from learnetcd.stepping.simulator.histories.history import (
     key_histories,
     replay_with_recorder,
 )
-from learnetcd.stepping.simulator.histories.linearizability import Linearizable
 from learnetcd.stepping.simulator.histories.v3_history import V3History, v3_operations
 from learnetcd.stepping.simulator.histories.v3_linearizability import (
     V3Verdict,
@@ -36,6 +35,7 @@ from learnetcd.stepping.simulator.histories.v3_linearizability import (
 from learnetcd.stepping.simulator.histories.v3_operation import V3Operation, parts_of
 from learnetcd.stepping.simulator.setup import V3, Setup
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.linearizability import Linearizable
 from learnetcd.util.text import bytes_to_text, text_to_bytes
 
 Verdict: TypeAlias = KeyVerdict | V3Verdict

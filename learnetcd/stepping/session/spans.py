@@ -35,7 +35,6 @@ from learnetcd.etcd.store_v2.event import Event
 from learnetcd.etcd.wire.rpcpb import values
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, RangeResponse
 from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
-from learnetcd.stepping.cuts import describe_cut
 from learnetcd.stepping.labels.entries import entry_label
 from learnetcd.stepping.labels.requests import request_label, stored_pair_label
 from learnetcd.stepping.labels.responses import range_response_label
@@ -62,6 +61,7 @@ from learnetcd.stepping.simulator.formatting import (
 from learnetcd.stepping.simulator.network import Packet, PacketKey
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.partitions import describe_cut
 from learnetcd.view_model.labels import (
     Label,
     abbreviation,

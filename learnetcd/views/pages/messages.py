@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from textwrap import shorten
 
-from learnetcd.stepping.tiny_frames.drawing import NOUNS
+from learnetcd.tiny_stepper.frames.drawing import NOUNS
 from learnetcd.view_model.facts.message_rules import RULES
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop

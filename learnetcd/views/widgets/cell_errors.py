@@ -15,9 +15,10 @@ from types import FrameType, TracebackType
 from typing import Any, NamedTuple
 
 from learnetcd.errors import RequestError, TimeLimitError, UserError
-from learnetcd.stepping.cluster import leaders, notebook
-from learnetcd.stepping.cluster.guesses.errors import is_cluster, is_member
-from learnetcd.stepping.cluster.guesses.python_errors import hint_for, with_member_names
+from learnetcd.hooks import notebook
+from learnetcd.hooks.guesses.errors import is_cluster, is_member
+from learnetcd.hooks.guesses.python_errors import hint_for, with_member_names
+from learnetcd.stepping.cluster import leaders
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.views.widgets.display import display_cluster
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.stepping.tiny_cluster.rounds import MAX_STEPS, Round
-from learnetcd.stepping.tiny_cluster.run import TinyRun
-from learnetcd.stepping.tiny_cluster.v3.data import with_data
-from learnetcd.stepping.tiny_cluster.v3.request_rounds import ends_request, request_so_far
+from learnetcd.tiny_stepper.runs.rounds import MAX_STEPS, Round
+from learnetcd.tiny_stepper.runs.run import TinyRun
+from learnetcd.tiny_stepper.v3.data import with_data
+from learnetcd.tiny_stepper.v3.request_rounds import ends_request, request_so_far
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.model import Beat, StageView, Stop
 from learnetcd.view_model.pictures import DATA

@@ -12,7 +12,7 @@ from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.widgets.still import HasStill, publish
 
 if TYPE_CHECKING:
-    from learnetcd.stepping.tiny_cluster.run import TinyRun
+    from learnetcd.tiny_stepper.runs.run import TinyRun
 
 
 def display_cluster(runner: Runner, picture: str | None) -> None:

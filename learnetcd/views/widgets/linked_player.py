@@ -13,7 +13,7 @@ from io import StringIO
 from time import monotonic
 from typing import Any, NamedTuple
 
-from learnetcd.stepping.cluster import notebook
+from learnetcd.hooks import notebook
 from learnetcd.views.widgets.bridge import Bridge
 from learnetcd.views.widgets.player_widget import Player
 

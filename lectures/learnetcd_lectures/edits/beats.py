@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from learnetcd.stepping.tiny_cluster.moment import Moment
-from learnetcd.stepping.tiny_cluster.rounds import round_of
+from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.runs.rounds import round_of
 from learnetcd.view_model.focus.boards import with_context
 from learnetcd.view_model.focus.nouns import (
     colored,

@@ -21,20 +21,20 @@ from itertools import islice
 from learnetcd import events
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.stepping.simulator import invariants
-from learnetcd.stepping.tiny_cluster.beats.bare import BareRecorder
-from learnetcd.stepping.tiny_cluster.beats.recorder import Recorder
-from learnetcd.stepping.tiny_cluster.events import ORIGINS
-from learnetcd.stepping.tiny_cluster.imports import module_name
-from learnetcd.stepping.tiny_cluster.run import TinyRun
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import (
+from learnetcd.tiny_stepper.beats.bare import BareRecorder
+from learnetcd.tiny_stepper.beats.recorder import Recorder
+from learnetcd.tiny_stepper.events.steps import ORIGINS
+from learnetcd.tiny_stepper.loading.imports import module_name
+from learnetcd.tiny_stepper.loading.sources import released_sources, with_changes
+from learnetcd.tiny_stepper.runs.run import TinyRun
+from learnetcd.tiny_stepper.scenarios.catalog import (
     SCENARIOS,
     STORIES,
     V3_SCENARIOS,
     Scenario,
 )
-from learnetcd.stepping.tiny_cluster.scenarios.trial import Trial
-from learnetcd.stepping.tiny_cluster.sources import released_sources, with_changes
-from learnetcd.stepping.tiny_cluster.v3.data import with_data
+from learnetcd.tiny_stepper.scenarios.trial import Trial
+from learnetcd.tiny_stepper.v3.data import with_data
 from learnetcd.view_model.model import Beat, map_frames
 from learnetcd_lectures.edits.beats import join_moments, with_caption
 from learnetcd_lectures.edits.edit import Edit

@@ -40,7 +40,7 @@ OFFERED_MODULES = (
     "learnetcd.etcd.wire.walpb",
     "learnetcd.client.v3.requests",
     "learnetcd.client.v3.results",
-    "learnetcd.stepping.cluster.entry",
+    "learnetcd.hooks.entry",
     "learnetcd.stepping.cluster.request",
     "learnetcd_lessons.checks.etcd_client",
     "learnetcd_lessons.checks.clients",

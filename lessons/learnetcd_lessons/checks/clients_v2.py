@@ -20,7 +20,7 @@ from learnetcd.etcd.member.request import MemberResponse, Outcome
 from learnetcd.etcd.store_v2.errors import KEY_NOT_FOUND
 from learnetcd.etcd.store_v2.event import Event
 from learnetcd.etcd.store_v2.node import Node
-from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
+from learnetcd.hooks.wrong_attributes import no_attribute_error
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Submit
 from learnetcd.stepping.simulator.formatting import request_text

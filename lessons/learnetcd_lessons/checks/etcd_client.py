@@ -19,10 +19,10 @@ from typing import TYPE_CHECKING, Any
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
-from learnetcd.stepping.cluster import arguments
+from learnetcd.hooks import arguments
+from learnetcd.hooks.wrong_attributes import no_attribute_error
 from learnetcd.stepping.cluster.client import ClientMethods
 from learnetcd.stepping.cluster.request import Request
-from learnetcd.stepping.cluster.wrong_attributes import no_attribute_error
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
 
 

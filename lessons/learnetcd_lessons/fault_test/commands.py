@@ -16,7 +16,7 @@ from learnetcd.etcd.server.local.processes import attempts
 from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.etcd.server.local.tiny_kubernetes import FLAGS, find_leader, require_running
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
-from learnetcd.stepping.cluster.notebook import running_shell
+from learnetcd.hooks.notebook import running_shell
 from learnetcd_lessons.fault_test.cluster import STALL_TIMEOUT_S, StallError, program_folder
 from learnetcd_lessons.jupyter.programs import search_path
 

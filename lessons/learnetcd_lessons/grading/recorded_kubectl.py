@@ -7,12 +7,12 @@ from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.kubectl.comparison import find_difference
-from learnetcd.stepping.kubectl.implementation import load
-from learnetcd.stepping.kubectl.recording import read_recording
-from learnetcd.stepping.kubectl.replay import play
-from learnetcd.stepping.kubectl.run import KubectlRun
-from learnetcd.stepping.kubectl.story import Narrator, describe, heading
+from learnetcd.tiny_stepper.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.kubectl.implementation import load
+from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.kubectl.replay import play
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.kubectl.story import Narrator, describe, heading
 from learnetcd.views.widgets.stage_page import render_page
 from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER

@@ -15,12 +15,12 @@ import re
 from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.raft.messages import AppendEntries, Message
 from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.cuts import describe_cut
 from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.stepping.session.views import Mark, MemberView, PacketView
 from learnetcd.stepping.simulator.formatting import log_text as entries_text
 from learnetcd.stepping.simulator.formatting import message_name, message_text
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.partitions import describe_cut
 from learnetcd.views.figures.canvas.symbols import role_label
 
 WIDTH = 80

@@ -14,7 +14,7 @@ import textwrap
 from types import FunctionType
 from typing import Any
 
-from learnetcd.stepping.cluster.notebook import running_shell
+from learnetcd.hooks.notebook import running_shell
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.definitions import source_text

@@ -14,7 +14,7 @@ from threading import Thread
 from uuid import uuid4
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.cluster.notebook import running_shell
+from learnetcd.hooks.notebook import running_shell
 from learnetcd.views.widgets.still import publish
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading.folder import PROGRESS_FILE

@@ -11,7 +11,7 @@ from learnetcd_lessons.grading import folder
 from tests.checks.raft_lab import retries
 from tests.checks.raft_lab.designs import edit
 from tests.checks.raft_lab.retries import DESIGNS, MISTAKES, SOLUTION, design, load
-from tests.stepping.tiny_cluster.occurrences import assert_consistent
+from tests.tiny_stepper.occurrences import assert_consistent
 
 CHAPTER = chapter_by_number(18)
 

@@ -11,7 +11,7 @@ from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.errors import UserError
 from learnetcd.view_model.model import Beat
 from tests.checks.raft_lab.mistakes import EMPTY_HEARTBEATS, MISTAKES, NO_NO_OP, RECOVER
-from tests.stepping.tiny_cluster.occurrences import assert_consistent
+from tests.tiny_stepper.occurrences import assert_consistent
 
 SOLUTIONS = Path(__file__).parent / "solutions"
 NO_DISK = {"self.unsaved.append(record)": "pass"}

@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd.checks.tiny import editions, harness
 from learnetcd.cli import check_tiny, check_tiny_lab, main
-from tests.stepping.tiny_cluster.copies import copy_with, counted_ids
+from tests.tiny_stepper.copies import copy_with, counted_ids
 
 
 def test_tiny_edition_survives_fault_runs_that_cover_every_message_type():

@@ -11,7 +11,7 @@ from typing import Any, get_args, get_type_hints
 import pytest
 
 from learnetcd import Cluster, Member, Message, Request, RequestError, UserError, events
-from learnetcd.stepping.cluster.hooks import EVENT_TYPES
+from learnetcd.hooks.hooks import EVENT_TYPES
 from learnetcd.util.source_lookup import source_of
 
 SEEDS = range(8)

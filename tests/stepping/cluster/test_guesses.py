@@ -5,7 +5,7 @@ import linecache
 import pytest
 
 from learnetcd import Cluster, RequestError, TinyCluster, UserError, events
-from learnetcd.stepping.cluster.guesses import examples
+from learnetcd.hooks.guesses import examples
 
 BOTH_EDITIONS = {
     "c.sleep(10)": "c.run(seconds=2)",

@@ -7,7 +7,7 @@ from functools import partial
 import pytest
 
 from learnetcd import Cluster, TinyCluster, UserError, events
-from learnetcd.stepping.cluster.hooks import EVENT_TYPES
+from learnetcd.hooks.hooks import EVENT_TYPES
 from learnetcd.tiny import member
 from tests.support.paths import ROOT
 

@@ -8,9 +8,9 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.raft.configuration import Configuration
 from learnetcd.etcd.raft.entry import Snapshot
 from learnetcd.etcd.raft.messages import Heartbeat, InstallSnapshot
-from learnetcd.stepping.cuts import describe_cut, parse_cut
 from learnetcd.stepping.simulator.network import Network
 from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.util.partitions import describe_cut, parse_cut
 
 NONE = frozenset()
 

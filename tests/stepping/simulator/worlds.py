@@ -1,11 +1,11 @@
 """A simulated cluster with a leader, and short words for what tests do to it."""
 
 from learnetcd.etcd.member.request import KeyRequest, Method
-from learnetcd.stepping.cuts import parse_cut
 from learnetcd.stepping.simulator.decisions import Campaign, Cut, PassTime, Submit
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
+from learnetcd.util.partitions import parse_cut
 
 
 def run_for(world, ms):

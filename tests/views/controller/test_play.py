@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.facts.race import CAPTION, race_of
 from learnetcd.view_model.model import Stop
 from learnetcd.view_model.model.sentence import without_suggestion

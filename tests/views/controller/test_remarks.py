@@ -8,7 +8,7 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage.reasons.restarts import BACKEND_COMMITS, SAVED_BOTH, SAVED_KEYS
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.facts.restarts import SAVED_COMMIT
 from learnetcd.views.controller import key_defaults
 from learnetcd.views.controller.controller import Controller

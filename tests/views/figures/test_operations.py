@@ -12,12 +12,12 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.member.request import KeyRequest, Method
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.histories.history import KeyResponse, Operation, apply_operation
-from learnetcd.stepping.simulator.histories.linearizability import (
+from learnetcd.stepping.simulator.recording import Recording
+from learnetcd.util.linearizability import (
     LinearizabilityResult,
     Linearizable,
     check,
 )
-from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.views.figures.exported.operations import (
     MAX_BARS,
     Chart,

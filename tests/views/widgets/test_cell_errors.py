@@ -6,7 +6,7 @@ import pytest
 from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
-from learnetcd.stepping.cluster import notebook
+from learnetcd.hooks import notebook
 from learnetcd.views.widgets import cell_errors
 
 LOSE_QUORUM = """\

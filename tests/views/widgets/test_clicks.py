@@ -5,7 +5,7 @@ import pytest
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.views.widgets.run_bridge import RunBridge
 from learnetcd.views.widgets.stage_bridge import StageBridge
 

@@ -5,7 +5,7 @@ import pytest
 from learnetcd import Cluster, TinyCluster, events
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.views.controller import idle_time
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.widgets.display import tiny_player

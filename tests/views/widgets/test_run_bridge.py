@@ -5,7 +5,7 @@ import json
 import pytest
 
 from learnetcd import TinyCluster
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.views.widgets.run_bridge import RunBridge
 
 

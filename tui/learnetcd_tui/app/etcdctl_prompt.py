@@ -10,9 +10,9 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.tiny_cluster.v3.examples import example_txn
-from learnetcd.stepping.tiny_cluster.v3.prompt import TXN_PARTS, is_txn, parse_command
-from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace
+from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace
+from learnetcd.tiny_stepper.v3.examples import example_txn
+from learnetcd.tiny_stepper.v3.prompt import TXN_PARTS, is_txn, parse_command
 
 if TYPE_CHECKING:
     from learnetcd_tui.app.run_application import RunApplication

@@ -8,9 +8,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.kubectl.implementation import FILES, load
-from learnetcd.stepping.kubectl.recording import BUNDLED
-from learnetcd.stepping.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.kubectl.implementation import FILES, load
+from learnetcd.tiny_stepper.kubectl.recording import BUNDLED
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.view_model.run import Run
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.run_controller import VERBS

@@ -7,11 +7,11 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from learnetcd.stepping.kubectl.excerpt import excerpt
-from learnetcd.stepping.kubectl.fate import describe_fate
-from learnetcd.stepping.kubectl.recording import read_recording
-from learnetcd.stepping.kubectl.replay import Step, play
-from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
+from learnetcd.tiny_stepper.kubectl.fate import describe_fate
+from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.kubectl.replay import Step, play
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.folder_application import FolderApplication
 from learnetcd_tui.app.run_application import RunApplication

@@ -5,5 +5,5 @@
             +---- `Program` runs the cluster while all wait ----+
 
 Modules, in reading order: `program` (the shared clock), `client`, `transport`, `call`, `links`
-(cutting a client off), `determinism`.
+(cutting a client off).
 """

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 from learnetcd.client import v3
 from learnetcd.errors import UserError
-from learnetcd.stepping.cluster import arguments
-from learnetcd.stepping.cluster.arguments import Duration
+from learnetcd.hooks import arguments
+from learnetcd.hooks.arguments import Duration
 from learnetcd.stepping.cluster.programs.links import NamedClient
 from learnetcd.stepping.cluster.programs.transport import URL_PREFIX, SimulatedTransport
 from learnetcd.stepping.cluster.runner import Runner

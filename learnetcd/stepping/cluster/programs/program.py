@@ -15,8 +15,8 @@ import trio
 from trio.testing import wait_all_tasks_blocked
 
 from learnetcd.errors import RequestError, TimeLimitError, UserError
+from learnetcd.hooks.determinism import deterministic
 from learnetcd.stepping.cluster import leaders
-from learnetcd.stepping.cluster.programs.determinism import deterministic
 from learnetcd.stepping.cluster.runner import MAX_STEPS_AT_ONE_TIME, Runner
 from learnetcd.stepping.simulator.programs import client_faults
 

@@ -6,13 +6,13 @@ from dataclasses import replace
 
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.cuts import describe_cut
 from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.stepping.session.run_tree import History
 from learnetcd.stepping.session.views import ClusterView, InvariantView, RuleView
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.disks.disk_faults import FAULT_LABELS
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.partitions import describe_cut
 
 
 def cluster_view(

@@ -8,7 +8,6 @@ from dataclasses import replace
 
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.etcd.tracing import member_name
-from learnetcd.stepping.cuts import parse_cut
 from learnetcd.stepping.session import election_timers
 from learnetcd.stepping.session.lock import locked
 from learnetcd.stepping.session.methods.state import SessionState
@@ -17,6 +16,7 @@ from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.disks.disk_faults import describe_fault
 from learnetcd.stepping.simulator.formatting import NAMES, kind_from_name
 from learnetcd.stepping.simulator.language import limits, scene_commands
+from learnetcd.util.partitions import parse_cut
 
 
 class ActionMethods(SessionState):

@@ -24,7 +24,6 @@ Modules, in reading order: `decision`, `due`, `external`, `machines`, `network`,
 `programs`, `parsing`.
 """
 
-from learnetcd.stepping.cuts import Link
 from learnetcd.stepping.simulator.decisions.decision import Decision, ImpossibleDecisionError
 from learnetcd.stepping.simulator.decisions.due import (
     ApplyCommitted,
@@ -107,6 +106,7 @@ from learnetcd.stepping.simulator.decisions.programs import (
     ResumeClient,
     StartClient,
 )
+from learnetcd.util.partitions import Link
 
 __all__ = [
     "KINDS",

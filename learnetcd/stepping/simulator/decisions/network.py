@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from learnetcd.stepping.cuts import Link
 from learnetcd.stepping.simulator.decisions.decision import Decision, MessageDecision
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.partitions import Link
 
 
 @fast_dataclass(frozen=True, slots=True)

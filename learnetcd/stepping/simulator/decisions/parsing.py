@@ -10,12 +10,12 @@ from inspect import getmodule
 from urllib.parse import unquote
 
 from learnetcd.errors import UserError, did_you_mean
-from learnetcd.stepping.cuts import Link
 from learnetcd.stepping.simulator.decisions import due, external, files, machines, network, programs
 from learnetcd.stepping.simulator.decisions.decision import Decision
 from learnetcd.stepping.simulator.decisions.external import Submit
 from learnetcd.stepping.simulator.decisions.network import Cut
 from learnetcd.stepping.simulator.request_syntax import VERBS, parse_request, split
+from learnetcd.util.partitions import Link
 
 KINDS = tuple(
     kind

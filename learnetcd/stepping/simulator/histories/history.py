@@ -43,15 +43,15 @@ from learnetcd.etcd.member.request import KeyRequest, MemberResponse, Method, Ou
 from learnetcd.etcd.store_v2.errors import KEY_NOT_FOUND
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Decision
-from learnetcd.stepping.simulator.histories.linearizability import (
+from learnetcd.stepping.simulator.histories.v3_writes import WriteRecorder
+from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.world import World
+from learnetcd.util.linearizability import (
     IMPOSSIBLE,
     Impossible,
     LinearizabilityResult,
     check,
 )
-from learnetcd.stepping.simulator.histories.v3_writes import WriteRecorder
-from learnetcd.stepping.simulator.setup import Setup
-from learnetcd.stepping.simulator.world import World
 
 Value = str | None
 """A key's value, or None if the key does not exist."""

@@ -40,11 +40,11 @@ from learnetcd.etcd.wire.rpcpb.kv import (
 )
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest
 from learnetcd.etcd.wire.rpcpb.values import Response
-from learnetcd.stepping.simulator.histories.linearizability import (
+from learnetcd.stepping.simulator.histories.v3_operation import V3Operation, leased_puts, range_of
+from learnetcd.util.linearizability import (
     LinearizabilityResult,
     Linearizable,
 )
-from learnetcd.stepping.simulator.histories.v3_operation import V3Operation, leased_puts, range_of
 
 RELATIONS = {
     CompareResult.EQUAL: operator.eq,

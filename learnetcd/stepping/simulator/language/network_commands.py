@@ -6,7 +6,6 @@ import re
 from collections.abc import Callable
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.cuts import parse_cut
 from learnetcd.stepping.simulator.decisions import (
     Cut,
     Decision,
@@ -30,6 +29,7 @@ from learnetcd.stepping.simulator.language import limits
 from learnetcd.stepping.simulator.language.form import LINK, NUMBER, CommandForm, Plan, Reader
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.partitions import parse_cut
 
 _KIND_SPELLINGS = dict.fromkeys([*NAMES.values(), *NAMES])  # in order, without duplicates
 KIND = rf"(?: (?P<kind>{'|'.join(_KIND_SPELLINGS)}))?"

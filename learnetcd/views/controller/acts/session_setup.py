@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.stepping.saved_runs import save_as
 from learnetcd.stepping.session.opening import SCENE_API
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.plaintext_secrets import REAL_VALUES
 from learnetcd.util.platforms import shell_command
+from learnetcd.util.run_files import save_as
 from learnetcd.views.controller.differences import DIFFERENCES
 
 if TYPE_CHECKING:

@@ -33,12 +33,12 @@ from learnetcd.stepping.simulator.histories.history import (
     Value,
     apply_operation,
 )
-from learnetcd.stepping.simulator.histories.linearizability import (
+from learnetcd.stepping.simulator.histories.v3_operation import V3Operation
+from learnetcd.util.linearizability import (
     Impossible,
     LinearizabilityResult,
     Linearizable,
 )
-from learnetcd.stepping.simulator.histories.v3_operation import V3Operation
 from learnetcd.util.text import printable
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.exported.v3_operations import describe_v3_operation, explain_v3_misfit

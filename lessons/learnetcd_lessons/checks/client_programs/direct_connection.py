@@ -10,9 +10,9 @@ from collections.abc import Callable
 
 from learnetcd.errors import RequestRejectedError
 from learnetcd.etcd.member.request import KeyRequest, Method, Request
+from learnetcd.hooks.common.request import LIMIT_MS
 from learnetcd.stepping.cluster import leaders
 from learnetcd.stepping.cluster.client import submit
-from learnetcd.stepping.cluster.common.request import LIMIT_MS
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.simulator import calls, world_queries
 from learnetcd.stepping.simulator.clients import ClientRecord

@@ -19,13 +19,13 @@ from learnetcd.checks.tiny.v3_store import Copy, Reference
 from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.stepping.tiny_frames.drawing import Animation
-from learnetcd.stepping.tiny_frames.v3_board import draw_store
-from learnetcd.stepping.tiny_frames.v3_clients import Cursor, Exchange
-from learnetcd.stepping.tiny_frames.v3_keyspace import Keyspace, Lease, Version, version_of
 from learnetcd.tiny.raft import Log
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_grpc.translation import to_request, to_text
+from learnetcd.tiny_stepper.frames.drawing import Animation
+from learnetcd.tiny_stepper.frames.v3_board import draw_store
+from learnetcd.tiny_stepper.frames.v3_clients import Cursor, Exchange
+from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace, Lease, Version, version_of
 from learnetcd.view_model.code import Call, CodeView, view_of
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards

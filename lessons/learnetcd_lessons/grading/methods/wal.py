@@ -15,9 +15,9 @@ from unittest.mock import patch
 from learnetcd.checks.raft_lab.guard import Program
 from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.checks.tiny import editions
-from learnetcd.stepping.tiny_frames.drawing import Animation
-from learnetcd.stepping.tiny_frames.journal import Journal, Status
 from learnetcd.tiny.raft import Log
+from learnetcd.tiny_stepper.frames.drawing import Animation
+from learnetcd.tiny_stepper.frames.journal import Journal, Status
 from learnetcd.util.text import count
 from learnetcd.view_model import code as code_view
 from learnetcd.view_model.model import Beat

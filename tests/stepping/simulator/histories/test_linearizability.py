@@ -14,7 +14,7 @@ from learnetcd.stepping.simulator.histories.history import (
     apply_operation,
     paths_overlap,
 )
-from learnetcd.stepping.simulator.histories.linearizability import Impossible, Linearizable, check
+from learnetcd.util.linearizability import Impossible, Linearizable, check
 
 LINEARIZABLE, NOT, UNKNOWN = (
     Linearizable.LINEARIZABLE,

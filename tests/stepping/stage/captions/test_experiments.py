@@ -8,9 +8,9 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.tiny_cluster.moment import Command
-from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.student_code.file import load_source
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.model.occurrences import Change
 
 

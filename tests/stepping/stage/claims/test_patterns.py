@@ -19,7 +19,7 @@ import learnetcd_tui
 from learnetcd.view_model.model.sentence import Actor
 
 AUDIT = [path for path in Path(__file__).parent.glob("*.py") if not path.name.startswith("test_")]
-FOLDERS = ("stepping", "view_model", "etcd/tracing")
+FOLDERS = ("stepping", "tiny_stepper", "view_model", "etcd/tracing")
 PRODUCT = [
     *(Path(learnetcd.__file__).parent / name for name in FOLDERS),
     Path(learnetcd_tui.__file__).parent,

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from learnetcd.stepping.labels.reported import parse_entry
 from learnetcd.stepping.session.real.member_status import build_member_view, status_of
-from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.json_form import to_json
 from learnetcd.view_model.labels import fit_label, pair_label, width_in_cells, wrap_label
 from learnetcd.views.figures.images.board_labels import fit_boards
@@ -29,7 +29,7 @@ from tests.samples.writes import (
     sibling_writes,
     stage_with,
 )
-from tests.stepping.tiny_cluster.copies import act, play_until
+from tests.tiny_stepper.copies import act, play_until
 
 
 @given(st.lists(st.builds(pair_label, KEYS, VALUES), min_size=1, max_size=4), st.integers(1, 70))

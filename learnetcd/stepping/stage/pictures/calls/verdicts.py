@@ -20,14 +20,14 @@ from learnetcd.stepping.simulator.histories.history import (
     Value,
     apply_operation,
 )
-from learnetcd.stepping.simulator.histories.linearizability import (
+from learnetcd.stepping.stage.pictures.calls.call import ClientCall, StoreKey, may_change_key
+from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.linearizability import (
     IMPOSSIBLE,
     Impossible,
     Linearizable,
     check,
 )
-from learnetcd.stepping.stage.pictures.calls.call import ClientCall, StoreKey, may_change_key
-from learnetcd.util.fast_dataclass import fast_dataclass
 
 MAX_SEARCH_STEPS = 3_000
 MARGIN = 0.1

@@ -1,0 +1,441 @@
+"""`TinyCluster`: the tiny edition as Python objects, with the names that `Cluster` has."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from inspect import isfunction, signature
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Self
+
+from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError
+from learnetcd.events import Event, InvariantViolated
+from learnetcd.hooks import arguments, notebook
+from learnetcd.hooks.common.cluster import CommonCluster, Filter
+from learnetcd.hooks.common.request import LIMIT_MS, CommonRequest
+from learnetcd.hooks.guesses.errors import corrects_guesses, with_advice
+from learnetcd.hooks.hooks import EventTypes, Hook
+from learnetcd.hooks.results import WhyResult
+from learnetcd.tiny_stepper.api.alternatives import (
+    explains_options,
+    missing_attribute_error,
+)
+from learnetcd.tiny_stepper.api.client import TinyClientMethods
+from learnetcd.tiny_stepper.api.explanations import explain_request, explain_role
+from learnetcd.tiny_stepper.api.handles import TinyHandles, TinyMember, TinyMessage
+from learnetcd.tiny_stepper.api.hooks import TinyHooks
+from learnetcd.tiny_stepper.api.requests import REQUEST_LIMIT_MS, TinyRequest
+from learnetcd.tiny_stepper.api.run import ProgramRun
+from learnetcd.tiny_stepper.api.timing import with_timing
+from learnetcd.tiny_stepper.api.v2 import V2Api
+from learnetcd.tiny_stepper.events.steps import SentMessage, parse_types
+from learnetcd.tiny_stepper.frames.drawing import command_text
+from learnetcd.tiny_stepper.loading.sources import read_sources
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import title_of
+from learnetcd.tiny_stepper.simulation.inbox import describe_stuck_loop
+from learnetcd.views.figures.canvas.figure import Figure
+
+MAX_STEPS = 1000
+"""How many steps it takes while the clock stands still."""
+POLL_MS = 2000
+MAX_PRINTED_ENTRIES = 6
+
+
+class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
+    """Members of the tiny edition, three by default, which run one step at a time.
+
+        cluster = TinyCluster(seed=1)
+        cluster.put("x", "1")
+        cluster.leader.crash()
+        assert cluster.get("x") == "1"
+
+    In a notebook, it is displayed in the player, with the code that ran in each step.
+    """
+
+    @explains_options
+    def __init__(
+        self,
+        folder: str | Path | int | None = None,
+        *,
+        size: int = 3,
+        seed: int = 1,
+        raft: type | None = None,
+        member: type | None = None,
+        snapshot_count: int | None = None,
+        election_timeout_ms: tuple[int, int] | None = None,
+        heartbeat_ms: int | None = None,
+        latency_ms: int | tuple[int, int] = 0,
+        v3: bool = False,
+    ) -> None:
+        """Start the tiny edition, or a copy of its folder. `TinyCluster(5)` means `size=5`.
+
+        The classes `raft` and `member` replace its `Raft` and its `Member`. With `snapshot_count`,
+        a member takes a snapshot after that many entries instead of 100. An election timeout is
+        from n to 2n heartbeat intervals. The same seed and the same calls give the same run.
+
+        With `v3`, it has all the requests of `Cluster`.
+        """
+        if isinstance(folder, int):  # as in `Cluster(5)`
+            size = folder
+            folder = None
+        if not isinstance(folder, str | Path | None):
+            raise UserError(
+                f"Expected a folder or a number of members, but got {folder!r}. "
+                "To try a class of your own, pass it as `raft=`."
+            )
+        if snapshot_count is not None:
+            snapshot_count = arguments.whole_number("snapshot_count", snapshot_count, low=1)
+        size = arguments.whole_number("size", size, low=1)
+        sources = read_sources(folder, raft, member, snapshot_count, size, v3=v3)
+        sources = with_timing(sources, election_timeout_ms, heartbeat_ms, latency_ms)
+        seed = arguments.whole_number("seed", seed)
+        self._attach(ProgramRun(sources, seed, title_of(folder, sources)))
+        if self._run.moment.note:
+            print(self._run.moment.note, file=sys.stderr)
+        self._report_failures()
+
+    @property
+    def members(self) -> list[TinyMember]:
+        """S1, S2 and so on."""
+        return [TinyMember(self, name) for name in self._run.names]
+
+    @property
+    def leader(self) -> TinyMember | None:
+        """The running leader with the highest term, or None."""
+        name = self._run.moment.leader
+        return self[name] if name else None
+
+    @property
+    def requests(self) -> list[TinyRequest]:
+        """All requests so far, in the order in which they were sent."""
+        return [TinyRequest(self, request.id) for request in self._run.moment.requests]
+
+    @property
+    def messages(self) -> list[TinyMessage]:
+        """The messages in flight, in order of arrival, except for idle heartbeats."""
+        moment = self._run.moment
+        ids = (message.id for message in moment.beat.after.messages)
+        return [TinyMessage(self, SentMessage(id_, moment.wire[id_][0])) for id_ in ids]
+
+    @property
+    def now_ms(self) -> int:
+        """The time on the cluster's clock, which starts at 0. An fsync takes none."""
+        return self._run.moment.beat.after.now_ms
+
+    @property
+    def violations(self) -> list[InvariantViolated]:
+        """The first violation of each invariant that this run has broken."""
+        return self.trace(InvariantViolated)
+
+    def is_linearizable(self, key: str | None = None) -> bool:
+        """Whether a single store could have given all responses, or all that involve a key.
+
+        Serializable reads count too. A write that was applied twice, because the network duplicated
+        it, counts as two. Watches, reads of past revisions and rejected requests are left out. If
+        the history cannot be judged, raise `UserError`.
+        """
+        from learnetcd.tiny_stepper.api import history  # lazy: it loads the search
+
+        if key is not None:
+            key = arguments.text("A key", key)
+        return history.is_linearizable(self._run.moments[: self._run.number + 1], key)
+
+    def on(
+        self, hook: object = Event, *more: object, where: Filter | None = None, once: bool = False
+    ) -> Any:  # noqa: ANN401 (as in `Cluster.on`)
+        """Call a function for events, as `Cluster.on` does: `on(events.BecameLeader, print)`.
+
+        A function alone is the tiny edition's trace hook, `hook(member, verb, subject)`.
+        Running a notebook's cell again replaces the hooks that it added before.
+        """
+        given: tuple[Any, ...] = (hook, *more)
+        if _is_tracer(hook) and not (more or where or once):
+            self._hooks.add_tracer(given[0])
+            return hook
+        return super().on(*given, where=where, once=once)
+
+    def step(self) -> str:
+        """Run until something other than an idle heartbeat happens, and return its caption."""
+        self._run.draw()
+        number = self._run.number + 1  # a hook may add further steps
+        self._perform(Command("next"))
+        return self._run.moments[number].beat.caption
+
+    def wait_for_leader(self, *, limit_ms: int = LIMIT_MS) -> TinyMember:
+        """Run until there is a leader that is not about to be replaced, and return it."""
+        failure = "No leader was elected"
+        return self[self._run_until(lambda: self._run.moment.lasting_leader, limit_ms, failure)]
+
+    def back(self, steps: int = 1, *, to: Event | None = None) -> None:
+        """Undo some steps, or all those after the step of an event. No hook is called."""
+        self._forbid_hook()
+        if to is None:
+            self._run.move_to(self._run.number - arguments.whole_number("steps", steps))
+        else:
+            self._run.move_to(self._step_of(to))
+
+    def fork(self) -> Self:
+        """Return an independent copy, without the hooks. It replays the run before it goes on."""
+        fork = object.__new__(type(self))
+        fork._attach(self._run.fork())
+        return fork
+
+    @corrects_guesses
+    def partition(self, *groups: Iterable[TinyMember | str] | TinyMember | str) -> None:
+        """Split the network into groups. Omitted members form another group."""
+        sides = []
+        for group in groups:
+            members = (
+                [group] if isinstance(group, str) or not isinstance(group, Iterable) else group
+            )
+            sides.append(tuple(self[member].name for member in members))
+        names = [name for side in sides for name in side]
+        if not names or len(names) != len(set(names)):
+            raise UserError(
+                'Expected groups without a common member, such as ["S1"], ["S2", "S3"].'
+            )
+        self._perform(Command("partition", groups=tuple(sides)))
+
+    @corrects_guesses
+    def isolate(self, member: TinyMember | str) -> None:
+        """Cut a member off from the others, in addition to an earlier partition."""
+        self._perform(Command("partition", links=self._run.moment.isolating(self[member].name)))
+
+    @corrects_guesses
+    @explains_options
+    def cut(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
+        """Cut the link between two members in both directions, in addition to earlier cuts."""
+        link = frozenset((self[sender].name, self[receiver].name))
+        if len(link) == 1:
+            raise UserError(f"A link needs two members, but both are {sender}.")
+        self._perform(Command("partition", links=self._run.moment.cut_links | {link}))
+
+    @corrects_guesses
+    def heal(self, *members: TinyMember | str) -> None:
+        """Restore all links, those of one member, or those among several."""
+        names = {self[member].name for member in members or self}
+        heals = names.intersection if len(names) == 1 else names.issuperset
+        links = frozenset(link for link in self._run.moment.cut_links if not heals(link))
+        self._perform(Command("partition" if links else "heal", links=links))
+
+    @corrects_guesses
+    def why(self, subject: TinyMember | str | TinyRequest) -> WhyResult:
+        """Explain a member's role, or what a request waits for, in the words of the TUI's Why."""
+        self._run.draw()
+        moments = self._run.moments[: self._run.number + 1]
+        if isinstance(subject, TinyMember | str):
+            return explain_role(self[subject].name, moments)
+        if isinstance(subject, TinyRequest):
+            return explain_request(subject._position_in(self), moments)
+        raise UserError(
+            "why() explains a member, or a request that put(..., wait=False) has returned. "
+            f"Found {subject!r}."
+        )
+
+    def draw(self, picture: str = "now", *, since: Event | None = None) -> Figure:
+        """Draw the cluster `now`, or its run in `space-time`, from the start or since an event."""
+        from learnetcd.views.figures import drawing  # lazy: most runs are never drawn
+
+        first_step = self._step_of(since)
+        return drawing.draw_beats(self._run, arguments.text("A picture", picture), first_step)
+
+    def _attach(self, run: ProgramRun) -> None:
+        self._run = run
+        self._hooks = TinyHooks(run)
+        if run.sources.is_v3:
+            from learnetcd.tiny_stepper.api.v3 import V3Api  # lazy: etcd's messages
+
+            self._api = V3Api()
+        else:
+            self._api = V2Api()
+        run.after_step = lambda: self._hooks.announce(self._events(self._hooks.wanted, run.number))
+        notebook.shorten_errors()
+
+    # -- requests ---------------------------------------------------------------------------------
+
+    def _send(self, command: Command, *, wait: bool) -> TinyRequest:
+        if wait:
+            self._forbid_hook()
+        member = self[command.name] if command.name else self._choose_member()
+        if member.crashed:
+            raise RequestRejectedError(f"The request was not sent, because {member} is down.")
+        request_id = len(self._run.moment.requests) + 1
+        self._perform(replace(command, name=member.name))
+        request = TinyRequest(self, request_id)
+        if self._run.moment.next_gate == "proposal" and not (wait or self._hooks.is_calling):
+            self._perform(Command("next"))  # as in `Cluster`, the member takes it at once
+        return request
+
+    def _choose_member(self) -> TinyMember:
+        """The leader. Without one, wait for the election or, in a hook, pick any member."""
+        if self.leader is None and not self._hooks.is_calling:
+            self._settle(self._is_settled, "No leader was elected")
+        running = (member for member in self if member.running)
+        return self.leader or next(running, self.members[0])
+
+    def _counterpart(self, request: CommonRequest[Any]) -> TinyRequest:
+        if not isinstance(request, TinyRequest):
+            raise UserError(f"The request `{request.command}` was sent to another cluster.")
+        counterpart = TinyRequest(self, request._position_in(self) + 1)
+        counterpart._result_of = request._result_of
+        return counterpart
+
+    def _notify_watchers(self) -> None:
+        """In `Cluster`, a store's change and what is sent to its clients are a single step."""
+        if self._run.sources.is_v3 and not self._hooks.is_calling:
+            failure = "The watchers were not notified"
+            self._settle(lambda: self._run.moment.next_gate != "response", failure)
+
+    def _is_settled(self) -> bool:
+        return self.leader is not None and self._run.moment.is_quiet
+
+    # -- time -------------------------------------------------------------------------------------
+
+    def _run_for(self, ms: int) -> None:
+        self._run_to(self.now_ms + ms, lambda: None)
+
+    def _settle(self, predicate: Callable[[], bool], failure: str) -> None:
+        """Take the steps that must precede an action."""
+        self._run_until(predicate, REQUEST_LIMIT_MS, failure)
+
+    def _run_until_event(
+        self, types: EventTypes, where: Filter | None, limit_ms: int, failure: str
+    ) -> Event:
+        events: list[Event] = []
+        collector = Hook(events.append, types, where, once=True, is_internal=True)
+        self._hooks.add(collector)
+        try:
+            event = self._run_until(lambda: next(iter(events), None), limit_ms, failure)
+        finally:
+            self._hooks.remove(collector)
+        if event.component == "store":
+            self._notify_watchers()
+        return event
+
+    def _run_until[Value](
+        self, predicate: Callable[[], Value | None], limit_ms: int, failure: str
+    ) -> Value:
+        limit_ms = arguments.whole_number("limit_ms", limit_ms)
+
+        def check() -> Value | None:
+            value = predicate()
+            if not value and all(member.crashed for member in self):
+                note = self._failure_note()
+                raise TimeLimitError(f"{failure}, because no member is running.{note}")
+            return value
+
+        if value := self._run_to(self.now_ms + limit_ms, check):
+            return value
+        raise TimeLimitError(f"{failure} within {limit_ms / 1000:g} s.{self._failure_note()}")
+
+    def _run_to[Value](
+        self, deadline_ms: int, condition: Callable[[], Value | None]
+    ) -> Value | None:
+        steps = 0
+        while not (value := condition()):
+            started_ms = self.now_ms
+            if started_ms >= deadline_ms and self._run.moment.is_quiet:
+                break
+            # Return now and then, because the condition may be about the time.
+            until_ms = min(deadline_ms, started_ms + POLL_MS)
+            self._perform(Command("next", until_ms=until_ms))
+            steps = steps + 1 if self.now_ms == started_ms else 0
+            if steps == MAX_STEPS:
+                raise TimeLimitError(f"The members took {MAX_STEPS} steps without a pause.")
+        return value
+
+    def _perform(self, command: Command) -> None:
+        if command.verb == "next":
+            self._forbid_hook()
+        self._run.perform(command)
+        self._report_failures()
+
+    # -- events -----------------------------------------------------------------------------------
+
+    def _parse_event_types(self, given: Iterable[object]) -> EventTypes:
+        return parse_types(given, v3=self._run.sources.is_v3)
+
+    def _add_hook(self, hook: Hook) -> None:
+        self._hooks.add(hook)
+
+    def _remove_hooks(self, function: Callable[..., object] | None) -> None:
+        self._hooks.remove_function(function)
+
+    def _forbid_hook(self) -> None:
+        if self._hooks.is_calling:
+            raise UserError(
+                "A hook cannot run or rewind the cluster. Send a request with wait=False."
+            )
+
+    def _past_events(self, types: EventTypes, since: Event | None) -> list[Event]:
+        return self._events(types, self._step_of(since))
+
+    def _step_of(self, event: Event | None) -> int:
+        """The step of an event in the past. None stands for the start."""
+        if event is None:
+            return 0
+        if event not in self._events(frozenset([type(event)]), 0):
+            raise UserError(f"Expected an event from this cluster's trace(), found {event!r}.")
+        return event.step
+
+    def _events(self, types: EventTypes, first: int) -> list[Event]:
+        """The events from a step up to the current one."""
+        is_v3 = self._run.sources.is_v3
+        moments = self._run.moments[first : self._run.number + 1]
+        return [
+            record.build(moment.beat.after.now_ms, number, TinyHandles(self), v3=is_v3)
+            for number, moment in enumerate(moments, start=first)
+            for record in moment.events
+            if record.type in types
+        ]
+
+    # -- showing ----------------------------------------------------------------------------------
+
+    def _failure_note(self) -> str:
+        for name, failure in self._run.moment.failures.items():
+            return f" {name} has stopped: {failure}"
+        stuck = describe_stuck_loop(self._run.moment.states.values(), self.now_ms)
+        return f" {stuck}".rstrip()
+
+    def _report_failures(self) -> None:
+        """A member's error is not raised, because the others keep running."""
+        moment = self._run.moment
+        if moment.failures and moment.beat.kind == "stop":
+            beat = self._run.view().beat
+            print(beat.caption, beat.why, sep="\n", file=sys.stderr)
+
+    def __repr__(self) -> str:
+        moment = self._run.moment
+        lines = []
+        for state in moment.states.values():
+            entries = state.log.entries[-MAX_PRINTED_ENTRIES:]
+            log = ", ".join(command_text(entry.command) for entry in entries)
+            if len(entries) < state.log.last_index:
+                log = f"…, {log}".removesuffix(", ")
+            lines.append(f"{state.name}  {state.role:9}  term {state.term}  [{log}]")
+        lines += [f"{name} has stopped: {failure}" for name, failure in moment.failures.items()]
+        return "\n".join([*lines, moment.beat.after.violation]).rstrip()
+
+    def _ipython_display_(self) -> None:
+        if not hasattr(notebook.running_shell(), "kernel"):
+            print(self)
+            return
+        from learnetcd.views.widgets.display import display_run  # lazy: only notebooks need it
+
+        self._run.draw()
+        display_run(self._run, self.__repr__)
+
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            raise with_advice(missing_attribute_error(self, "Cluster", name), self, name)
+
+
+def _is_tracer(given: object) -> bool:
+    """Whether this is a function, and not one that takes only an event."""
+    if not isfunction(given):
+        return callable(given) and not isinstance(given, type)
+    parameters = list(signature(given).parameters.values())
+    return len(parameters) != 1 or parameters[0].kind == parameters[0].VAR_POSITIONAL

@@ -1,0 +1,147 @@
+"""The tiny edition's stores, and what its requests wait for."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+
+from learnetcd.tiny_stepper.beats.frames import IDS
+from learnetcd.tiny_stepper.simulation.client import Request
+from learnetcd.tiny_stepper.simulation.state import State
+from learnetcd.tiny_stepper.simulation.world import Packet, World
+from learnetcd.view_model.facts.meters import with_commit_meters
+from learnetcd.view_model.model import Frame, needs
+from learnetcd.view_model.model.needs import Need
+from learnetcd.view_model.model.stores import Contents, Stores, compare_stores
+
+
+def with_observations(frame: Frame, before: Frame, world: World) -> Frame:
+    """Add the stores and the needs to a frame that has its clients."""
+    if not world.requests:
+        return frame
+    frame = with_commit_meters(replace(frame, stores=_stores(world)))
+    if not world.sources.is_ours:  # a student's code may hold or retry a request in any way
+        return frame
+    lost = {need.client: need for need in before.needs if need.is_lost}
+    outdated = {member.name for member in frame.members if member.outdated}
+    waiting = {client.id for client in frame.clients if client.state == "waiting"}
+    found = (
+        lost.get(request.id) or _need(request, world, outdated)
+        for request in world.requests
+        if request.id in waiting
+    )
+    return replace(frame, needs=tuple(filter(None, found)))
+
+
+def _queued_packets(name: str, world: World) -> list[Packet]:
+    machine = world.machines[name]
+    if not machine.state.is_up:
+        return []
+    return [*(gate.packet for gate in world.gates(name, "message") if gate.packet), *machine.inbox]
+
+
+def _is_queued(request: Request, world: World) -> bool:
+    """Whether a request for the log waits in the inbox of a busy member."""
+    if request.command or request.response.state != "waiting":
+        return False
+    if any(gate.request is request for gate in world.gates(request.name, "response")):
+        return False
+    needs_log = request.method != "GET" or request.is_quorum_read
+    # A loop that waits to take a proposal is idle, and that proposal may be this request's.
+    is_busy = bool(world.gates(request.name, "message", "fsync"))
+    return needs_log and is_busy and bool(world.states[request.name].leader)
+
+
+def _stores(world: World) -> Stores | None:
+    newest = world.furthest
+    if newest.applied_index and newest.store_index is None and not newest.store:
+        return None  # a student's store may keep its keys where we cannot find them
+    members = {
+        IDS[state.name]: _contents(state) if state.is_up else None
+        for state in world.states.values()
+    }
+    revisions = {
+        _encode(key): index for key, index in newest.versions.items() if isinstance(index, int)
+    }
+    return compare_stores(members, _contents(newest), revisions)
+
+
+def _contents(state: State) -> Contents:
+    values = {_encode(key): _encode(value) for key, value in state.store.items()}
+    return Contents(values, len(values), state.applied_index)
+
+
+def _encode(text: str) -> bytes:
+    return text.encode(errors="replace")
+
+
+def _need(request: Request, world: World, outdated: Collection[str]) -> Need | None:
+    if any(gate.request is request for gate in world.gates(request.name, "response")):
+        return None
+    if _is_queued(request, world):
+        return needs.INBOX.of(request.id, request.name)
+    if not request.command:
+        has_leader = bool(world.states[request.name].leader)
+        if has_leader or world.gates(request.name, "proposal", "fsync"):
+            return None  # it may be in the inbox
+        return _given_a_leader(needs.UNKNOWN_LEADER, world, outdated).of(request.id, request.name)
+    if index := world.safety.committed_index(request.command):
+        # A member does not respond to a request whose entry it has received in a snapshot.
+        is_applied = index <= world.states[request.name].applied_index
+        return None if is_applied else needs.APPLY.of(request.id, request.name)
+    template, peer = _locate(request.command, world, outdated)
+    return template.of(request.id, request.name, peer)
+
+
+def _locate(command: str, world: World, outdated: Collection[str]) -> tuple[Need, str]:
+    """The template for a command that is not committed, and the peer that it names."""
+    packets = _undelivered(world)
+    if receiver := _forwarded_to(packets, command):
+        return needs.forward_to(world.states[receiver].role), receiver
+    states = world.states.values()
+    entries = [entry for state in states for entry in (*state.log.entries, *state.durable.entries)]
+    entries += (
+        entry for packet in packets for entry in getattr(packet.message.body, "entries", ())
+    )
+    entry = next((entry for entry in entries if entry.command == command), None)
+    if entry is None:
+        if receiver := _forwarded_to(world.lost, command):
+            is_up = world.states[receiver].is_up
+            return (needs.LOST_IN_TRANSIT if is_up else needs.SENT_TO_CRASHED), receiver
+        return needs.DROPPED, ""
+    if world.safety.is_ruled_out(entry):
+        return needs.RULED_OUT, ""
+    for state in states:
+        if (state.role, state.term) == ("leader", entry.term):
+            if state.name in outdated:
+                return needs.OUTDATED_LEADER, state.name
+            is_stored = 2 * sum(other.durable.holds(entry) for other in states) > len(states)
+            return (needs.ACKS if is_stored else needs.MAJORITY), state.name
+    return _given_a_leader(needs.COMMIT, world, outdated), ""
+
+
+def _given_a_leader(template: Need, world: World, outdated: Collection[str]) -> Need:
+    """The template, unless the cluster first needs a leader."""
+    if any(one.role == "leader" and one.name not in outdated for one in world.states.values()):
+        return template
+    return needs.NEW_LEADER if outdated else needs.LEADER
+
+
+def _undelivered(world: World) -> list[Packet]:
+    """The messages that no member's Raft has seen yet."""
+    return [
+        *world.packets,
+        *(packet for name in world.machines for packet in _queued_packets(name, world)),
+    ]
+
+
+def _forwarded_to(packets: Iterable[Packet], command: str) -> str:
+    messages = (packet.message for packet in packets)
+    return next(
+        (
+            message.receiver
+            for message in messages
+            if getattr(message.body, "command", "") == command
+        ),
+        "",
+    )

@@ -1,0 +1,130 @@
+"""Merges three members' requests, the audit log and kubectl's command lines into one sequence.
+
+Each member's tap (`tiny_tap.py`) reports over a Unix socket, so only what `privacy` keeps is ever
+stored. Every member reports every write at the same position, so none is lost with a leader.
+"""
+
+from __future__ import annotations
+
+import os
+import shlex
+import time
+from collections import deque
+from collections.abc import Iterator
+from pathlib import Path
+from socketserver import StreamRequestHandler, ThreadingUnixStreamServer
+from threading import Thread
+from typing import NamedTuple
+
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.frames.v3_json import decode_known
+from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
+from learnetcd.tiny_stepper.kubectl.live.privacy import abridge, censor
+from learnetcd.tiny_stepper.kubectl.recording import Command, Record
+
+DELAY_S = 0.3
+"""How long a request waits for those that precede it at other members, and for its audit entry."""
+CANCEL = api.encode(api.Cancel(0))
+
+
+class Note(NamedTuple):
+    """A line from a tap. Notes sort in the order of the log."""
+
+    entry: int
+    is_read: bool
+    number: int
+    """A write's position in its batch."""
+    time: float
+    watcher: str
+    request: str
+
+
+class Recorder:
+    """Give its `socket` to the members, and its `flags` to kube-apiserver."""
+
+    def __init__(self, folder: Path) -> None:
+        self._audit = AuditLog(folder)
+        self.flags = self._audit.flags
+        self._commands = folder / "commands"
+        self._commands.mkdir(0o700)
+        self._typed: list[tuple[float, Command]] = []
+        self._arrived: deque[Note] = deque()
+        self._held: list[Note] = []
+        self._last_write = 0, False, 0
+        self.last_time = 0.0
+        """When the latest item that `take` has yielded happened."""
+        arrived = self._arrived
+
+        class Handler(StreamRequestHandler):
+            def handle(self) -> None:
+                for note in _read_notes(iter(self.rfile)):
+                    arrived.append(note)
+
+        self.socket = folder / "tap"
+        self._server = ThreadingUnixStreamServer(str(self.socket), Handler)
+        self._server.daemon_threads = True
+        Thread(target=self._server.serve_forever, args=[0.1], daemon=True).start()
+
+    def close(self) -> None:
+        """Stop listening."""
+        self._server.shutdown()
+        self._server.server_close()
+        self._audit.close()
+
+    def wrap(self, kubectl: Path) -> None:
+        """Make the control plane's script leave its arguments in a file, until `take` reads it."""
+        note = f"printf '%s\\0' \"$@\" > {shlex.quote(str(self._commands))}/$$"
+        kubectl.write_text(kubectl.read_text("utf-8").replace("\n", f"\n{note}\n", 1), "utf-8")
+
+    def take(self, delay_s: float = DELAY_S) -> Iterator[Command | Record]:
+        """Yield the new items that are at least so old, in their order."""
+        until = time.time() - delay_s
+        self._read_commands(until)
+        self._held += [self._arrived.popleft() for _ in range(len(self._arrived))]
+        self._held.sort(reverse=True)
+        self._audit.read(since=self.last_time - 1)
+        while self._held and self._is_due(self._held[-1], until):
+            note = self._held.pop()
+            if not note.is_read:
+                if note[:3] <= self._last_write:
+                    continue  # another member has reported it
+                self._last_write = note[:3]
+            yield from self._commands_until(note.time)
+            request = decode_known(note.request)
+            actor, status = self._audit.cause_of(request, note.time)
+            self.last_time = max(self.last_time, note.time)
+            yield Record(api.encode(abridge(request)), note.watcher, actor, status)
+        if not self._held:
+            yield from self._commands_until(until)
+
+    def _is_due(self, note: Note, until: float) -> bool:
+        return note.time <= until or (not note.is_read and note[:3] <= self._last_write)
+
+    def _read_commands(self, until: float) -> None:
+        for file in self._commands.iterdir():
+            if (typed_at := file.stat().st_mtime) <= until:
+                arguments = os.fsdecode(file.read_bytes()).split("\0")[:-1]
+                self._typed.append((typed_at, Command(censor(arguments))))
+                file.unlink()
+        self._typed.sort(key=lambda typed: typed[0])
+
+    def _commands_until(self, until: float) -> Iterator[Command]:
+        while self._typed and self._typed[0][0] <= until:
+            self.last_time, command = self._typed.pop(0)
+            yield command
+
+
+def _read_notes(lines: Iterator[bytes]) -> Iterator[Note]:
+    """Parse one member's lines. When its process ends, so do its watchers."""
+    watchers: set[str] = set()
+    index = 0
+    for line in lines:
+        if not line.endswith(b"\n"):  # it was killed while it wrote this
+            break
+        position, number, noted_at, watcher, request = line.decode().rstrip().split("\t")
+        index = int(position)
+        yield Note(index, not number, int(number or 0), float(noted_at), watcher, request)
+        if watcher:  # the first line creates it, and the second removes it
+            watchers ^= {watcher}
+    for watcher in sorted(watchers):
+        yield Note(index, True, 0, time.time(), watcher, CANCEL)

@@ -1,0 +1,90 @@
+"""A control plane on three tiny members, and the recording of its latest requests.
+
+    with closing(Session(folder, source)) as session:
+        session.start()
+        for step in session.follow(): ...
+
+The members report only requests. A store here executes them again, with the same code, to learn the
+responses.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, closing
+from pathlib import Path
+from typing import Any
+
+from learnetcd.etcd.server.local.control_plane import ControlPlane
+from learnetcd.etcd.server.local.processes import Output
+from learnetcd.etcd.server.local.tiny_kubernetes import FLAGS, require_running
+from learnetcd.etcd.server.local.tiny_members import TinyMembers
+from learnetcd.tiny_stepper.kubectl.implementation import Implementation, load
+from learnetcd.tiny_stepper.kubectl.live.recorder import DELAY_S, Recorder
+from learnetcd.tiny_stepper.kubectl.recording import Command, Record, Recording, encode_item
+from learnetcd.tiny_stepper.kubectl.replay import Replay, Step
+
+MAX_ITEM_BYTES = 4_000_000
+"""About 6,000 requests."""
+
+
+class Tape:
+    """A recording of bounded size. When it is full, it starts again from a snapshot."""
+
+    def __init__(self, code: Implementation, start: Recording | None = None) -> None:
+        self.recording = start or Recording()
+        self._size = 0
+        self.reload(code)
+
+    @property
+    def store(self) -> Any:  # noqa: ANN401 (a student's class)
+        """The store after the latest request."""
+        return self._replay.store
+
+    def reload(self, code: Implementation) -> None:
+        """Execute the recording again, as a member with new code does its log."""
+        self._replay = Replay(self.recording.snapshot, code, is_guarded=False)
+        for item in self.recording.items:
+            self._replay.take(item)
+
+    def add(self, item: Command | Record) -> Step | None:
+        """Record an item, and execute it."""
+        current = self._replay.command
+        # Start-up is left out, or many bugs would first show in an object that no user knows.
+        is_first_command = isinstance(item, Command) and current is None
+        if is_first_command or self._size > MAX_ITEM_BYTES:
+            self.recording = self._replay.checkpoint()
+            self.recording.items += [current] if current else []
+            self._size = 0
+        self.recording.items.append(item)
+        self._size += len(encode_item(item))
+        return self._replay.take(item)
+
+
+class Session:
+    """The processes, and what listens to them."""
+
+    def __init__(
+        self, folder: Path, source: Path, flags: Sequence[str] = (), output: Output = "log"
+    ) -> None:
+        """`flags` are for kube-apiserver."""
+        with ExitStack() as stack:
+            self.recorder = stack.enter_context(closing(Recorder(folder)))
+            members = TinyMembers(source, folder, v3=True, output=output, tap=self.recorder.socket)
+            self.members = stack.enter_context(closing(members))
+            self.tape = Tape(load(source))
+            flags = *FLAGS, *self.recorder.flags, *flags
+            self.plane = ControlPlane(folder, list(members.urls.values()), flags)
+            stack.callback(self.plane.stop)
+            self.recorder.wrap(self.plane.kubectl)
+            self.close = stack.pop_all().close
+
+    def start(self) -> None:
+        """Start everything, and wait until kube-apiserver is ready."""
+        self.members.start()
+        self.plane.start(lambda: require_running(self.members))
+        self.plane.start_controllers()
+
+    def follow(self, delay_s: float = DELAY_S) -> Iterator[Step]:
+        """Record what has happened since the last call, and yield its requests."""
+        return filter(None, map(self.tape.add, self.recorder.take(delay_s)))

@@ -1,0 +1,168 @@
+"""A recording as a run for the views: one beat for each request that is not folded.
+
+    run = KubectlRun(read_recording(), load(Path("my_etcd")))
+    run.next().beat.caption
+
+If the code has a bug, the run ends at the first wrong response.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import replace
+
+from learnetcd.errors import UserError
+from learnetcd.tiny.raft import Log
+from learnetcd.tiny_stepper.frames.drawing import Animation
+from learnetcd.tiny_stepper.kubectl.calls import Tracer
+from learnetcd.tiny_stepper.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.kubectl.implementation import Implementation
+from learnetcd.tiny_stepper.kubectl.picture import draw_boards, with_fault
+from learnetcd.tiny_stepper.kubectl.reasons import RESOURCE_VERSION, reasons_for
+from learnetcd.tiny_stepper.kubectl.recording import Recording
+from learnetcd.tiny_stepper.kubectl.replay import Step, play
+from learnetcd.tiny_stepper.kubectl.story import (
+    Fold,
+    Line,
+    describe,
+    describe_folded,
+    fold_after,
+    heading_parts,
+)
+from learnetcd.view_model.code import CodeView
+from learnetcd.view_model.code.view import NO_CODE
+from learnetcd.view_model.focus.boards import with_boards
+from learnetcd.view_model.model import Beat, StageView
+from learnetcd.view_model.run import Film
+
+
+class KubectlRun(Film):
+    """The story's beats, and the code of each, which is recorded only when a view asks for it."""
+
+    def __init__(self, recording: Recording, code: Implementation) -> None:
+        self.recording = recording
+        self.implementation = code
+        self.difference = find_difference(recording, code) if code.edited else None
+        every = self.difference.steps if self.difference else list(play(recording))
+        self.steps: list[Step] = []
+        """The released code's step for each beat."""
+        self.call = 0
+        """Which of the current step's calls `code` shows."""
+        self._tracer = Tracer(recording, code)
+        self._views: dict[int, list[CodeView]] = {}
+        folded = list(self._choose(every))
+        if not self.steps:
+            raise UserError("This recording has no request from kubectl or a controller.")
+        super().__init__("", list(self._build_beats(folded)))
+
+    def _choose(self, steps: list[Step]) -> Iterator[str]:
+        """Fill `steps`, and yield what was folded before each. What matters is never folded."""
+        points = set()
+        if difference := self.difference:
+            points = {difference.found.number, difference.cause and difference.cause.number}
+        folded: Counter[Fold] = Counter()
+        previous = None
+        for step in steps:
+            line = describe(step)
+            fold = fold_after(previous, line)
+            if step.number in points or (step.command and not fold):
+                self.steps.append(step)
+                yield describe_folded(folded)
+                folded.clear()
+                previous = line
+            elif step.command:
+                folded[fold] += 1
+
+    def _build_beats(self, folded: list[str]) -> Iterator[Beat]:
+        # A beat needs a frame even below a board, but a bare store has no members.
+        animation = Animation(["etcd"])
+        frame = animation.frame([animation.member("etcd", "leader", 1, "", Log(), 0)])
+        boards = list(draw_boards(self.recording, [step.number for step in self.steps]))
+        if difference := self.difference:
+            ours, theirs = difference.expected.outcome, difference.found.outcome
+            boards[-1] = with_fault(
+                boards[-1], is_in_events=ours == replace(theirs, events=ours.events)
+            )
+        explained: set[str] = set()
+        for number, step in enumerate(self.steps):
+            line = describe(step)
+            is_first = number == 0 or step.command is not self.steps[number - 1].command
+            label = _label(step) if is_first else ""
+            why = " ".join(reasons_for(step)).strip()
+            if RESOURCE_VERSION not in why:  # a run with a bug may open at any request
+                why += f"\n{RESOURCE_VERSION}"
+            if folded[number]:
+                why += f"\nFolded before this request: {folded[number]}."
+            is_wrong = difference and step is difference.expected
+            caption = f"{difference.request if difference and is_wrong else line.text}."
+            animation.add("response", caption, frame, why=why.strip(), label=label, focus="")
+            beat = replace(animation.beats[-1], aside=_aside(step, line, explained))
+            yield with_boards(beat, boards[max(0, number - 1)], boards[number])
+
+    @property
+    def step(self) -> Step:
+        """The current request."""
+        return self.steps[self._number]
+
+    @property
+    def is_at_difference(self) -> bool:
+        """Whether the current request gets the wrong response."""
+        return self.difference is not None and self.step is self.difference.expected
+
+    @property
+    def cause(self) -> int:
+        """The number of the beat in which the guilty method goes wrong."""
+        cause = self.difference and self.difference.cause
+        numbers = [step.number for step in self.steps]
+        return numbers.index(cause.number) if cause else len(numbers) - 1
+
+    def start_of_last_command(self) -> int:
+        """The number of that beat."""
+        return [step.command is self.steps[-1].command for step in self.steps].index(True)
+
+    def view(self) -> StageView:
+        """The title is the current command."""
+        command = self.step.command
+        title = heading_parts(command)[0] if command else "kube-apiserver starts"
+        return replace(super().view(), title=title)
+
+    @property
+    def purpose(self) -> str:
+        """What the current command is for, as a comment. Beside the title, it would be cut off."""
+        return heading_parts(self.step.command)[1] if self.step.command else ""
+
+    def seek(self, number: int) -> StageView:
+        """Go to a beat, and to its first call."""
+        self.call = 0
+        return super().seek(number)
+
+    def calls(self) -> list[CodeView]:
+        """The calls of the current request. A guilty one comes first."""
+        if self._number not in self._views:
+            guilty = None
+            if (
+                (difference := self.difference)
+                and difference.methods
+                and self._number == self.cause
+            ):
+                guilty = difference.methods[0], difference.cause.call if difference.cause else 0
+            self._views[self._number] = self._tracer.views(self.step, guilty)
+        return self._views[self._number]
+
+    def code(self, beat: Beat) -> CodeView:
+        """The selected call of the current request."""
+        return self.calls()[self.call] if self.calls() else NO_CODE
+
+
+def _label(step: Step) -> str:
+    """A command's verb, for the timeline."""
+    return " ".join(step.command.line.split()[1:2]) or "wait" if step.command else ""
+
+
+def _aside(step: Step, line: Line, explained: set[str]) -> str:
+    """What the store does, and for the first request of its kind, why."""
+    reason = reasons_for(step)[0]
+    is_new = reason not in explained
+    explained.add(reason)
+    return f"{line.detail}\n{reason}".strip() if is_new else line.detail

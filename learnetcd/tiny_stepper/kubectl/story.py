@@ -1,0 +1,290 @@
+r"""A recording in words: what Kubernetes does, and below it, what the store does.
+
+    >>> from learnetcd.tiny_stepper.kubectl.recording import read_recording
+    >>> print(*list(tell(read_recording()))[:2], sep="\n")
+    $ kubectl create deployment web --image=nginx --replicas=2
+    kubectl creates Deployment web
+
+Two thirds of the requests are Events, status updates and retries. They are *folded*: only counted.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import Literal
+
+from learnetcd.etcd.kubernetes.keys import parse_key
+from learnetcd.etcd.kubernetes.objects import flatten_main_fields
+from learnetcd.etcd.kubernetes.values import decode
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.kubectl.implementation import Implementation
+from learnetcd.tiny_stepper.kubectl.recording import Command, Recording
+from learnetcd.tiny_stepper.kubectl.replay import Step, play
+from learnetcd.util.text import count, join_truncated, printable, shorten
+
+APISERVER = "kube-apiserver"
+KUBECTL = "kubectl"
+EVENTS = "/registry/events/"
+MAX_CHANGES = 2
+MAX_NAME_LENGTH = 60
+WRITES = ("create", "update", "mark", "delete")
+DELETION = "metadata.deletionTimestamp"
+
+Fold = Literal["", "status update", "Event", "lease", "reread", "retry", "internal request"]
+Kind = Literal[
+    "create", "update", "mark", "delete", "exists", "conflict", "stale",
+    "read", "missing", "list", "cached list", "too old",
+    "watch", "missed", "grant", "revoke", "compact", "other",
+]  # fmt: skip
+
+
+@dataclass(frozen=True)
+class Line:
+    """One request in words."""
+
+    kind: Kind
+    text: str
+    """`kubectl updates Deployment web: spec.replicas 2 → 3`"""
+    detail: str
+    """`txn: mod_revision = 78 holds, so revision 79; poll: 1 event`"""
+    fold: Fold = ""
+
+
+def tell(recording: Recording, code: Implementation | None = None) -> Iterator[str]:
+    """Yield the lines of the story, by default as the released code plays it."""
+    narrator = Narrator()
+    for step in play(recording, code):
+        if step.command:
+            yield from narrator.tell(step)
+    yield from narrator.count_folded()
+
+
+class Narrator:
+    """Tells a story one request at a time."""
+
+    def __init__(self) -> None:
+        self._command: Command | None = None
+        self._previous: Line | None = None
+        self._folded: Counter[Fold] = Counter()
+
+    def tell(self, step: Step) -> Iterator[str]:
+        """Yield a request's lines, or count it."""
+        if step.command and step.command is not self._command:
+            yield from self.count_folded()
+            yield heading(step.command)
+            self._command = step.command
+        line = describe(step)
+        if fold := fold_after(self._previous, line):
+            self._folded[fold] += 1
+        else:
+            self._previous = line
+            yield line.text
+            yield f"    {line.detail}"
+
+    def count_folded(self) -> Iterator[str]:
+        """Yield a line about the folded requests since the last such line, if there are any."""
+        if text := describe_folded(self._folded):
+            yield f"  folded: {text}"
+        self._folded.clear()
+
+
+def fold_after(previous: Line | None, line: Line) -> Fold:
+    """A request's fold, given the last one that was shown. Leases expire in runs."""
+    return "lease" if previous and previous.kind == line.kind == "revoke" else line.fold
+
+
+def heading(command: Command) -> str:
+    """A command as its user saw it."""
+    return "  ".join(filter(None, heading_parts(command)))
+
+
+def heading_parts(command: Command) -> tuple[str, str]:
+    """A command's line, and its purpose as a comment."""
+    line, raw, _ = command.line.partition(" --raw ")
+    text = f"$ {line} --raw …" if raw and command.purpose else f"$ {command.line}"
+    if not command.line:
+        text = "(time passes)"
+    return printable(text), printable(f"# {command.purpose}") if command.purpose else ""
+
+
+def describe_folded(folded: Counter[Fold]) -> str:
+    """`5 status updates, 2 Events`. What kube-apiserver does anyway is not worth a mention."""
+    counts = [(fold, number) for fold, number in folded.items() if fold != "internal request"]
+    return ", ".join(count(n, fold, "retries" if fold == "retry" else "") for fold, n in counts)
+
+
+def describe(step: Step) -> Line:
+    """Put one request into words. If its store has a bug, they report what that store did."""
+    actor = printable(step.record.actor) or "a client"
+    outcome = step.outcome
+    line = _describe_request(step, actor)
+    if outcome.crash:
+        return Line(line.kind, line.text, printable(outcome.crash))
+    fold = line.fold
+    if actor == APISERVER and _is_housekeeping(line, key_of(step)):
+        fold = "internal request"
+    elif actor == KUBECTL and fold != "internal request":
+        fold = ""
+    detail = line.detail
+    if outcome.response and outcome.events:
+        detail += f"; poll: {count(sum(map(len, outcome.events.values())), 'event')}"
+    elif line.kind in WRITES and not is_event(key_of(step)):
+        detail += "; poll: no event"
+    return Line(line.kind, line.text, detail, fold)
+
+
+def _is_housekeeping(line: Line, key: str) -> bool:
+    """A write of a user's object has no other actor if it took effect after its caller gave up."""
+    if line.kind in WRITES:
+        name = parse_key(_bytes(key))
+        return name is None or name.namespace == "" or name.namespace.startswith("kube-")
+    return line.kind not in ("grant", "revoke", "compact")
+
+
+def _describe_request(step: Step, actor: str) -> Line:
+    response = step.outcome.response
+    failure = step.outcome.error.removeprefix("mvcc: ")
+    match step.record.message:
+        case api.Txn([api.Compare(key, "mod_revision", "=", int(old))], [write]):
+            return _describe_write(step, actor, key, old, write)
+        case api.Range() as request:
+            return _describe_read(step, actor, request)
+        case api.Watch(keys, revision):
+            text = f"{actor} watches {resource_of(keys.start)}"
+            if revision:  # Kubernetes names the last revision that it has, and etcd the next
+                text += f" after resourceVersion {revision - 1}"
+            if failure:
+                return Line("missed", f"{text}: too old", f"poll: {failure}")
+            events = sum(map(len, step.outcome.events.values()))
+            return Line("watch", text, f"poll: {count(events, 'event')}", "reread")
+        case api.Revoke() if response:
+            detail = f"revoke: deletes all its keys, so revision {response.revision}"
+            return Line("revoke", "the lease of some Events expires", detail)
+        case api.Compact(revision) if response:
+            detail = f"compact: nothing before revision {revision} can be read"
+            return Line("compact", f"{APISERVER} has etcd discard old versions", detail)
+        case api.Grant(ttl):
+            return Line("grant", f"{APISERVER} gets a lease for Events", f"grant: {ttl} s", "lease")
+        case api.Put(key) | api.Delete(api.Keys(key)) as write if response:
+            verb = "put" if isinstance(write, api.Put) else "delete"
+            detail = f"txn: no condition, so revision {response.revision}"
+            return Line("other", f"a client of etcd sends {verb} {name_of(key)}", detail)
+    method = type(step.record.message).__name__.lower()
+    detail = f"{method}: {failure or 'done'}"
+    return Line("other", f"{actor} does its own bookkeeping", detail, "internal request")
+
+
+def _describe_write(step: Step, actor: str, key: str, old: int, write: api.Operation) -> Line:
+    response = step.outcome.response
+    name = name_of(key)
+    verb = "delete" if isinstance(write, api.Delete) else "update" if old else "create"
+    if response is None:
+        return Line("other", f"{actor} tries to {verb} {name}", f"txn: {step.outcome.error}")
+    found = [kv for result in response.results for kv in result.kvs]
+    if not response.succeeded:
+        detail = f"txn: mod_revision = {old} fails"
+        if found:
+            detail += f", because it is {found[0].mod_revision}"
+        if old:
+            text = f"{actor} cannot {verb} {name}: it has changed since resourceVersion {old}"
+            return Line("conflict", text, detail, "retry")
+        return Line("exists", f"{actor} cannot create {name}: it exists", detail, "retry")
+    fold: Fold = "Event" if is_event(key) else ""
+    detail = f"txn: mod_revision = {old} holds, so revision {response.revision}"
+    if (actual := found[0].mod_revision if found else 0) != old:  # only a bug can do this
+        detail = f"txn: writes, although mod_revision is {actual} and not {old}"
+    if not isinstance(write, api.Put):
+        return Line("delete", f"{actor} deletes {name}", detail, fold)
+    if not old:
+        return Line("create", f"{actor} creates {name}", detail, fold)
+    changed = changes(found[0].value if found else "", write.value)
+    if DELETION in changed:
+        return Line("mark", f"{actor} marks {name} as Terminating", detail, fold)
+    if all(path.startswith("status") for path in changed):
+        fold = fold or "status update"
+    listed = join_truncated([f"{path} {change}" for path, change in changed.items()], MAX_CHANGES)
+    return Line("update", f"{actor} updates {name}: {listed or 'other fields'}", detail, fold)
+
+
+def _describe_read(step: Step, actor: str, request: api.Range) -> Line:
+    response = step.outcome.response
+    key = request.keys.start
+    is_list = request.keys != api.only(key)
+    text = f"{actor} lists {resource_of(key)}" if is_list else f"{actor} reads {name_of(key)}"
+    if request.revision:
+        text += f" at resourceVersion {request.revision}"
+    if not (response and response.results):
+        detail = f"range: {step.outcome.error.removeprefix('mvcc: ')}"
+        if step.outcome.error == api.COMPACTED:
+            return Line("too old", f"{text}: too old", detail, "reread")
+        return Line("other", text, detail, "reread")
+    found = response.results[0]
+    if is_list:
+        detail = f"range: {count(len(found.kvs), 'key')}"
+        if found.count != len(found.kvs):
+            detail += f" of {found.count}"
+        return Line("list", text, detail, "reread")
+    if key.startswith("/registry/") and not parse_key(_bytes(key)):  # no object has such a key
+        text = f"{actor} lists {resource_of(key)} from the watch cache"
+        detail = f"range: only to learn the store's revision, {response.revision}"
+        return Line("cached list", text, detail, "reread")
+    if not found.kvs:
+        text = f"{actor} does not find {name_of(key)}"
+        return Line("missing", text, "range: no such key", "reread")
+    version = found.kvs[0].mod_revision
+    detail = f"range: mod_revision is {version}"
+    if step.record.status == 409:  # kube-apiserver has made sure that its cache is not stale
+        text = f"{APISERVER} reads {name_of(key)}, and rejects the write of {actor}"
+        return Line("stale", text, detail, "retry")
+    return Line("read", f"{text}: resourceVersion {version}", detail, "reread")
+
+
+def changes(before: str, after: str) -> dict[str, str]:
+    """What an update has changed: `{"spec.replicas": "2 → 3"}`."""
+    old, new = fields_of(before), fields_of(after)
+    paths = [path for path in new | old if old.get(path) != new.get(path)]
+    return {path: f"{old.get(path, 'unset')} → {new.get(path, 'unset')}" for path in paths}
+
+
+@lru_cache(maxsize=1024)
+def fields_of(value: str) -> dict[str, str]:
+    """The fields of a stored object, by their paths."""
+    obj = decode(_bytes(value))
+    return flatten_main_fields(obj) if isinstance(obj, dict) else {}
+
+
+def key_of(step: Step) -> str:
+    """The key that a request is about, or the start of its range, or ""."""
+    match step.record.message:
+        case api.Txn([api.Compare(key), *_]) | api.Put(key):
+            return key
+        case api.Range(keys) | api.Delete(keys) | api.Watch(keys):
+            return keys.start
+    return ""
+
+
+def name_of(key: str) -> str:
+    """`Deployment web`. A key that is not an object's is its own name."""
+    name = parse_key(_bytes(key))
+    return shorten(printable(f"{name.kind} {name.name}" if name else key), MAX_NAME_LENGTH)
+
+
+def resource_of(key: str) -> str:
+    """`pods`, as kubectl calls the objects that have such keys."""
+    if not key.startswith("/registry/"):
+        return name_of(key)
+    parts = key.split("/")[2:]
+    resource = parts[1] if "." in parts[0] and parts[1:] else parts[0]  # after an API group
+    return shorten(printable("nodes" if resource == "minions" else resource), MAX_NAME_LENGTH)
+
+
+def is_event(key: str) -> bool:
+    """Whether a key holds an Event. Those have a lease, and are not in the watch cache."""
+    return key.startswith(EVENTS)
+
+
+def _bytes(text: str) -> bytes:
+    return text.encode("latin-1", "replace")

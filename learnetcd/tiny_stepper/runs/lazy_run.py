@@ -1,0 +1,60 @@
+"""A run that is drawn only when somebody looks at it, which most programs never do.
+
+Until then, its moments have the members' states, the requests and the events, but only bare beats.
+`draw` executes the same commands in a new world that records them. That is safe only for the
+released code, which is deterministic and has no effect outside the simulation.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+
+from learnetcd.tiny_stepper.beats.bare import BareRecorder
+from learnetcd.tiny_stepper.beats.recorder import Recorder
+from learnetcd.tiny_stepper.loading.sources import Sources
+from learnetcd.tiny_stepper.outside.hiding import hidden
+from learnetcd.tiny_stepper.runs.moment import Command, Moment
+from learnetcd.tiny_stepper.runs.rewind import rebuild
+from learnetcd.tiny_stepper.runs.run import TITLE, TinyRun, in_context
+from learnetcd.tiny_stepper.simulation.host import Host
+from learnetcd.tiny_stepper.simulation.world import World
+from learnetcd.util.progress import checkpoint
+from learnetcd.view_model.model import Beat, StageView
+
+
+class LazyRun(TinyRun):
+    """`view` and `beats` draw it. Call `draw` before you read a moment's words or add a hook."""
+
+    def __init__(self, sources: Sources, seed: int, title: str = TITLE) -> None:
+        super().__init__(sources, seed, title, BareRecorder if sources.is_released else Recorder)
+
+    def draw(self) -> None:
+        """Give every moment its pictures, words and code, also from now on."""
+        if self._recorder_class is Recorder:
+            return
+        host = Host(self.sources, self.seed)
+        recorder = rebuild(host, [], Recorder)
+        recorder.expects_routine = True
+        drawn: list[Moment] = []
+        for moment in self.moments:
+            checkpoint("Drawing", len(drawn), len(self.moments))
+            again = host.call(partial(_execute_again, recorder, moment.command))
+            drawn.append(in_context(again, drawn))
+        self.moments[:] = drawn
+        self._recorder_class = Recorder
+        self._engine = host, recorder
+
+    def view(self) -> StageView:
+        """The current beat and its context."""
+        self.draw()
+        return super().view()
+
+    def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
+        """The known beats with the numbers `first` to `last`."""
+        self.draw()
+        return super().beats(first, last)
+
+
+async def _execute_again(recorder: Recorder, command: Command, _world: World) -> Moment:
+    with hidden():  # from a debugger, which has already been through this step
+        return await recorder.execute(command)

@@ -1,0 +1,384 @@
+"""A run of the tiny edition, as the TUI and the notebook's stage see it: a `view_model.run.Run`.
+
+Every moment is kept, so moving through the run executes nothing. Only a new action after going
+back needs a new world, in which the earlier commands are replayed.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import count
+from pathlib import Path
+from textwrap import shorten
+from threading import current_thread
+
+from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.beats.recorder import (
+    Recorder,
+    UnfinishedError,
+    UnrecordedError,
+)
+from learnetcd.tiny_stepper.beats.stops import with_stops
+from learnetcd.tiny_stepper.loading.guard import Place
+from learnetcd.tiny_stepper.loading.imports import file_name
+from learnetcd.tiny_stepper.loading.sources import FOLDER, Sources, read_sources, with_changes
+from learnetcd.tiny_stepper.runs.moment import Command, Moment, as_v3, v3_command
+from learnetcd.tiny_stepper.runs.rewind import rebuild
+from learnetcd.tiny_stepper.runs.rounds import with_round
+from learnetcd.tiny_stepper.simulation.host import THREAD_NAME, BlockedError, Host
+from learnetcd.tiny_stepper.simulation.world import Hook
+from learnetcd.tiny_stepper.v3.recording import Recording
+from learnetcd.util.partitions import parse_cut
+from learnetcd.util.text import join_with_and
+from learnetcd.view_model.code import CodeView
+from learnetcd.view_model.code.task_outline import TaskOutline
+from learnetcd.view_model.code.view import NO_CODE
+from learnetcd.view_model.model import Beat, Layer, Member, StageView
+from learnetcd.view_model.model.sentence import READER
+from learnetcd.view_model.run import Action, Bookmark, Run, Topic
+
+TITLE = "The tiny edition"
+LAYERS: tuple[Layer, ...] = ("timers", "votes", "logs", "client", "disks")
+MAX_TITLE_LENGTH = 50
+MAX_OUTPUT_LINES = 10
+MAX_INPUT_STEPS = 10
+LOCAL_READ = " --consistency=s"
+
+
+def open_run(
+    folder: str | Path | None = None,
+    seed: int = 1,
+    snapshot_count: int | None = None,
+    size: int = 3,
+    max_entries: int | None = None,
+    latency_ms: int = 0,
+    v3: bool = False,
+    recording: Recording | None = None,
+) -> TinyRun:
+    """Start the members of the tiny edition, or of a copy of its folder."""
+    sources = read_sources(folder, snapshot_count=snapshot_count, size=size, v3=v3)
+    sources = replace(with_changes(sources), max_entries=max_entries, recording=recording)
+    sources = replace(sources, latency_ms=(latency_ms, latency_ms))
+    limit = ", one entry per message" if max_entries == 1 else ""
+    if recording:
+        return TinyRun(sources, seed, shorten(recording.title, MAX_TITLE_LENGTH, placeholder=" …"))
+    return TinyRun(sources, seed, title_of(folder, sources) + limit)
+
+
+def _execute(host: Host, recorder: Recorder, command: Command) -> Moment:
+    return host.call(lambda _: recorder.execute(command))
+
+
+def in_context(moment: Moment, earlier: Sequence[Moment]) -> Moment:
+    """Add to a moment what depends on those before it."""
+    return with_round(with_stops(moment, earlier), earlier)
+
+
+def _with_output(moment: Moment, output: str) -> Moment:
+    """Add what the student's code has printed to the reason, because the TUI has no stdout."""
+    lines = (moment.beat.why, "The code printed:", *output.splitlines()[-MAX_OUTPUT_LINES:])
+    return replace(moment, beat=replace(moment.beat, why="\n".join(lines)))
+
+
+def title_of(folder: str | Path | None, sources: Sources) -> str:
+    """Say whose code runs."""
+    if replacement := sources.raft or sources.member:
+        return f"{TITLE}, with {replacement.__name__}"
+    if sources.edited:
+        return f"Your edit of {join_with_and(sources.edited)}"
+    path = Path(folder or FOLDER).resolve()
+    return TITLE if path == FOLDER.resolve() else f"{TITLE} in {path.name}/"
+
+
+class TinyRun(Run):
+    """The moments of a run, and the current one."""
+
+    def __init__(
+        self, sources: Sources, seed: int, title: str = TITLE, recorder: type[Recorder] = Recorder
+    ) -> None:
+        self.title = title
+        self.names = sources.names
+        self.is_edited = bool(sources.edited)
+        self.hooks: list[Hook] = []
+        self.after_step: Callable[[], None] = lambda: None
+        self.moments: list[Moment] = []
+        self.number = -1
+        self.sources = sources
+        self.seed = seed
+        self._recorder_class = recorder
+        self._blocking: dict[Place, int] = {}
+        self._unshown_output = ""
+        # A wrong expectation costs a replay, so it is only for the original and small edits of it.
+        self._expects_routine = sources.is_released or bool(sources.changes)
+        self._engine: tuple[Host, Recorder] | None = None
+        """A world that is at the last moment, if there is one."""
+        self.perform(Command("start"))
+
+    @property
+    def moment(self) -> Moment:
+        """The current moment."""
+        return self.moments[self.number]
+
+    def perform_in_parts(self, command: Command) -> Iterator[int]:
+        """Perform a command, but yield the current step's number during a long wait.
+
+        The run is then in the middle of a step, so the caller must not use it.
+        """
+        while True:
+            try:
+                self.perform(command, pauses=True)
+            except UnfinishedError:
+                yield self.number
+            else:
+                return
+
+    def perform(self, command: Command, *, pauses: bool = False) -> None:
+        """Execute a command after the current moment, in place of the moments ahead."""
+        if current_thread().name == THREAD_NAME:
+            raise UserError("A hook runs in the middle of a step, so it cannot change the cluster.")
+        while True:
+            try:
+                self._perform(command, pauses=pauses)
+            except BlockedError as error:
+                if self._blocking.get(error.place) == error.total_lines:
+                    where = f"{file_name(error.place.path)}, line {error.place.line}"
+                    raise UserError(f"The code near {where} never returns.") from None
+                self._blocking[error.place] = error.total_lines
+            except UnrecordedError:
+                self._expects_routine = False
+            else:
+                break
+        self.after_step()
+
+    def _perform(self, command: Command, *, pauses: bool) -> None:
+        if self._engine is None or self.number < len(self.moments) - 1:
+            self._engine = self._replay()
+        host, recorder = self._engine
+        self._engine = None  # after an error, such as Ctrl+C, nobody knows where the world is
+        world = recorder.world
+        world.hooks = tuple(self.hooks)
+        recorder.pauses = pauses
+        recorder.expects_routine = self._expects_routine and not self.hooks  # they may act
+        output, self._unshown_output = self._unshown_output, ""
+        try:
+            moment = _execute(host, recorder, command)
+        except UnfinishedError:
+            self._engine = host, recorder
+            self._unshown_output = output + host.output
+            raise
+        finally:
+            world.hooks = ()
+        self._engine = host, recorder
+        if (output := output + host.output) and not self.hooks:
+            moment = _with_output(moment, output)
+        self.number += 1
+        del self.moments[self.number :]
+        self.moments.append(in_context(moment, self.moments))
+        error, world.hook_error = world.hook_error, None
+        if error:
+            raise error
+
+    def _replay(self) -> tuple[Host, Recorder]:
+        """Bring a new world to the current moment."""
+        host = Host(self.sources, self.seed, self._blocking)
+        return host, rebuild(host, self.moments[: self.number + 1], self._recorder_class)
+
+    def finish_input(self) -> None:
+        """Let a member deal with what the user has just asked of it. No message moves."""
+        name = self.moment.command.name
+        violation = self.moment.beat.after.violation
+        for _ in range(MAX_INPUT_STEPS):
+            moment = self.moment
+            has_work = name in moment.busy or moment.next_gate == "response"
+            if not has_work or moment.beat.after.violation != violation:
+                return
+            self.perform(Command("next", prefers_gate=True))
+
+    def forget_future(self) -> None:
+        """End the run at the current moment."""
+        if self.number < len(self.moments) - 1:
+            del self.moments[self.number + 1 :]
+            self._engine = None
+
+    # Looking and moving
+
+    def view(self) -> StageView:
+        """The current beat and its context."""
+        return StageView(
+            title=self.title,
+            layers=LAYERS,
+            beat=self.moment.beat,
+            number=self.number,
+            stops=tuple(moment.stop for moment in self.moments),
+            can_go_back=self.number > 0,
+            at_end=self.number == len(self.moments) - 1,
+            is_own=True,
+        )
+
+    def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
+        """The known beats with the numbers `first` to `last`."""
+        end = None if last is None else last + 1
+        return tuple(moment.beat for moment in self.moments[first:end])
+
+    def code(self, beat: Beat) -> CodeView:
+        """The lines that ran in a beat."""
+        return beat.code or NO_CODE
+
+    def task_outline(self) -> TaskOutline | None:
+        """The tasks that ran in the current beat, if any did."""
+        return self.moment.outline
+
+    def details(self, topic: Topic, member: int) -> Sequence[str]:
+        """The lines that describe a member's store, disk or tasks."""
+        return self.moment.details[self.names[member - 1]][topic]
+
+    def next(self) -> StageView:
+        """Play one beat. At the end, run until something other than a heartbeat happens."""
+        if self.number < len(self.moments) - 1:
+            return self.seek(self.number + 1)
+        self.perform(Command("next"))
+        return self.view()
+
+    def back(self) -> StageView:
+        """Go back one beat."""
+        return self.seek(self.number - 1)
+
+    def seek(self, number: int) -> StageView:
+        """Go to a beat, or to the nearest one."""
+        self.move_to(number)
+        return self.view()
+
+    def move_to(self, number: int) -> None:
+        """The same, without a view."""
+        self.number = max(0, min(number, len(self.moments) - 1))
+
+    def bookmark(self) -> Bookmark:
+        """The current place."""
+        return Bookmark(self.number, tuple(self.moments))
+
+    def return_to(self, bookmark: Bookmark) -> None:
+        """Go to a place, with the moments that were ahead of it."""
+        if bookmark.moments[-1] is not self.moments[-1]:
+            self._engine = None
+        self.moments[:] = bookmark.moments
+        self.number = bookmark.number
+
+    # Acting
+
+    def actions(self) -> Sequence[Action]:
+        """What is possible after the current beat. The leader's actions come first."""
+        frame = self.moment.beat.after
+        actions = [self._action("Take one step, even a heartbeat", Command("step"))]
+        for member in sorted(
+            frame.members, key=lambda member: (member.role != "leader", -member.term)
+        ):
+            actions += self._member_actions(member)
+        seen: Counter[str] = Counter()
+        for message in frame.messages:
+            route = f"from {frame.name(message.sender)} to {frame.name(message.receiver)}"
+            what = f"{message.detail.partition('(')[0]} {route}"
+            seen[what] += 1
+            if seen[what] > 1:
+                what += f" ({seen[what]})"
+            actions.append(self._action(f"Deliver {what}", Command("deliver", message=message.id)))
+            actions.append(self._action(f"Drop {what}", Command("drop", message=message.id)))
+        text = "Partition the network"
+        question = "groups such as 1|23"
+        if others := "".join(str(member.id) for member in frame.members[1:]):
+            default = f"1|{others}"
+            actions.append(Action("partition", text, self._cut, question=question, default=default))
+        if self.moment.cut_links:
+            actions.append(self._action("Heal the network", Command("heal")))
+        return actions
+
+    def _member_actions(self, member: Member) -> Iterator[Action]:
+        name = member.name
+        if not member.up:
+            yield self._action(f"Restart {name}", Command("restart", name))
+            yield from self._isolation(name)
+            return
+        yield self._action(f"Crash {name}", Command("crash", name))
+        if member.role != "leader" and name not in self.moment.busy:
+            yield self._action(f"Time out {name}", Command("time_out", name))
+        yield from self._isolation(name)
+        if self.moment.can_take_snapshot(name):
+            yield self._action(f"Take a snapshot on {name}", Command("snapshot", name))
+        put = partial(self._put, name)
+        write = self._new_write()
+        yield Action("put", f"Write to {name}", put, member.id, question="key=value", default=write)
+        for text, is_local in (f"Read from {name}", False), (f"Read {name}'s own store", True):
+            get = partial(self._get, name, is_local)
+            yield Action("get", text, get, member.id, question="key", default=self._last_key())
+        if self.sources.is_v3:
+            yield self.command_action(f"Send {name} an etcdctl command", name, "get x")
+
+    def command_action(self, text: str, name: str, default: str) -> Action:
+        """The action that asks for an etcdctl command."""
+        send = partial(self.etcdctl, name)
+        member = self.names.index(name) + 1
+        return Action("put", text, send, member, "", "a command", default, is_command=True)
+
+    def _last_key(self) -> str:
+        requests = reversed(self.moment.requests)
+        return next((request.key for request in requests if request.key), "x")
+
+    def _new_write(self) -> str:
+        """A write that differs from all earlier ones, so that its entry can be told apart."""
+        commands = (moment.command for moment in self.moments[: self.number + 1])
+        used = {command.value for command in commands if command.key == "x"}
+        return next(f"x={value}" for value in count(1) if str(value) not in used)
+
+    def _isolation(self, name: str) -> Iterator[Action]:
+        """Cut off a member that still has a link. An earlier partition stays."""
+        if (links := self.moment.isolating(name)) != self.moment.cut_links:
+            yield self._action(f"Isolate {name}", Command("partition", name, links=links))
+
+    def _action(self, text: str, command: Command) -> Action:
+        assert command.verb not in ("start", "next", "delete", "watch", "duplicate", "cancel")
+        member = self.names.index(command.name) + 1 if command.name else 0
+        return Action(command.verb, text, lambda _: self.perform(command), member, command.message)
+
+    def _cut(self, answer: str) -> None:
+        names = dict(enumerate(self.names, start=1))
+        cuts = parse_cut(answer.strip(), names)
+        if any((receiver, sender) not in cuts for sender, receiver in cuts):
+            raise UserError(
+                f"Expected groups such as 1|23, but got {answer!r}. "
+                "The tiny edition cuts a link only in both directions."
+            )
+        links = frozenset(frozenset((names[first], names[second])) for first, second in cuts)
+        self.perform(Command("partition", links=links))
+
+    def _put(self, name: str, answer: str) -> None:
+        key, equals, value = answer.partition("=")
+        if not equals or not key.strip():
+            raise UserError(f"Expected key=value, such as x=1, but got {answer!r}.")
+        command = Command("put", name, key=key.strip(), value=value.strip(), client=READER)
+        self._send(command)
+
+    def _get(self, name: str, is_local: bool, answer: str) -> None:
+        key = answer.strip()
+        if key.endswith(LOCAL_READ):
+            key = key.removesuffix(LOCAL_READ).strip()
+            is_local = True
+        if not key:
+            raise UserError("Expected a key, such as x.")
+        command = Command("get", name, key=key, is_local=is_local, client=READER)
+        self._send(command)
+
+    def _send(self, command: Command) -> None:
+        self.perform(as_v3(command) if self.sources.is_v3 else command)
+
+    def etcdctl(self, name: str, text: str) -> None:
+        """Send a v3 member the request of an etcdctl command."""
+        from learnetcd.tiny_stepper.v3.prompt import parse_command  # lazy: see there
+
+        state = self.moment.states[name]
+        if not state.is_up:
+            raise UserError(f"{name} is down. Restart it, or select another member.")
+        stores = [other.keyspace for other in self.moment.states.values() if other.keyspace]
+        leases = {lease for store in stores for lease in store.leases}
+        self.perform(v3_command(parse_command(text, leases), name, READER))

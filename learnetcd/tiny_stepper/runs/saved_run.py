@@ -1,0 +1,131 @@
+"""A run in a file: its settings, and its commands. Opening it performs them again.
+
+    learnetcd tiny run 1
+    {"seed": 9, "size": 3, "latency_ms": 10, "end": "1020 ms: follower 1 0 0, leader 1 1 0, ..."}
+    {"verb": "next"}
+    {"verb": "crash", "name": "S2"}
+
+The file has no code, and names none. Its commands run on the code that opens it.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import fields
+from pathlib import Path
+from typing import Any, NamedTuple, get_args
+
+from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.runs.moment import Command, Moment
+from learnetcd.tiny_stepper.runs.replay import find_obstacle
+from learnetcd.tiny_stepper.runs.run import TinyRun
+from learnetcd.tiny_stepper.v3.client import checked_request
+from learnetcd.util.input_limits import parse_nested
+from learnetcd.util.run_files import HEADER
+from learnetcd.util.text import read_text
+from learnetcd.view_model.run import Verb
+
+VERSIONS = ("1", "2")
+"""A run of v3 members has version 2, because a reader of version 1 would play it on v2."""
+VERBS = (*get_args(Verb), "next", "delete", "watch")
+SETTINGS = ("seed", "size", "snapshot_count", "max_entries", "latency_ms", "v3")
+
+PARSERS: dict[str, Callable[[Any], Any]] = {
+    **dict.fromkeys(("verb", "name", "message", "key", "value", "client"), str),
+    "v3": lambda text: checked_request(str(text)),
+    **dict.fromkeys(("is_local", "prefers_gate"), bool),
+    "until_ms": int,
+    "options": lambda options: {key: str(value) for key, value in dict(options).items()},
+    "groups": lambda groups: tuple(tuple(map(str, group)) for group in groups),
+    "links": lambda links: frozenset(frozenset((str(a), str(b))) for a, b in links),
+    "delayed_links": lambda links: frozenset((str(a), str(b)) for a, b in links),
+    "copies": lambda copies: tuple((str(name), int(count)) for name, count in copies),
+}
+"""How to read each field of a command from JSON."""
+
+
+class SavedRun(NamedTuple):
+    """The contents of a file."""
+
+    settings: dict[str, Any]
+    """The arguments of `open_run`."""
+    commands: list[Command]
+    end: str
+    """A summary of its last moment."""
+
+    def play(self, run: TinyRun) -> str:
+        """Perform the commands on a new run. Return a warning if it goes differently, or ""."""
+        for command in self.commands:
+            try:
+                _perform(run, command)
+            except UserError as error:
+                return f"The saved run stops here, because its next step is impossible. {error}"
+        if _summarize(run.moment) != self.end:
+            return "This run was saved with other code. It has your actions, but ends differently."
+        return ""
+
+
+def write_run(run: TinyRun, path: Path) -> None:
+    """Save all of a run's moments, including those ahead."""
+    sources = run.sources
+    values = (run.seed, sources.size, sources.snapshot_count, sources.max_entries)
+    settings = zip(SETTINGS, (*values, sources.latency_ms[0], sources.is_v3 or None), strict=True)
+    head = {name: value for name, value in settings if value is not None}
+    documents = [{**head, "end": _summarize(run.moments[-1])}]
+    documents += (_given_fields(moment.command) for moment in run.moments[1:])
+    lines = (json.dumps(document, default=sorted) for document in documents)
+    version = VERSIONS[1] if sources.is_v3 else VERSIONS[0]
+    path.write_text("\n".join([f"{HEADER} {version}", *lines, ""]), "utf-8")
+
+
+def read_run(path: Path) -> SavedRun:
+    """Read a file that starts with `HEADER`."""
+    first, *lines = read_text(path, "saved run").splitlines()
+    if first.removeprefix(HEADER).strip() not in VERSIONS:
+        raise UserError(
+            f"{path} has a newer format than version {VERSIONS[-1]}. Upgrade learnetcd."
+        )
+    with suppress(ValueError, TypeError, KeyError, OverflowError):
+        head, *documents = (dict(parse_nested(json.loads, line, path)) for line in lines)
+        settings = {name: int(head[name]) for name in SETTINGS if name in head}
+        if all(value >= 0 for name, value in settings.items() if name != "seed"):
+            return SavedRun(settings, list(map(_parse_command, documents)), str(head["end"]))
+    raise UserError(f"{path} is damaged. Expected settings, and then one command on each line.")
+
+
+def _given_fields(command: Command) -> dict[str, Any]:
+    plain = Command(command.verb)
+    return {
+        field.name: value
+        for field in fields(command)
+        if (value := getattr(command, field.name)) != getattr(plain, field.name)
+        or field.name == "verb"
+    }
+
+
+def _parse_command(document: dict[str, Any]) -> Command:
+    command = Command(**{name: PARSERS[name](value) for name, value in document.items()})
+    if command.verb not in VERBS:
+        raise ValueError(command.verb)
+    return command
+
+
+def _perform(run: TinyRun, command: Command) -> None:
+    if command.verb not in ("next", "step", "deliver", "drop", "partition", "heal"):
+        if command.name not in run.names:
+            raise UserError(f"There is no member {command.name!r}.")
+        if obstacle := find_obstacle(command, run.moment, run.moment):
+            raise UserError(f"{obstacle}.")
+    if command.v3 and not run.sources.is_v3:
+        raise UserError("It is a v3 request, but the members serve only v2.")
+    run.perform(command)
+
+
+def _summarize(moment: Moment) -> str:
+    members = (
+        f"{state.role} {state.term} {state.log.last_index} {state.commit_index}"
+        for state in moment.states.values()
+    )
+    return f"{moment.beat.after.now_ms} ms: {', '.join(members)}"

@@ -1,0 +1,149 @@
+"""The scenarios. A search shows the first that fails, so the short and simple ones come first.
+
+A mistake often fails several, and only in the first is the harm sure to follow its cause closely.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+
+from learnetcd.errors import unknown_name_error
+from learnetcd.tiny_stepper.loading.sources import Sources
+from learnetcd.tiny_stepper.scenarios import (
+    catching_up,
+    elections,
+    faults,
+    pre_vote,
+    read_index,
+    store,
+    ttl,
+)
+from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
+from learnetcd.tiny_stepper.v3 import scenario as v3
+from learnetcd.tiny_stepper.v3 import stories
+
+
+@dataclass(frozen=True)
+class Scenario:
+    """A fixed sequence of requests and faults."""
+
+    name: str
+    summary: str
+    script: Callable[[Driver], Script]
+    snapshot_count: int | None = None
+    max_entries: int | None = None
+    size: int = 3
+    v3: bool = False
+    """Whether it needs the members of `v3/`."""
+
+    def configure(self, sources: Sources) -> Sources:
+        """The same code, with this scenario's cluster size and limits."""
+        limits = replace(sources, snapshot_count=self.snapshot_count, max_entries=self.max_entries)
+        return replace(limits, size=self.size, latency_ms=(0, 0), recording=None)
+
+
+@dataclass(frozen=True)
+class Project:
+    """A feature that a student may add. The tiny edition fails its scenarios."""
+
+    scenarios: tuple[Scenario, ...]
+    untested: str
+    """What a copy that passes may still get wrong."""
+
+
+SCENARIOS = (
+    Scenario("first-write", "write before an election, and cut all power", elections.first_write),
+    Scenario("two-candidates", "let two candidates ask one voter", elections.two_candidates),
+    Scenario("voter-restart", "restart a voter between two candidates", elections.voter_restart),
+    Scenario("split-vote", "let two candidates split the vote", elections.split_vote),
+    Scenario("one-member", "write to a cluster of one", elections.one_member, size=1),
+    Scenario("forward", "write at the leader and at a follower", store.forward),
+    Scenario("outdated-log", "time out a member that missed a write", faults.outdated_log),
+    Scenario("missed-write", "let a new leader repair a short log", catching_up.missed_write),
+    Scenario("lost-ack", "lose a lagging follower's acknowledgment", catching_up.lost_ack),
+    Scenario("conflict", "write at a leader that is cut off", catching_up.conflict),
+    Scenario("deposed-leader", "read at a leader that has been replaced", faults.deposed_leader),
+    Scenario("store", "stay idle, then swap, delete and watch a key", store.use_the_store),
+    Scenario("vote", "cut all power as an election is won", faults.vote),
+    Scenario("term", "restart a member that has only heard of a term", faults.learned_term),
+    Scenario("power-failure", "cut all power as a write is acknowledged", faults.power_failure),
+    Scenario("torn-write", "cut the power in an fsync, and again later", faults.torn_write),
+    Scenario("missed-snapshot", "repair a short log from a snapshot", catching_up.missed_write, 2),
+    Scenario("missed-delete", "send a snapshot that lacks a key", catching_up.missed_delete, 3),
+    Scenario("snapshot", "write past a snapshot, and cut the power", faults.snapshot, 3),
+    Scenario(
+        "snapshot-crash", "crash each member while it saves a snapshot", faults.snapshot_crash, 3
+    ),
+    Scenario("old-term", "copy an entry of an earlier term (Figure 8)", faults.old_term, None, 1),
+)
+"""What every copy must pass."""
+
+STORIES = (
+    Scenario("racing-transactions", "let two updates race", stories.racing_transactions, v3=True),
+    Scenario("stale-read", "read at a member that is cut off", stories.stale_read, v3=True),
+    Scenario("silent-watcher", "cut off a watcher's member", stories.silent_watcher, v3=True),
+    Scenario("compacted-watcher", "compact past a watcher", stories.compacted_watcher, v3=True),
+    Scenario("outliving-lease", "crash a leader during a lease", stories.outliving_lease, v3=True),
+)
+"""The hard parts of v3, which are meant to be watched."""
+
+V3_SCENARIOS = (
+    Scenario("v3-revisions", "read a key's past", v3.revisions, size=1, v3=True),
+    Scenario("v3-transactions", "take both branches", v3.transactions, size=1, v3=True),
+    Scenario("v3-watches", "watch across a compaction", v3.watches, size=1, v3=True),
+    Scenario("v3-leases", "renew and end leases", v3.leases, size=1, v3=True),
+    Scenario("v3-faults", "read at a follower, and cut the power", v3.faults, 3, v3=True),
+    *STORIES,
+)
+"""What a copy with an edit of `v3/` must pass."""
+
+LAB = "lab"
+"""The name of the scenario that `from_lab` makes for the code at hand."""
+KUBECTL = "kubectl"
+"""The recording of `stepping.kubectl`, which needs no cluster."""
+RESPONSES = "responses"
+V3_RESPONSES = "v3-responses"
+"""The names of those that `comparison` and `v3_comparison` make."""
+
+TTL_PARTS = (
+    Scenario("ttl-expiry", "let a key expire while a client watches it", ttl.expiry),
+    Scenario("ttl-renewal", "write a key again just before it expires", ttl.renewal),
+    Scenario("ttl-failover", "crash the leader before a key expires", ttl.failover),
+    Scenario("ttl-snapshot", "restart from a snapshot before a key expires", ttl.snapshot, 2),
+)
+PRE_VOTE = Scenario("pre-vote", "cut off a follower, and let it return", pre_vote.rejoin)
+READ_INDEX = Scenario(
+    "read-index", "read despite failovers, late replies and fast clocks", read_index.read_everywhere
+)
+PROJECTS = {
+    "ttl": Project(
+        TTL_PARTS,
+        "clocks that disagree. Each real process has its own `trio.current_time()`, so keep that "
+        "time out of the log and the snapshot. Nor is a lost expiry tested: make sure that a "
+        "leader proposes it again. One that is up to 0.3 s early or 1.5 s late also passes.",
+    ),
+    "pre-vote": Project(
+        (PRE_VOTE,),
+        "late replies, members in different terms, and the timers. Make sure that a late yes "
+        "starts no election, that a member whose term is behind can catch up, and that saying yes "
+        "does not reset the voter's election timer.",
+    ),
+    "read-index": Project(
+        (READ_INDEX,),
+        "a leader that is elected again. Make sure that a reply from its earlier term cannot "
+        "confirm a read. Nor is a read required to survive a lost message: it may time out.",
+    ),
+}
+
+
+def find_scenarios(name: str) -> tuple[Scenario, ...]:
+    """Look up a name that the user has typed: a scenario, or a project with all its parts."""
+    by_name = {title: project.scenarios for title, project in PROJECTS.items()}
+    for scenario in (*SCENARIOS, *V3_SCENARIOS, *TTL_PARTS):
+        by_name[scenario.name] = (scenario,)
+    if name not in by_name:
+        raise unknown_name_error(
+            "scenario", name, [*by_name, LAB, KUBECTL, RESPONSES, V3_RESPONSES]
+        )
+    return by_name[name]

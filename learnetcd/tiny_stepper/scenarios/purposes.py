@@ -1,0 +1,55 @@
+"""What the lines outside `raft.py` are for, function by function.
+
+In `purposes.toml`, each file has a table for each function, and `module` for the lines outside
+them. A key is a piece of a line, and `"*"` stands for the other lines, and for any that are added.
+"""
+
+from __future__ import annotations
+
+import ast
+import tomllib
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+
+from learnetcd.tiny_stepper.edits.changes import Change
+from learnetcd.tiny_stepper.loading.imports import file_name
+from learnetcd.tiny_stepper.loading.sources import Sources
+
+FILE = Path(__file__).with_name("purposes.toml")
+OTHER_LINES = "*"
+
+type Function = ast.FunctionDef | ast.AsyncFunctionDef
+
+
+@cache
+def read_purposes() -> dict[str, dict[str, dict[str, str]]]:
+    """The texts by file, by function, and by piece of code."""
+    return tomllib.loads(FILE.read_text("utf-8"))
+
+
+def describe_line(sources: Sources, change: Change) -> str:
+    """The purpose of the first line that a change has replaced, or else of its function."""
+    text = sources.texts[change.path]
+    line = change.line if change.added else change.position
+    code = "\n".join(change.deleted) or text.split("\n")[line - 1]
+    place = "module"
+    for name, function in functions(ast.parse(text)):
+        is_within = function.lineno <= line and code.startswith(" " * (function.col_offset + 1))
+        if function.lineno == line or (is_within and change.line <= (function.end_lineno or 0)):
+            place = name
+    texts = read_purposes().get(file_name(change.path), {}).get(place, {})
+    for deleted in change.deleted:
+        for piece, purpose in texts.items():
+            if piece != OTHER_LINES and piece in deleted:
+                return purpose
+    return texts.get(OTHER_LINES, "")
+
+
+def functions(module: ast.Module) -> Iterator[tuple[str, Function]]:
+    """Each function and method, with a name such as `Store.put`."""
+    for outer in module.body:
+        prefix = f"{outer.name}." if isinstance(outer, ast.ClassDef) else ""
+        for node in outer.body if isinstance(outer, ast.ClassDef) else [outer]:
+            if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
+                yield prefix + node.name, node

@@ -1,0 +1,217 @@
+"""The search: plays one scenario after another on a run's code, until one fails.
+
+Which ones depends on the edited files. The Raft lab and the comparisons of responses each supply
+one more, and the exchanges of `checks.tiny` come last, because they have no run. Like a watcher, it
+does little work each time that it is polled. It leaves out the random runs of `check tiny`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from learnetcd.checks.tiny import editions
+from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.edits.changes import Change
+from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.loading.sources import FOLDER, Sources, read_sources, with_changes
+from learnetcd.tiny_stepper.scenarios.catalog import (
+    LAB,
+    RESPONSES,
+    SCENARIOS,
+    V3_RESPONSES,
+    V3_SCENARIOS,
+    Scenario,
+    find_scenarios,
+)
+from learnetcd.tiny_stepper.scenarios.comparison import COMPARED_FILES, Comparison
+from learnetcd.tiny_stepper.scenarios.from_lab import LabSearch, describe_unrepeated
+from learnetcd.tiny_stepper.scenarios.reasons import find_reason
+from learnetcd.tiny_stepper.scenarios.trial import Trial
+from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
+from learnetcd.util.debuggers import handling_breakpoints
+from learnetcd.util.platforms import shell_command
+
+FOR_REQUESTS = {"first-write", "forward", "deposed-leader", "store", "missed-delete", "snapshot"}
+V3_STORE = {"v3/api.py", "v3/store.py", "v3/watch.py"}
+"""The files whose edits the comparison of v3 stores can show."""
+VERDICTS = {
+    "harmless": "Raft stays correct with this edit.",
+    "out of reach": "The line is needed, but no run here shows it.",
+    "unknown": "No run fails, which does not prove the edit safe.",
+}
+
+
+def read_edit(watcher: Watcher) -> Sources:
+    """A watcher's code. If `v3/` is edited, that is included, even if its run does not use it."""
+    folder = watcher.folder or FOLDER
+    if watcher.run.sources.is_v3 or not any(map(_is_v3, editions.edited_files(folder))):
+        return watcher.run.sources
+    return with_changes(read_sources(folder, v3=True))
+
+
+class Search:
+    """A search on the code that a watcher is running."""
+
+    def __init__(self, watcher: Watcher, earlier: Sequence[Change] = ()) -> None:
+        """`earlier` are the changes of the search before, which the user has been told about."""
+        self.sources = read_edit(watcher)
+        self.progress = "the first run"
+        self.found: ScenarioWatcher | None = None
+        self.verdict = ""
+        """What to tell the user once it is over, if it has found no run."""
+        self.is_over = False
+        self._earlier = earlier
+        self._tried = self._passed = 0
+        self.problem = ""
+        """A failure that has no run."""
+        self._folder = watcher.folder
+        self._work = self._search()
+
+    def poll(self) -> bool:
+        """Take one step, and return whether it was the last."""
+        try:
+            next(self._work)
+        except StopIteration:
+            self.is_over = True
+        return self.is_over
+
+    def _search(self) -> Iterator[object]:
+        with _copy_of(self.sources) as copy:
+            edited = editions.edited_files(copy)
+            stages = []
+            if not edited or not all(map(_is_v3, edited)):
+                stages.append(self._search_v2(edited))
+            if any(map(_is_v3, edited)):
+                stages.append(self._search_v3(edited, copy))
+            for stage in *stages, self._make_exchanges(copy):
+                with suppress(UserError):  # the next save may have broken a file
+                    for step in stage:
+                        if self.found:
+                            return
+                        yield step
+        self.verdict = self._describe_passes()
+
+    def _search_v2(self, edited: set[str]) -> Iterator[object]:
+        sources = self.sources
+        if sources.is_v3:
+            sources = with_changes(read_sources(self._folder or FOLDER))
+        yield from self._play(v2_scenarios_for(edited), sources)
+        if "raft.py" in edited:
+            self.progress = "the Raft lab"
+            lab = LabSearch(sources)
+            yield from lab.play()
+            yield from self._open(lab.found)
+            self.problem = describe_unrepeated(lab.violation) if lab.violation else ""
+        if edited & COMPARED_FILES:
+            self.progress = "random requests"
+            comparison = Comparison(sources)
+            yield from comparison.play()
+            yield from self._open(comparison.found)
+
+    def _search_v3(self, edited: set[str], copy: Path) -> Iterator[object]:
+        if edited & V3_STORE:
+            # Lazy: its reference is the full edition's store.
+            from learnetcd.tiny_stepper.scenarios.v3_comparison import StoreComparison
+
+            self.progress = "random v3 requests"
+            comparison = StoreComparison(self.sources, copy)
+            yield from comparison.play()
+            yield from self._open(comparison.found)
+            self.problem = comparison.problem or self.problem
+        yield from self._play(v3_scenarios_for(edited), self.sources)
+
+    def _make_exchanges(self, copy: Path) -> Iterator[object]:
+        from learnetcd.checks.tiny import exchanges  # lazy: few searches get this far
+
+        self.progress = "unusual situations"
+        remaining = exchanges.compare(copy)
+        while not self.problem:
+            with handling_breakpoints(lambda _frame: None):
+                exchange = next(remaining, None)
+            if exchange is None:
+                return
+            if exchange.differs:
+                self.problem = exchange.summary
+            yield exchange
+
+    def _play(self, scenarios: Sequence[Scenario], sources: Sources) -> Iterator[object]:
+        for number, scenario in enumerate(scenarios, start=1):
+            self.progress = f"{number} of {len(scenarios)}"
+            self._tried += 1
+            with suppress(UserError):  # like a skipped scenario, it neither passes nor fails
+                trial = Trial.unwatched(scenario, sources)
+                yield from trial.play()
+                self._passed += trial.verdict.outcome == "passed"
+                if trial.verdict.outcome == "failed":
+                    yield from self._open(scenario)
+
+    def _open(self, scenario: Scenario | None) -> Iterator[object]:
+        """Its last step ends the search."""
+        if scenario:
+            watcher = ScenarioWatcher(self._folder, [scenario], plays=False)
+            yield from watcher.play()
+            self.found = watcher
+            yield watcher
+
+    def _describe_passes(self) -> str:
+        command = shell_command("learnetcd", "check", "tiny", *filter(None, [self._folder]))
+        if self._passed < self._tried and not self.problem:
+            skipped = f"{self._tried - self._passed} of {self._tried} scenarios"
+            return f"No run fails, but {skipped} cannot be finished. `{command}` says why."
+        reason = find_reason(self.sources, self._earlier)
+        verdict = self.problem or VERDICTS[reason.kind]
+        return f"{verdict} {reason.text or f'`{command}` tries more.'}"
+
+
+def v2_scenarios_for(edited: set[str]) -> list[Scenario]:
+    """Elections and repairs of logs do not depend on the store or on the clients' handlers."""
+    is_narrow = edited and edited <= {"store.py", "server.py"}
+    return [each for each in SCENARIOS if each.name in FOR_REQUESTS or not is_narrow]
+
+
+def v3_scenarios_for(edited: set[str]) -> list[Scenario]:
+    """Only an edit of the member needs three of them, which takes much longer."""
+    return [each for each in V3_SCENARIOS if each.size == 1 or "v3/member.py" in edited]
+
+
+def _is_v3(name: str) -> bool:
+    return name.startswith("v3/")
+
+
+@contextmanager
+def _copy_of(sources: Sources) -> Iterator[Path]:
+    """A folder with the same code, which a later save does not change."""
+    with editions.original_folder() as folder:
+        for name, path in sources.paths.items():
+            file = folder.joinpath(*name.split(".")).with_suffix(".py")
+            if Path(path).name != file.name:  # a package
+                file = file.with_suffix("") / "__init__.py"
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_text(sources.texts[path], "utf-8")
+        yield folder
+
+
+def scenarios_for(name: str, folder: Path) -> tuple[Scenario, ...]:
+    """Look up a name that the user has typed. Three scenarios exist only while they fail."""
+    problem = "No response differs."
+    if name == RESPONSES:
+        scenario = Comparison(read_sources(folder)).finish()
+    elif name == V3_RESPONSES:
+        from learnetcd.tiny_stepper.scenarios.v3_comparison import StoreComparison
+
+        comparison = StoreComparison(read_sources(folder, v3=True), folder)
+        for _ in comparison.play():
+            pass
+        scenario, problem = comparison.found, comparison.problem or problem
+    elif name == LAB:
+        lab = LabSearch(read_sources(folder))
+        scenario, problem = lab.finish(), "The Raft lab finds none."
+        if lab.violation:
+            problem = describe_unrepeated(lab.violation)
+    else:
+        return find_scenarios(name)
+    if scenario is None:
+        raise UserError(f"The scenario {name} needs a failing run. {problem} Omit --scenario.")
+    return (scenario,)

@@ -1,0 +1,5 @@
+"""The simulated world: machines that run the members, a network, clients and a clock.
+
+Modules, in reading order: `state`, `recovery`, `activity`, `machine`, `inbox`, `tasks`, `client`,
+`safety`, `world`; and its thread, `instrument` and `host`.
+"""

@@ -1,0 +1,282 @@
+"""The far end of a member's connections: a client's request, or a peer's message, over HTTP."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import lru_cache, partial
+from http import HTTPStatus
+from itertools import count
+from typing import Any, Literal
+from urllib.parse import quote, urlencode
+
+import h11
+import trio
+from trio.testing import MemoryReceiveStream, MemorySendStream
+
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.frames.v3_labels import request_label
+from learnetcd.tiny_stepper.loading.guard import OtherDesignError
+from learnetcd.tiny_stepper.simulation.machine import Machine
+from learnetcd.view_model.labels import Label, key_label, option, pair_label
+from learnetcd.view_model.model import ClientState
+
+KEY_NOT_FOUND = 100
+TIMED_OUT = 300
+
+CLIENT = "client"
+_decode = lru_cache(maxsize=256)(api.decode)
+
+RequestVerb = Literal["put", "get", "delete", "watch"]
+
+
+@dataclass(frozen=True)
+class Response:
+    """What a client has learned."""
+
+    state: ClientState = "waiting"
+    text: str = ""
+    """`201 Created`, the value that was read, a watch's event, or the error."""
+    value: str | None = None
+    index: int = 0
+    status: int = 0
+    """The HTTP status, or 0 after a timeout or without a complete response."""
+    action: str = ""
+    """What etcd calls the event, such as `compareAndSwap`. An error has none."""
+    error_code: int = 0
+    """etcd's `errorCode`, if the response has one."""
+    v3: Any = None
+    """The `api.Response` to a v3 request."""
+
+
+CONNECTION_LOST = Response("unknown", "connection lost")
+CANCELED = Response("unknown", "canceled")
+TIMEOUT = Response("unknown", "timed out")
+
+
+@dataclass(eq=False)
+class Request:
+    """A request for one key. A watch ends with its first event."""
+
+    id: int
+    name: str
+    """The member that receives it."""
+    verb: RequestVerb
+    key: str
+    value: str | None = None
+    is_local: bool = False
+    """Whether a get reads the member's store without going through the log."""
+    options: Mapping[str, str] = field(default_factory=dict)
+    """Further parameters of the v2 API, such as `prevValue`, `waitIndex` or `ttl`."""
+    response: Response = Response()
+    command: str = ""
+    """What its handler has put into the member's inbox."""
+    missed: str = ""
+    """The acknowledged write that makes a local read stale, such as `put x=2`."""
+    client: str = CLIENT
+    """Its sender. What the user sends with a key or a click is from "You"."""
+    sent: bytes = b""
+    received: bytes = b""
+    """What has crossed its connection."""
+    sent_ms: int = 0
+    answered_ms: int | None = None
+    v3: str = ""
+    """A v3 request as JSON, in place of a key, a value and options."""
+    notices: tuple[api.Notice, ...] = ()
+    """What a v3 watch has received. It goes on waiting after each."""
+    position: int = 0
+    """The revision up to which a v3 watch has been sent every change."""
+
+    @property
+    def message(self) -> object:
+        """The v3 request."""
+        return _decode(self.v3) if self.v3 else None
+
+    @property
+    def expects_response(self) -> bool:
+        """Whether it waits, and is not a stream, which may wait forever."""
+        return self.response.state == "waiting" and not self.notices
+
+    @property
+    def label(self) -> Label:
+        """`put x=1`, or `put x=2 (prevValue 1)`."""
+        if self.v3:
+            return request_label(self.message)
+        options = ", ".join(f"{name} {value}" for name, value in self.options.items())
+        operand = _operand(self.key, self.value)
+        return Label(f"{self.verb} ", operand, option(options), verb=self.verb)
+
+    @property
+    def method(self) -> str:
+        """Its HTTP method."""
+        return "GET" if self.verb == "watch" else self.verb.upper()
+
+    @property
+    def is_quorum_read(self) -> bool:
+        """Whether it is a get that must be linearizable."""
+        return self.verb == "get" and not self.is_local
+
+    @property
+    def path(self) -> str:
+        """The path of its URL."""
+        return f"/v2/keys/{quote(self.key.removeprefix('/'))}"
+
+    @property
+    def target(self) -> str:
+        """The path and the query of its URL."""
+        query = dict(self.options)
+        if self.is_quorum_read:
+            query["quorum"] = "true"
+        elif self.verb == "watch":
+            query["wait"] = "true"
+        return f"{self.path}?{urlencode(query)}" if query else self.path
+
+
+def _operand(key: str, value: str | None) -> Label:
+    key = key.removeprefix("/")  # as on its entry
+    return key_label(key) if value is None else pair_label(key, value)
+
+
+async def serve_message(machine: Machine, data: bytes) -> None:
+    """Let a member's server receive an encoded Raft message."""
+    handler = partial(machine.modules.server.handle_peer, machine.member)
+    http, sent = _encode(machine.name, "POST", "/raft", data)
+    await _exchange(machine, handler, http, sent)
+    response, _ = http.trailing_data
+    if not response.startswith(b"HTTP/1.1 4"):
+        machine.world.has_accepted_message = True
+    elif not machine.world.has_accepted_message:
+        raise OtherDesignError(
+            "its server rejects the simulator's `POST /raft`.\nThe simulator does not run your "
+            f"`send_to_peer`. The response was: {_read_body(http).decode(errors='replace').strip()}"
+        )
+
+
+async def serve_request(machine: Machine, request: Request) -> None:
+    """Let a member's server handle a client's request, and record the response."""
+    acknowledged = [write for write in _writes(machine, request.path) if write.response.action]
+    sends = count(1)
+
+    async def on_send() -> None:
+        # A watch gets its headers at once, so its step is that of the body.
+        if next(sends) == (2 if request.verb == "watch" else 1):
+            await machine.wait_at("response", request=request)
+
+    handler = partial(machine.modules.server.handle_client, machine.member, "")
+    body = b"" if request.value is None else urlencode({"value": request.value}).encode()
+    http, request.sent = _encode(machine.name, request.method, request.target, body)
+    await _exchange(machine, handler, http, request.sent, on_send)
+    if not machine.is_caller_alive():
+        return
+    request.received, _ = http.trailing_data
+    try:
+        request.response = _read_response(request, http)
+    except h11.ProtocolError, ValueError, LookupError, TypeError, AttributeError:
+        request.response = Response("unknown", "malformed response")
+    if request.verb == "get" and request.response.state == "ok":
+        missed = [*_missed_writes(request.response, acknowledged, _writes(machine, request.path))]
+        if request.is_quorum_read:
+            machine.world.safety.check_read(request, missed)
+        elif missed:
+            request.missed = missed[0].label.without_options
+
+
+def _missed_writes(
+    seen: Response, acknowledged: Sequence[Request], writes: Sequence[Request]
+) -> Iterator[Request]:
+    """The writes that were acknowledged before a read, but that it lacks, the latest first."""
+    for write in reversed(acknowledged):
+        if seen.value is None:
+            is_older = not any(_may_remove(other, write) for other in writes)
+        else:
+            is_older = seen.index < write.response.index
+        if is_older and seen.value != write.response.value:
+            yield write
+
+
+def _may_remove(request: Request, write: Request) -> bool:
+    """Whether a delete, or a put with a TTL, can explain why an acknowledged write is gone."""
+    if request.verb != "delete" and "ttl" not in request.options:
+        return False
+    response = request.response
+    return response.state in ("waiting", "unknown") or response.index >= write.response.index
+
+
+def _writes(machine: Machine, path: str) -> list[Request]:
+    return [
+        request
+        for request in machine.world.requests
+        if request.method != "GET" and request.path == path
+    ]
+
+
+def _encode(host: str, method: str, target: str, body: bytes) -> tuple[h11.Connection, bytes]:
+    """The client's side of a new connection, and the bytes of its request."""
+    http = h11.Connection(h11.CLIENT)
+    headers = [("Host", host), ("Content-Length", str(len(body)))]
+    head = h11.Request(method=method, target=target, headers=headers)
+    parts = (head, h11.Data(body), h11.EndOfMessage())
+    return http, b"".join(http.send(part) or b"" for part in parts)
+
+
+async def _exchange(
+    machine: Machine,
+    handler: Callable[..., Awaitable[None]],
+    http: h11.Connection,
+    request: bytes,
+    on_send: Callable[[], Awaitable[None]] | None = None,
+) -> None:
+    """Serve a connection with one request, and leave the response unread in the client's side."""
+    incoming = MemoryReceiveStream()
+    incoming.put_data(request)
+
+    async def handle(*arguments: object) -> None:
+        try:
+            await handler(*arguments)
+        finally:
+            incoming.put_eof()  # not earlier, or the handler would see its client hang up
+
+    outgoing = MemorySendStream(send_all_hook=on_send)
+    stream = trio.StapledStream(outgoing, incoming)
+    await machine.modules.server.serve_connection(handle, stream)
+    outgoing.close()
+    http.receive_data(bytes(outgoing.get_data_nowait()))
+
+
+def _read_body(http: h11.Connection) -> bytes:
+    data = b""
+    while isinstance(event := http.next_event(), h11.Response | h11.Data):
+        if isinstance(event, h11.Data):
+            data += event.data
+    return data
+
+
+def _read_response(request: Request, http: h11.Connection) -> Response:
+    head: Any = http.next_event()
+    status = head.status_code
+    data = _read_body(http)
+    if request.verb == "watch" and not data:
+        return Response("failed", "closed without an event")
+    body = json.loads(data)
+    if "node" in body:
+        node = body["node"]
+        action = str(body.get("action") or request.verb)
+        value = node.get("value")
+        text = f"{status} {head.reason.decode()}"
+        if request.verb == "get":
+            text = str(node["value"])
+        elif request.verb == "watch":
+            text = Label(f"{action} ", _operand(node["key"], value))
+        return Response("ok", text, value, node["modifiedIndex"], status, action)
+    code = body.get("errorCode", 0)
+    if code == TIMED_OUT:
+        return TIMEOUT
+    if code == KEY_NOT_FOUND:
+        text = "not found"
+    elif status == HTTPStatus.PRECONDITION_FAILED:
+        text = body["message"].lower()
+    else:
+        text = str(body.get("cause") or body["message"])
+    is_ok = code == KEY_NOT_FOUND and request.verb != "put"
+    return Response("ok" if is_ok else "failed", text, status=status, error_code=code)

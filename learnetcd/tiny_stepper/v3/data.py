@@ -1,0 +1,163 @@
+"""The picture Data for a run: which store and which clients `frames.v3_board` draws."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Sequence
+from dataclasses import replace
+
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.frames.v3_board import draw_store
+from learnetcd.tiny_stepper.frames.v3_clients import Cursor, Exchange
+from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace, version_of
+from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.simulation.client import CLIENT, Request
+from learnetcd.tiny_stepper.simulation.state import State
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.focus.boards import with_boards
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.model.board import REVISION_AXIS, Board, BoardRow, Text
+
+MAX_CLIENTS = 2
+MAX_WATCHERS = 2
+
+ASIDES = {
+    "refused": "To kubectl, this is a Conflict, and the revision is the resourceVersion.",
+    "compaction": "In Kubernetes, this is a 410 Gone. The client must list again, and then watch.",
+    "stale-read": "A serializable read asks no other member, so it can be stale.",
+}
+"""The line below a response's caption, by its topic."""
+INVITATION = "Press $ to type an etcdctl command, such as: put x 1"
+NO_WILDCARDS = "To etcd, * is just a character. For many keys, leave it out and add --prefix."
+SILENCE = "A member that is cut off learns of no change, so its watchers get none."
+NEW_LEADER = "Nobody could renew without a leader, so each lease gets its whole TTL again."
+
+
+def with_data(beat: Beat, moments: Sequence[Moment], member: str = "") -> Beat:
+    """Show a member's store, by default that of the one that has applied the most."""
+    earlier = moments[: beat.first] or moments
+    before = _draw(earlier, member, earlier[-1])
+    beat = with_boards(beat, before, _draw(moments, member, earlier[-1]))
+    aside = ASIDES.get(beat.topic, "") if beat.kind == "response" else ""
+    if any(map(_has_wildcard, moments[-1].requests[len(earlier[-1].requests) :])):
+        aside = NO_WILDCARDS
+    if beat.kind == "elected" and _left_ms(moments):
+        aside = NEW_LEADER
+    watches = (
+        sent for sent in moments[-1].requests if sent.response.state == "waiting" and sent.notices
+    )
+    if beat.kind == "partition" and any(_is_cut_off(watch.name, moments[-1]) for watch in watches):
+        aside = SILENCE
+    if beat.kind in ("idle", "wait") and moments[-1].lasting_leader:
+        seconds = (beat.after.now_ms - beat.before.now_ms) / 1000
+        beat = replace(beat, caption=f"{seconds:.1f} s pass, and no key changes.")
+        aside = INVITATION if beat.kind == "idle" else ""
+    elif not (aside or moments[-1].requests):
+        aside = INVITATION
+    return replace(beat, aside=aside)
+
+
+def _has_wildcard(request: Request) -> bool:
+    match request.message:
+        case api.Range(keys) | api.Watch(keys) | api.Delete(keys):
+            return keys.start.endswith("*")
+    return False
+
+
+def _draw(moments: Sequence[Moment], member: str, since: Moment) -> Board:
+    """Only an event that has arrived after `since` gets an arrow."""
+    now = moments[-1]
+    state = now.states[member] if member else _furthest(now)
+    store = state.keyspace
+    if store is None:
+        down = BoardRow("empty", "", notes=(Text(f"{state.name} is down", "bad"),))
+        return build_board(REVISION_AXIS, [""], [down])
+    # A client's later request replaces its earlier one, and a resumed watch its predecessor.
+    calls: dict[object, Request] = {}
+    watches: dict[object, Request] = {}
+    for request in now.requests:
+        if request.verb == "watch" and isinstance(message := request.message, api.Watch):
+            watches[request.client, message.keys] = request
+        elif request.v3 and request.client == CLIENT:  # a program may race itself at two members
+            calls[request.client, request.name] = request
+        elif request.v3:
+            calls[request.client] = request
+    return draw_store(
+        store,
+        [_exchange(request) for request in _latest(calls, MAX_CLIENTS)],
+        [_cursor(request, now, since) for request in _latest(watches, MAX_WATCHERS)],
+        left_ms=_left_ms(moments),
+        uncompacted=_before_compaction(moments, store.compacted),
+        owner=f"{state.name}'s",
+    )
+
+
+def _latest[Key](requests: dict[Key, Request], count: int) -> list[Request]:
+    """The latest ones, in an order that stays the same while their clients take turns."""
+    latest = sorted(request.id for request in requests.values())[-count:]
+    return [request for request in requests.values() if request.id in latest]
+
+
+def _furthest(moment: Moment) -> State:
+    def progress(state: State) -> tuple[bool, int, bool]:
+        return state.keyspace is not None, state.applied_index, state.role == "leader"
+
+    return max(moment.states.values(), key=progress)
+
+
+def _before_compaction(moments: Sequence[Moment], revision: int) -> Keyspace | None:
+    def compacted(moment: Moment) -> int:
+        store = _furthest(moment).keyspace
+        return store.compacted if store else 0
+
+    number = bisect_left(moments, revision, key=compacted)
+    return _furthest(moments[number - 1]).keyspace if number else None
+
+
+def _left_ms(moments: Sequence[Moment]) -> dict[int, int]:
+    """Only the leader's clock counts."""
+    now = moments[-1]
+    clock = now.states[now.leader].keyspace if now.leader else None
+    if clock is None:
+        return {}
+    # A new leader drops the deadlines of an earlier term only at its next check.
+    term = now.states[now.leader].term
+    number = bisect_left(moments, term, key=lambda moment: moment.states[now.leader].term)
+    old = moments[max(0, number - 1)].states[now.leader].keyspace
+    if old and old.deadlines_ms == clock.deadlines_ms:
+        clock = replace(clock, deadlines_ms={})
+    return {lease: clock.left_ms(lease, now.beat.after.now_ms) for lease in clock.leases}
+
+
+def _exchange(request: Request) -> Exchange:
+    response = request.response
+    error = "" if response.v3 else response.text
+    remark = f"stale: {request.name} lacks {request.missed}" if request.missed else ""
+    return Exchange(
+        f"{request.client} at {request.name}", request.message, response.v3, error, remark
+    )
+
+
+def _cursor(watch: Request, now: Moment, since: Moment) -> Cursor:
+    message = watch.message
+    assert isinstance(message, api.Watch)
+    seen = len(since.requests[watch.id - 1].notices) if watch.id <= len(since.requests) else 0
+    events = [event for notice in watch.notices[seen:] for event in notice.events]
+    problem = ""
+    if watch.response.text == api.COMPACTED:
+        problem = "canceled: compacted"
+    elif watch.response.state != "waiting":
+        problem = watch.response.text
+    elif _is_cut_off(watch.name, now):
+        problem = f"silent: {watch.name} is cut off"
+    return Cursor(
+        f"{watch.client} at {watch.name}",
+        message.keys,
+        max(watch.position, message.start_revision - 1),
+        version_of(events[-1].kv) if events else None,
+        problem,
+    )
+
+
+def _is_cut_off(name: str, now: Moment) -> bool:
+    return 2 * len(now.side_of(name)) <= len(now.states)

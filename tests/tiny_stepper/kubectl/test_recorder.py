@@ -1,0 +1,89 @@
+"""The recorder on real members, and on an audit log."""
+
+import json
+import subprocess
+from contextlib import ExitStack, closing
+from datetime import UTC, datetime
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import pytest
+
+from learnetcd.etcd.server.local.tiny_kubernetes import find_leader
+from learnetcd.etcd.server.local.tiny_members import TinyMembers
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
+from learnetcd.tiny_stepper.kubectl.live.recorder import Recorder
+from learnetcd.util.edits import FOLDER
+from tests.etcd.etcdctl.running import run_program
+from tests.support.waiting import wait_until
+
+KEY = "/registry/deployments/default/web"
+UPDATE = api.Txn([api.Compare(KEY, "mod_revision", "=", 7)], [api.Put(KEY, "")])
+CONTROLLER = "kube-controller-manager/v1.34.3 (linux/amd64) kubernetes/1/deployment-controller"
+
+
+def call(agent, start, end, verb="update", **target):
+    times = (datetime.fromtimestamp(time, UTC).isoformat() for time in (start, end))
+    entry = dict(zip(("requestReceivedTimestamp", "stageTimestamp"), times, strict=True))
+    entry |= {"auditID": f"{agent} {start}", "stage": "ResponseComplete", "userAgent": agent}
+    entry |= {"verb": verb, "objectRef": {"resource": "deployments", "name": "web"} | target}
+    return json.dumps(entry | {"responseStatus": {"code": 200}}) + "\n"
+
+
+def test_an_actor_is_named_only_if_no_other_could_be_the_cause(tmp_path):
+    with closing(AuditLog(tmp_path)) as log:
+        (tmp_path / "audit.log").write_text(
+            call("kubectl/v1.34.3", 10, 30, "patch")
+            + call(CONTROLLER, 20, 40, resourceVersion="7")
+            + call("stale/v1", 10, 40, resourceVersion="6")
+            + call("elsewhere/v1", 10, 40, name="db")
+        )
+        log.read(since=0)
+        actors = [log.cause_of(UPDATE, time)[0] for time in (15, 25, 35, 45)]
+    assert actors == ["kubectl", "", "deployment-controller", "kube-apiserver"]
+
+
+def test_no_call_is_lost_in_a_partial_line_or_a_rotation(tmp_path):
+    path = tmp_path / "audit.log"
+    first = call("first/v1", 10, 20)
+    with closing(AuditLog(tmp_path)) as log:
+        path.write_text(first[:50])
+        log.read(since=0)
+        path.write_text(first)
+        path.rename(tmp_path / "audit-old.log")
+        path.write_text(call("second/v1", 30, 40))
+        log.read(since=0)
+        assert [log.cause_of(UPDATE, time)[0] for time in (15, 35)] == ["first", "second"]
+
+
+@pytest.mark.outside
+def test_each_write_is_recorded_once_through_a_failover_and_a_restart():
+    with ExitStack() as stack:
+        folder = Path(stack.enter_context(TemporaryDirectory()))  # a socket needs a short path
+        recorder = stack.enter_context(closing(Recorder(folder)))
+        members = TinyMembers(FOLDER, folder, v3=True, tap=recorder.socket)
+        stack.callback(members.close)
+        members.start()
+        script = folder / "kubectl"
+        script.write_text("#!/bin/sh\ntrue\n")
+        recorder.wrap(script)
+        items = []
+
+        def put(key):
+            leader = wait_until(lambda: find_leader(members))
+            run_program("etcdctl", f"--endpoints={members.urls[leader]}", "put", key, "1")
+            return leader
+
+        def keys():
+            items.extend(recorder.take(delay_s=0))
+            return [getattr(item, "line", None) or item.message.key for item in items]
+
+        members.processes.kill(put("a"))
+        subprocess.run(["sh", script, "get", "pods", "--token=hunter2"], check=True)
+        put("b")
+        members.start()  # it executes its log again
+        put("c")
+        wait_until(lambda: "c" in keys())
+        assert keys() == ["a", "kubectl get pods --token=…", "b", "c"]
+        assert not list((folder / "commands").iterdir())

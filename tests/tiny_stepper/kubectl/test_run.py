@@ -1,0 +1,118 @@
+"""The recording as beats, and one of its requests in Raft."""
+
+import json
+
+import pytest
+
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.code_view.folds import FOLDS_FILE
+from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
+from learnetcd.tiny_stepper.kubectl.fate import describe_fate
+from learnetcd.tiny_stepper.kubectl.implementation import load, released
+from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.kubectl.story import describe
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import open_run
+from tests.tiny_stepper.kubectl.bugs import copy_with
+
+RECORDING = read_recording()
+
+
+def first(kind):
+    return next(
+        step for step in KubectlRun(RECORDING, released()).steps if describe(step).kind == kind
+    )
+
+
+def test_all_five_methods_are_the_subject_of_some_request():
+    run = KubectlRun(RECORDING, released())
+    functions = set()
+    for number in range(len(run.steps)):
+        run.seek(number)
+        assert run.calls()
+        functions |= {call.function for call in run.calls()}
+    assert functions >= {"range", "txn", "poll", "compact", "revoke"}
+
+
+def test_each_write_is_drawn_in_the_column_of_its_resource_version():
+    run = KubectlRun(RECORDING, released())
+    writes = [pair for pair in zip(run.steps, run.beats(), strict=True) if pair[0].outcome.events]
+    assert writes
+    for step, beat in writes:
+        (arrow,) = (arrow for arrow in beat.board.arrows if arrow.source == "client")
+        (tile,) = (tile for tile in beat.board.tiles if tile.id == arrow.target)
+        assert beat.board.columns[tile.first] == str(step.outcome.response.revision)
+
+
+def test_an_unsolved_exercise_stays_folded(tmp_path):
+    folder = copy_with(tmp_path)
+    (folder / FOLDS_FILE).write_text(json.dumps({"v3/store.py": {"Store.txn": "Your turn."}}))
+    txn = KubectlRun(RECORDING, load(folder)).calls()[0]
+    assert (txn.function, len(txn.lines), txn.summary) == ("txn", 1, "Your turn.")
+
+
+def until(run, is_done):
+    for _ in range(150):
+        if is_done(run.moment):
+            return run.moment
+        run.next()
+    raise AssertionError(run.moment.beat.caption)
+
+
+@pytest.mark.parametrize("kind", ["conflict", "list", "revoke", "compact"])
+def test_three_members_give_the_response_of_the_bare_store(kind):
+    step = first(kind)
+    recording = excerpt(RECORDING, step.number)
+    count = len(recording.watches) + 1
+    run = open_run(v3=True, recording=recording)
+    moment = until(run, lambda now: len(now.requests) == count and now.responses[-1].v3)
+    assert moment.responses[-1].v3 == step.outcome.response
+
+
+def test_the_next_leader_commits_a_write_that_only_its_predecessor_had_sent():
+    step = first("update")
+    run = open_run(v3=True, recording=excerpt(RECORDING, step.number))
+    write = api.encode(step.record.message)
+
+    def is_everywhere(now):
+        logs = (state.durable.entries for state in now.states.values())
+        return all(any(write in entry.command for entry in log) for log in logs)
+
+    def revisions(now):
+        return {state.keyspace.revision for state in now.states.values() if state.keyspace}
+
+    moment = until(run, is_everywhere)
+    assert revisions(moment) == {step.outcome.response.revision - 1}
+    run.perform(Command("crash", moment.leader))
+    assert "kubectl gets an error. The write may still" in describe_fate(step, run.moment)
+    until(run, lambda now: "may still" not in describe_fate(step, now))
+    assert "Yet the write has taken effect" in describe_fate(step, run.moment)
+    until(run, lambda now: revisions(now) == {step.outcome.response.revision})
+
+
+def test_a_write_that_no_follower_has_is_reported_as_lost():
+    step = first("create")
+    run = open_run(v3=True, recording=excerpt(RECORDING, step.number))
+    run.perform(Command("crash", until(run, lambda now: len(now.requests) == 2).leader))
+    moment = until(run, lambda now: "may still" not in describe_fate(step, now))
+    assert "The write is lost" in describe_fate(step, moment)
+    assert not moment.states[moment.leader].keyspace.current
+
+
+def test_a_rejected_write_is_committed_as_a_txn_and_not_as_an_update():
+    step = first("conflict")
+    run = open_run(v3=True, recording=excerpt(RECORDING, step.number))
+    moment = until(run, lambda now: describe_fate(step, now))
+    assert describe_fate(step, moment).endswith("writes nothing. kubectl reports Conflict.")
+    assert any("commits txn on Deployment web" in beat.caption for beat in run.beats())
+
+
+def test_only_a_list_at_a_revision_is_explained_as_an_old_one():
+    run = KubectlRun(RECORDING, released())
+    lists = {
+        (bool(step.record.message.revision), "old resourceVersion" in beat.why)
+        for step, beat in zip(run.steps, run.beats(), strict=True)
+        if describe(step).kind == "list"
+    }
+    assert lists == {(True, True), (False, False)}

@@ -1,0 +1,46 @@
+"""Every function outside raft.py says what its lines are for."""
+
+import ast
+
+import pytest
+
+from learnetcd.tiny_stepper.loading.imports import simulated_files
+from learnetcd.tiny_stepper.loading.sources import read_sources, with_changes
+from learnetcd.tiny_stepper.scenarios.purposes import OTHER_LINES, functions, read_purposes
+from learnetcd.tiny_stepper.scenarios.reasons import find_purpose
+from learnetcd.util.edits import code_lines, released_texts
+from tests.tiny_stepper.copies import copy_with
+
+FILES = sorted(set(simulated_files(v3=True)) - {"raft.py", "v3/__init__.py"})
+
+
+@pytest.mark.parametrize("file", FILES)
+def test_each_function_has_a_purpose_and_each_piece_is_in_its_code(file):
+    text, tables = released_texts()[file], read_purposes()[file]
+    found = dict(functions(ast.parse(text)))
+    assert {name for name in tables if name != "module"} == set(found)
+    for name, table in tables.items():
+        assert name == "module" or OTHER_LINES in table
+        source = text if name == "module" else ast.get_source_segment(text, found[name])
+        code = "\n".join(code_lines(source).values())
+        assert [piece for piece in table if piece != OTHER_LINES and piece not in code] == []
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "words"),
+    [
+        ("store.py", "!= node.modified_index:", "> node.modified_index:", "prevIndex must equal"),
+        ("store.py", "        self.history.clear()\n", "", "hide that gap"),
+        ("store.py", "HISTORY_SIZE = 1000", "HISTORY_SIZE = 1", "error 401"),
+        (
+            "member.py",
+            "        request_id = f",
+            "        print()\n        request_id = f",
+            "majority",
+        ),
+        ("v3/store.py", "        self.history.append(Event(new, old))\n", "", "but appends"),
+    ],
+)
+def test_an_edit_finds_the_purpose_of_its_line(file, old, new, words, tmp_path):
+    sources = with_changes(read_sources(copy_with(tmp_path, file, {old: new}), v3=True))
+    assert words in find_purpose(sources, *sources.changes)
