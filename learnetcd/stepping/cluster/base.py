@@ -30,7 +30,7 @@ from learnetcd.stepping.cluster.message import Message
 from learnetcd.stepping.cluster.programs import links as client_links
 from learnetcd.stepping.cluster.programs.links import NamedClient, client_name
 from learnetcd.stepping.cluster.request import Request
-from learnetcd.stepping.cluster.runner import Runner
+from learnetcd.stepping.cluster.runner import HIDDEN, Runner
 from learnetcd.stepping.simulator import decisions, world_queries
 from learnetcd.stepping.simulator.language.scene_header import PICTURES
 
@@ -301,7 +301,13 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
         """
         if key is not None:
             key = arguments.text("A key", key)
-        return self._runner.session.client_histories(self._runner.world.step).is_linearizable(key)
+        histories = self._runner.session.client_histories(self._runner.world.step)
+        try:
+            return histories.is_linearizable(key)
+        except UserError:
+            if self._runner.is_hidden:  # the reason names keys
+                raise UserError(f"The history cannot be judged. {HIDDEN}") from None
+            raise
 
     @property
     def violations(self) -> list[InvariantViolated]:
@@ -345,8 +351,9 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
         """
         from learnetcd.views.figures import drawing  # lazy: most runs are never drawn
 
+        session = self._runner.session_to_show()
         first_step = self._first_step(since)
-        return drawing.draw(self._runner.session, arguments.text("A picture", picture), first_step)
+        return drawing.draw(session, arguments.text("A picture", picture), first_step)
 
     def save(self, path: str | Path) -> None:
         """Save the run for `learnetcd tui --recording PATH` and `Cluster.load`."""
@@ -369,7 +376,11 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
             if member.paused:
                 line += "  paused"
             lines.append(line)
-        lines += map(str, self.violations)
+        if self._runner.is_hidden:
+            lines += [f"Violated: {violation.invariant}." for violation in self.violations]
+            lines.append(HIDDEN)
+        else:
+            lines += map(str, self.violations)
         return "\n".join(lines)
 
     def __repr__(self) -> str:
@@ -381,12 +392,17 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
         notebook.shorten_errors()
 
     def _ipython_display_(self) -> None:
-        self.show()
+        if self._runner.is_hidden:
+            print(self)
+        else:
+            self.show()
 
     def _display_(self) -> object:
         """What marimo displays."""
         from learnetcd.views.widgets.display import view_of  # lazy: only notebooks need it
 
+        if self._runner.is_hidden:
+            return str(self)
         return view_of(self._runner, None)
 
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute

@@ -28,7 +28,6 @@ from learnetcd.stepping.session.opening import SCENE_API, from_logs, new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.log_tables.outlook import outlook_of
 from learnetcd.stepping.simulator.log_tables.table import parse_table
-from learnetcd.stepping.simulator.plaintext_secrets import REAL_VALUES
 
 if TYPE_CHECKING:
     from learnetcd.stepping.cluster.programs.client import SimulatedClient
@@ -97,16 +96,20 @@ class Cluster(BaseCluster):
 
     @classmethod
     def load(cls, path: str | Path, *, show_secrets: bool = False) -> Self:
-        """Open a recording at its end. That of a real server needs `show_secrets`."""
+        """Open a recording at its end.
+
+        A program can read a real server's keys and values, but only with `show_secrets` can it
+        display, draw or explain that run.
+        """
         try:
             session = Session.load(path)
         except OSError as error:
             raise UserError(f"Cannot read {path}: {error.strerror}.") from None
         if session.missing:
             raise UserError(session.missing)
-        if session.has_real_values and not show_secrets:
-            raise UserError(f"{REAL_VALUES} To show them, pass show_secrets=True.")
-        return cls._of(session)
+        cluster = cls._of(session)
+        cluster._runner.is_hidden = session.has_real_values and not show_secrets
+        return cluster
 
     @classmethod
     def from_scene(cls, scene: str | Path, *, seed: int | None = None) -> Self:
@@ -251,6 +254,7 @@ class Cluster(BaseCluster):
         """Return an independent copy, with the same past and seed, but without the hooks."""
         fork = self._of(self._runner.copy_session())
         fork._runner.script = copy(self._runner.script)
+        fork._runner.is_hidden = self._runner.is_hidden
         return fork
 
     def back(self, steps: int = 1, *, to: Event | None = None) -> None:

@@ -14,7 +14,7 @@ from learnetcd.stepping.session.session import Explanation, Subject
 
 def explain(runner: Runner, subject: object, index: int | None) -> Explanation:
     """Explain a member's role or one of its entries, a request, a message or an event."""
-    session = runner.session
+    session = runner.session_to_show()
     match subject, index:
         case Member() as member, None:
             ask = session.why_not if "candidate" in member.role else session.why
@@ -54,4 +54,4 @@ def require_in_past(runner: Runner, event: object) -> None:
     types = frozenset([type(event)])
     is_ahead = event.step > runner.world.step
     if is_ahead or event not in runner.past_events(types, event.step, event.step):
-        raise UserError(f"{event!r} is not in this cluster's past.")
+        raise UserError(f"{runner.describe(event)} is not in this cluster's past.")

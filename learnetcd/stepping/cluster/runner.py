@@ -30,6 +30,7 @@ from learnetcd.stepping.session.cursor import ListenerError
 from learnetcd.stepping.session.run_tree import History, Position
 from learnetcd.stepping.session.session import Session, StepSize, stepper_of
 from learnetcd.stepping.simulator.decisions import Decision, PassTime
+from learnetcd.stepping.simulator.plaintext_secrets import REAL_VALUES
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
 
@@ -40,6 +41,8 @@ if TYPE_CHECKING:
 
 MAX_STEPS_AT_ONE_TIME = 100_000
 """A time limit cannot end a run whose clock stands still, so this limit does."""
+
+HIDDEN = f"{REAL_VALUES} To show the run, use Cluster.load(path, show_secrets=True)."
 
 
 class Runner:
@@ -56,6 +59,8 @@ class Runner:
         """The client URLs, if the members are real."""
         self.http_requests: dict[int, tuple[str, str]] = {}
         """The method and path of each request that has arrived at one of them, by its ID."""
+        self.is_hidden = False
+        """Whether a real server's keys and values are only for a program that asks for them."""
         self.script: Script | None = None
         self.poster_at: Position | None = None
         """While the cluster is here, its stage opens with a preview of the scene."""
@@ -88,6 +93,19 @@ class Runner:
         if member_id not in self._members:
             self._members[member_id] = Member(self, member_id)
         return self._members[member_id]
+
+    def session_to_show(self) -> Session:
+        """Return the session to whatever draws or explains it, or refuse if the run is hidden.
+
+        Any caption may quote a key or a value, so they cannot be hidden one by one.
+        """
+        if self.is_hidden:
+            raise UserError(HIDDEN)
+        return self.session
+
+    def describe(self, event: Event) -> str:
+        """Name an event in an error message."""
+        return f"{event.name} of step {event.step}" if self.is_hidden else repr(event)
 
     def copy_session(self) -> Session:
         """Return a simulated session with this run, up to the current step."""
@@ -289,7 +307,7 @@ class Runner:
                 try:
                     self.hooks.call(hook, event)
                 except Exception as error:
-                    error.add_note(f"While handling {event!r}")
+                    error.add_note(f"While handling {self.describe(event)}")
                     failures[hook] = error
 
     def report_failures(self, failures: dict[Hook, Exception]) -> None:

@@ -65,7 +65,7 @@ def _show_error(
     shell.showtraceback(
         (type(error), error, traceback), tb_offset=tb_offset, running_compiled_code=has_run
     )
-    if failure and failure.runner:
+    if failure and failure.runner and not failure.runner.is_hidden:
         display_cluster(failure.runner, None)
 
 

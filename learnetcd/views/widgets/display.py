@@ -34,11 +34,12 @@ def display_run(run: TinyRun, describe: Callable[[], str]) -> None:
 
 def view_of(runner: Runner, picture: str | None) -> Figure | HasStill:
     """Return a cluster's player, or a still if widgets are not installed."""
+    session = runner.session_to_show()
     if find_spec("anywidget") is not None:
         return _player(runner, picture)
     if picture is None and runner.script and runner.cursor.steps_ahead:
-        return drawing.preview(runner.session)
-    return drawing.draw(runner.session, picture or drawing.STAGE)
+        return drawing.preview(session)
+    return drawing.draw(session, picture or drawing.STAGE)
 
 
 def tiny_player(run: TinyRun, describe: Callable[[], str]) -> HasStill:

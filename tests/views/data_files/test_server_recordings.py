@@ -39,9 +39,6 @@ def test_keys_and_values_are_hidden_without_show_secrets(tmp_path, capsys, monke
         assert "sesame" not in refusal
         assert main([*command.split(), recording, "--show-secrets"]) == 0
         capsys.readouterr()
-    with pytest.raises(UserError, match="show_secrets=True"):
-        Cluster.load(recording)
-    assert "sesame" in Cluster.load(recording, show_secrets=True).leader.store
     controller = Controller(Session.open())
     controller.do("load", recording)
     assert controller.was_rejected
