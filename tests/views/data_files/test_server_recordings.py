@@ -2,12 +2,8 @@
 
 import io
 
-import pytest
-
-from learnetcd import Cluster
 from learnetcd.cli import main
 from learnetcd.cli.simulate import VALUES_SHOWN
-from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.controller.controller import Controller
 from tests.oracle.damage import post
