@@ -1,4 +1,4 @@
-"""The events of a run, for `Cluster.on`, `Cluster.run_until` and `Cluster.trace`.
+"""The events of a run, for a cluster's `on`, `run_until` and `trace`.
 
     rejected = cluster.run_until(events.VoteRejected)
     rejected.member, rejected.candidate         # where it happened, and to whom
@@ -10,9 +10,9 @@ An event is immutable, but the members, requests and messages in it show their c
 from __future__ import annotations
 
 from dataclasses import dataclass, field, fields
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeAlias
 
-import learnetcd  # loads `learnetcd.Member` on first use, so the tiny edition runs without it
+import learnetcd
 from learnetcd.errors import unknown_name_error
 from learnetcd.hooks.common.request import CommonRequest
 from learnetcd.hooks.entry import Entry
@@ -24,6 +24,11 @@ if TYPE_CHECKING:
     from learnetcd.etcd.tracing import TraceEvent
 else:
     TraceEvent = object  # for `typing.get_type_hints`, without loading the full edition
+
+# Strings, because `dataclass` looks up a dotted name, which would load the full edition too.
+Member: TypeAlias = "learnetcd.Member"
+Message: TypeAlias = "learnetcd.Message"
+Request: TypeAlias = "learnetcd.Request[Any]"
 
 __all__ = [
     "AppendRejected",
@@ -88,7 +93,7 @@ class Event:
     time_ms: int
     step: int
     """The number of its step, starting at 1. One step can have several events."""
-    member: learnetcd.Member
+    member: Member
     """Where it happened."""
     _origin: TraceEvent | Origin = field(compare=False)
 
@@ -164,7 +169,7 @@ class HttpRequestReceived(Event):
     component = "http"
     method: str
     path: str
-    request: learnetcd.Request[Any]
+    request: Request
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -172,7 +177,7 @@ class RequestReceived(Event):
     """A member receives a client's request."""
 
     component = "api"
-    request: learnetcd.Request[Any]
+    request: Request
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -180,7 +185,7 @@ class ProposalForwarded(Event):
     """A follower forwards a write to its leader."""
 
     component = "raft"
-    leader: learnetcd.Member
+    leader: Member
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -196,7 +201,7 @@ class WatchNotified(Event):
     """A member sends changes to a watch."""
 
     component = "api"
-    request: learnetcd.Request[Any]
+    request: Request
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -204,7 +209,7 @@ class RequestCompleted(Event):
     """A request is done, with a result or without one."""
 
     component = "api"
-    request: learnetcd.Request[Any]
+    request: Request
     status: Status
     latency_ms: int
 
@@ -234,7 +239,7 @@ class VoteGranted(Event):
     """A member votes for another one."""
 
     component = "raft"
-    candidate: learnetcd.Member
+    candidate: Member
     term: int
     pre_vote: bool
     reason: str
@@ -245,7 +250,7 @@ class VoteRejected(Event):
     """A member has voted for another candidate, or finds this one's log behind."""
 
     component = "raft"
-    candidate: learnetcd.Member
+    candidate: Member
     term: int
     pre_vote: bool
     reason: str
@@ -257,7 +262,7 @@ class BecameLeader(Event):
 
     component = "raft"
     term: int
-    voters: tuple[learnetcd.Member, ...]
+    voters: tuple[Member, ...]
     """The members whose votes it has counted, including itself."""
 
 
@@ -266,7 +271,7 @@ class LeaderLearned(Event):
     """A member learns who leads its term."""
 
     component = "raft"
-    leader: learnetcd.Member
+    leader: Member
     term: int
 
 
@@ -299,7 +304,7 @@ class AppendRejected(Event):
     """A follower rejects entries because it lacks the one before them."""
 
     component = "raft"
-    leader: learnetcd.Member
+    leader: Member
     previous_index: int
     reason: str
 
@@ -337,8 +342,8 @@ class MembershipChanged(Event):
     """A member applies a membership change."""
 
     component = "raft"
-    voters: tuple[learnetcd.Member, ...]
-    learners: tuple[learnetcd.Member, ...]
+    voters: tuple[Member, ...]
+    learners: tuple[Member, ...]
 
 
 # --- the WAL --------------------------------------------------------------------------------------
@@ -435,7 +440,7 @@ class SnapshotSent(Event):
     """A leader sends a snapshot to a follower that needs compacted entries."""
 
     component = "snapshot"
-    follower: learnetcd.Member
+    follower: Member
     index: int
 
 
@@ -457,9 +462,9 @@ class MessageSent(Event):
     component = "network"
     kind: Kind
     """The message's type, such as `AppendEntries`."""
-    sender: learnetcd.Member
-    receiver: learnetcd.Member
-    message: learnetcd.Message
+    sender: Member
+    receiver: Member
+    message: Message
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -469,9 +474,9 @@ class MessageDelivered(Event):
     component = "network"
     kind: Kind
     """The message's type, such as `AppendEntries`."""
-    sender: learnetcd.Member
-    receiver: learnetcd.Member
-    message: learnetcd.Message
+    sender: Member
+    receiver: Member
+    message: Message
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -481,9 +486,9 @@ class MessageDropped(Event):
     component = "network"
     kind: Kind
     """The message's type, such as `AppendEntries`."""
-    sender: learnetcd.Member
-    receiver: learnetcd.Member
-    message: learnetcd.Message
+    sender: Member
+    receiver: Member
+    message: Message
 
 
 # --- faults ---------------------------------------------------------------------------------------
@@ -524,7 +529,7 @@ class LinkCut(Event):
     """A member's messages no longer reach a peer."""
 
     component = "fault"
-    peer: learnetcd.Member
+    peer: Member
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -532,7 +537,7 @@ class LinkHealed(Event):
     """A member's messages reach a peer again."""
 
     component = "fault"
-    peer: learnetcd.Member
+    peer: Member
 
 
 @dataclass(frozen=True, slots=True, repr=False)

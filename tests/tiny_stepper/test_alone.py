@@ -9,7 +9,6 @@ from tests.support.waiting import TIMEOUT_S
 
 pytestmark = pytest.mark.outside
 
-ENGINES = ("stepping.simulator", "stepping.session", "stepping.stage")
 MEMBER = ("etcd.raft", "etcd.member", "etcd.storage", "etcd.server")
 
 V2 = """
@@ -18,6 +17,23 @@ cluster.on(events.KeyChanged, print)
 cluster.put("x", "1")
 cluster.leader.crash()
 assert cluster.get("x") == "1"
+assert cluster.is_linearizable()
+print(cluster, cluster.why("S1"), cluster.fork().step())
+for mistake in (
+    "cluster.act",
+    "cluster.sleep",
+    "cluster.nonsense",
+    "cluster['S1'].pause",
+    "cluster.run(1, 2)",
+    "cluster.cut('S1', 'S2', one_way=True)",
+    "TinyCluster(loss=1)",
+    "cluster.on(events.MemberPaused)",
+):
+    try:
+        eval(mistake)
+    except AttributeError, UserError:
+        continue
+    raise AssertionError(mistake)
 """
 V3 = """
 from learnetcd.client.v3 import Key, put
@@ -32,12 +48,11 @@ assert len(watch.changes) == 2
 
 
 @pytest.mark.parametrize(("program", "blocked"), [(V2, ("etcd",)), (V3, MEMBER)], ids=["v2", "v3"])
-def test_a_program_runs_while_the_full_edition_cannot_be_imported(program, blocked):
-    names = [f"learnetcd.{name}" for name in (*ENGINES, *blocked)]
-    start = f"import sys; sys.modules.update(dict.fromkeys({names}))\n"
-    start += "from learnetcd import TinyCluster, events\n"
+def test_a_program_loads_none_of_the_full_edition(program, blocked):
+    """It looks afterward, because `dataclass` would swallow the error of a blocked import."""
+    start = "import sys\nfrom learnetcd import TinyCluster, UserError, events\n"
     finished = subprocess.run(
-        [sys.executable, "-c", start + program],
+        [sys.executable, "-c", f"{start}{program}\nprint(*sys.modules)"],
         capture_output=True,
         text=True,
         check=False,
@@ -45,3 +60,6 @@ def test_a_program_runs_while_the_full_edition_cannot_be_imported(program, block
     )
     assert finished.returncode == 0, finished.stderr
     assert "sets x to '1'" in finished.stdout
+    loaded = finished.stdout.splitlines()[-1].split()
+    assert "learnetcd.tiny_stepper" in loaded
+    assert {f"learnetcd.{name}" for name in ("stepping", *blocked)}.isdisjoint(loaded)

@@ -8,6 +8,12 @@ import pytest
 
 from learnetcd import Cluster, OutcomeUnknownError, TimeLimitError, TinyCluster, UserError, events
 from learnetcd.tiny.raft import Raft, RequestVoteReply
+from learnetcd.tiny_stepper.api.alternatives import (
+    CLUSTER_ATTRIBUTES,
+    MEMBER_ATTRIBUTES,
+    MESSAGE_ATTRIBUTES,
+    OPTIONS,
+)
 
 
 @pytest.fixture(params=[Cluster, TinyCluster])
@@ -208,20 +214,31 @@ def test_a_violation_is_listed_until_it_is_undone():
 def test_an_option_of_the_full_edition_says_what_to_use(name):
     method = getattr(TinyCluster(), name)
     own = {"self", *signature(method).parameters}
-    for option in signature(getattr(Cluster, name)).parameters.keys() - own:
+    options = signature(getattr(Cluster, name)).parameters.keys() - own - {"config"}
+    assert options == names_in(OPTIONS[name.replace("__init__", "TinyCluster")])
+    for option in options:
         with pytest.raises(UserError, match=rf"has no {option}=\. Use "):
             method(**{option: False})
     with pytest.raises(TypeError, match="It takes"):
         method(color="red")
 
 
-def test_everything_else_says_what_to_use():
+def public_names(kind):
+    return {name for name in dir(kind) if not name.startswith("_")}
+
+
+def names_in(table):
+    return {name for names in table for name in names.split()}
+
+
+def test_the_tables_list_exactly_the_attributes_that_only_the_full_edition_has():
     def objects(cluster):
         message = cluster.run_until(lambda: cluster.messages)[0]
         return cluster, cluster["S1"], message, cluster["S1"].put("x", "1", wait=False)
 
-    for full, tiny in zip(objects(Cluster()), objects(TinyCluster()), strict=True):
-        for name in set(dir(full)) - set(dir(tiny)):
-            if not name.startswith("_"):
-                with pytest.raises(AttributeError, match=r"\. Use "):
-                    getattr(tiny, name)
+    tables = CLUSTER_ATTRIBUTES, MEMBER_ATTRIBUTES, MESSAGE_ATTRIBUTES, {}
+    for full, tiny, table in zip(objects(Cluster()), objects(TinyCluster()), tables, strict=True):
+        assert public_names(full) ^ public_names(tiny) == names_in(table)
+        for name in names_in(table):
+            with pytest.raises(AttributeError, match=r"\. Use "):
+                getattr(tiny, name)

@@ -73,7 +73,7 @@ def facts(moment):
     return (
         moment.states,
         requests,
-        [(record.type, sorted(record.fields)) for record in moment.events],
+        [(event.name, event.member) for event in moment.events],
         {id_: data for id_, (_, data) in moment.wire.items()},
         (frame.now_ms, [message.id for message in frame.messages], moment.beat.kind),
         (moment.is_quiet, moment.busy, moment.next_message, moment.next_gate),

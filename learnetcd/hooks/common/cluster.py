@@ -11,7 +11,7 @@ from learnetcd.events import Event
 from learnetcd.hooks import arguments, notebook
 from learnetcd.hooks.common.member import CommonMember
 from learnetcd.hooks.common.request import LIMIT_MS, CommonRequest
-from learnetcd.hooks.guesses.errors import corrects_guesses, note_missing_unit
+from learnetcd.hooks.guesses.errors import corrects_guesses
 from learnetcd.hooks.hooks import EventTypes, Hook, check_function
 from learnetcd.util.value_limits import MAX_CLOCK_MS
 
@@ -69,7 +69,6 @@ class CommonCluster[SomeMember: CommonMember](ABC):
             ms = arguments.whole_number("ms", ms)
         except UserError as error:
             raise UserError(f"{error} Name the unit, {examples}.") from None
-        note_missing_unit(ms)
         self._run_for(ms)
 
     @overload

@@ -3,7 +3,7 @@
 Students learn the typed commands first, and guess the methods from them:
 
     cluster.partition("1|23")    ->   cluster.partition(["S1"], ["S2", "S3"])
-    mine.sleep(10)               ->   mine.run(seconds=2)
+    cluster.sleep(10)            ->   cluster.run(seconds=2)
 
 A guess still fails, so that the API has one name for each thing. Only its error changes.
 

@@ -1,4 +1,4 @@
-"""Hints for the guesses that Python itself rejects, before any method of a cluster runs."""
+"""A notebook's hints, which need a cell's text. Python rejects most of these guesses itself."""
 
 from __future__ import annotations
 
@@ -11,6 +11,8 @@ import learnetcd
 from learnetcd import events
 from learnetcd.hooks.guesses.errors import is_cluster
 
+MAX_LIKELY_SECONDS = 60
+"""A larger number without a unit probably counts milliseconds."""
 TYPED_COMMAND = re.compile(
     r"(?:\$ )?((?:etcdctl|kubectl|sleep|crash|restart|pause|resume|time out|partition|cut|delay)"
     r" [\w-].*)"
@@ -19,8 +21,7 @@ TYPED_COMMAND = re.compile(
 
 def hint_for(error: Exception, line: str, variables: Mapping[str, object]) -> str:
     """Explain an error in a line, or return an empty string if it is not about a cluster."""
-    names = [name for name, value in variables.items() if is_cluster(value)]
-    clusters = [name for name in names if not name.startswith("_")]
+    clusters = _cluster_names(variables)
     uses_cluster = not set(re.findall(r"\w+", line)).isdisjoint(clusters)
     match error:
         case SyntaxError(text=str(text)) if typed := TYPED_COMMAND.fullmatch(text.strip()):
@@ -40,6 +41,12 @@ def hint_for(error: Exception, line: str, variables: Mapping[str, object]) -> st
     return ""
 
 
+def _cluster_names(variables: Mapping[str, object]) -> list[str]:
+    """A notebook also keeps earlier results, in variables such as `_3`."""
+    names = (name for name, value in variables.items() if is_cluster(value))
+    return [name for name in names if not name.startswith("_")]
+
+
 def _method_for(command: str, variables: Mapping[str, object]) -> str:
     """Return what takes a typed command in a notebook that has no `Cluster`."""
     for name, value in variables.items():
@@ -47,6 +54,30 @@ def _method_for(command: str, variables: Mapping[str, object]) -> str:
             return f"{name}.run"
     has_terminal = hasattr(type(variables.get("lesson")), "terminal")
     return "lesson.terminal" if has_terminal and command.startswith("etcdctl") else "cluster.act"
+
+
+def missing_units(cell: str, variables: Mapping[str, object]) -> list[str]:
+    """Say that `cluster.run(5)` is not `sleep 5`, once for each such call in a cell."""
+    calls = dict.fromkeys(re.findall(r"^[^#\n]*?(\w+)\.run\((\d{1,2})\)", cell, re.MULTILINE))
+    return [
+        f"{name}.run({ms}) runs for {ms} ms. For seconds, write {name}.run(seconds={ms})."
+        for name, ms in calls
+        if is_cluster(variables.get(name)) and 0 < int(ms) <= MAX_LIKELY_SECONDS
+    ]
+
+
+def with_own_names(problem: str, line: str, variables: Mapping[str, object]) -> str:
+    """Make an error's example name the cluster and the member that the failing line does."""
+    message, heading, example = problem.partition("For example:\n")
+    clusters = _cluster_names(variables)
+    meant = {word for word in re.findall(r"\w+", line) if word in clusters} or set(clusters)
+    if len(meant) == 1:
+        example = re.sub(r"(?<![\w-])cluster\b", meant.pop(), example)
+    first_argument = re.search(r"""\(["']?[Ss]?([1-7])["',)]""", line)
+    has_default_member = set(re.findall(r"\bS\d\b", example)) == {"S1"} and "S1" not in line
+    if first_argument and has_default_member:
+        example = example.replace("S1", f"S{first_argument[1]}")
+    return message + heading + example
 
 
 def with_member_names(problem: str, line: str) -> str:

@@ -14,7 +14,7 @@ from learnetcd.hooks import arguments, notebook
 from learnetcd.hooks.arguments import Duration
 from learnetcd.hooks.common.cluster import CommonCluster, Filter
 from learnetcd.hooks.common.request import LIMIT_MS, CommonRequest
-from learnetcd.hooks.guesses.errors import corrects_guesses, with_advice
+from learnetcd.hooks.guesses.errors import attribute_error, corrects_guesses
 from learnetcd.hooks.hooks import (
     ALL_EVENTS,
     EventTypes,
@@ -22,7 +22,6 @@ from learnetcd.hooks.hooks import (
     parse_event_types,
 )
 from learnetcd.hooks.results import WhyResult
-from learnetcd.hooks.wrong_attributes import no_attribute_error
 from learnetcd.stepping.cluster import commands, explanations, leaders
 from learnetcd.stepping.cluster.client import ClientMethods
 from learnetcd.stepping.cluster.member import Member
@@ -408,4 +407,4 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise with_advice(no_attribute_error(self, name), self, name)
+            raise attribute_error(self, name)

@@ -1,30 +1,55 @@
-"""What to use in place of the attributes and options that only the full edition has."""
+"""What only the full edition has, and what to use instead.
 
-from collections.abc import Callable
+The names are written out, so that an error loads none of that edition. A test compares them with
+its classes.
+"""
+
+from collections.abc import Callable, Iterable, Mapping
 from functools import wraps
 from inspect import signature
 
-import learnetcd
-from learnetcd.hooks.guesses.errors import WrongArgumentsError
-from learnetcd.hooks.wrong_attributes import no_attribute_error
+from learnetcd import events
+from learnetcd.errors import UserError
+from learnetcd.hooks.guesses.errors import WrongArgumentsError, attribute_error, example_for
+from learnetcd.hooks.guesses.examples import look_up
+from learnetcd.hooks.hooks import ALL_EVENTS, EventTypes, parse_event_types
 from learnetcd.util.text import join_with_and
 
 FULL_EDITION = "learnetcd.Cluster, which runs the full edition"
+EDITED_COPY = "an edited copy of the folder, or a class of your own as raft="
 
-ALTERNATIVES = {
-    ("act", "etcdctl", "client", "run_program"): "cluster.put, cluster.get and a member's methods",
-    ("configure", "RULES"): "an edited copy of the folder, or a class of your own as raft=",
-    ("pause", "resume"): "cluster.isolate(member) and cluster.heal()",
-    ("show",): "print(cluster), or `cluster` as the last line of a notebook's cell",
-    ("save", "load"): "cluster.fork(), or the same seed and the same calls",
-    ("play",): "cluster.run(seconds=1) or cluster.run_until(...)",
-    ("transfer_leadership",): "campaign() on the other member",
+CLUSTER_ATTRIBUTES = {
+    "act etcdctl client run_program": "cluster.put, cluster.get and a member's methods",
+    "configure RULES": EDITED_COPY,
+    "show": "print(cluster), or `cluster` as the last line of a notebook's cell",
+    "save load": "cluster.fork(), or the same seed and the same calls",
+    "play": "cluster.run(seconds=1) or cluster.run_until(...)",
+    "add_member promote remove_member": FULL_EDITION,
+    "from_scene description goals": FULL_EDITION,
+    "from_logs can_lose lose_entry possible_leaders": FULL_EDITION,
 }
-OPTION_ALTERNATIVES = {
-    ("one_way",): "cut() in both directions, or drop() on each of cluster.messages",
-    ("snapshot_entries",): "snapshot_count=",
-    ("rules_off",): "an edited copy of the folder",
+MEMBER_ATTRIBUTES = {
+    "configure": EDITED_COPY,
+    "pause resume": "cluster.isolate(member) and cluster.heal()",
+    "transfer_leadership": "campaign() on the other member",
+    "fail_disk hold release url": FULL_EDITION,
 }
+MESSAGE_ATTRIBUTES = {"hold held release sent_ms": FULL_EDITION}
+OPTIONS = {
+    "TinyCluster": {
+        "snapshot_entries": "snapshot_count=",
+        "rules_off": "an edited copy of the folder",
+        "learners profile fsync_ms loss pre_vote check_quorum": FULL_EDITION,
+    },
+    "cut": {"one_way": "cut() in both directions, or drop() on each of cluster.messages"},
+}
+TINY_EVENTS = ALL_EVENTS - {
+    events.ReadConfirmed,
+    events.MemberPaused,
+    events.MemberResumed,
+    events.MembershipChanged,
+}
+V3_EVENTS = frozenset({events.StoreCompacted, events.LeaseExpired, events.LeaseRevoked})
 
 
 def explains_options[**Arguments, Result](
@@ -38,23 +63,32 @@ def explains_options[**Arguments, Result](
     def call(*arguments: Arguments.args, **options: Arguments.kwargs) -> Result:
         for name in options:
             if name not in own:
-                found = (text for names, text in OPTION_ALTERNATIVES.items() if name in names)
-                advice = f"It takes {join_with_and(own)}"
-                if name in signature(getattr(learnetcd.Cluster, method.__name__)).parameters:
-                    advice = f"Use {next(found, FULL_EDITION)}"
+                alternative = look_up(OPTIONS[title], name)
+                advice = f"Use {alternative}" if alternative else f"It takes {join_with_and(own)}"
                 raise WrongArgumentsError(f"{title}() has no {name}=. {advice}.")
         return method(*arguments, **options)
 
     return call
 
 
-def missing_attribute_error(owner: object, counterpart: str, name: str) -> AttributeError:
-    """Build the error for an attribute that `owner` lacks, and that its counterpart may have.
+def missing_attribute_error(owner: object, name: str, table: Mapping[str, str]) -> AttributeError:
+    """Build the error for an attribute that a cluster, a member or a message lacks."""
+    if alternative := look_up(table, name):
+        problem = f"{type(owner).__name__} has no {name!r}. Use {alternative}."
+        return AttributeError(problem + example_for(owner, name), name="")
+    return attribute_error(owner, name)
 
-    The counterpart is named, as in "Member", so that only an error loads the full edition.
-    """
-    if name.startswith("_") or not hasattr(getattr(learnetcd, counterpart), name):
-        return no_attribute_error(owner, name)
-    found = (text for names, text in ALTERNATIVES.items() if name in names)
-    alternative = next(found, FULL_EDITION)
-    return AttributeError(f"{type(owner).__name__} has no {name!r}. Use {alternative}.", name="")
+
+def parse_types(given: Iterable[object], *, v3: bool) -> EventTypes:
+    """Reject the types of events that would never happen. None at all stands for every type."""
+    types = parse_event_types(given)
+    if types == ALL_EVENTS:
+        return types
+    if missing := sorted(kind.__name__ for kind in types - TINY_EVENTS):
+        raise UserError(
+            f"A TinyCluster has no {missing[0]} events, because the tiny edition has no "
+            "ReadIndex, pauses or membership changes. Use learnetcd.Cluster."
+        )
+    if not v3 and (missing := sorted(kind.__name__ for kind in types & V3_EVENTS)):
+        raise UserError(f"{missing[0]} events need the v3 API. Use TinyCluster(v3=True).")
+    return types

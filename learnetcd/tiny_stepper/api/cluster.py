@@ -14,22 +14,24 @@ from learnetcd.events import Event, InvariantViolated
 from learnetcd.hooks import arguments, notebook
 from learnetcd.hooks.common.cluster import CommonCluster, Filter
 from learnetcd.hooks.common.request import LIMIT_MS, CommonRequest
-from learnetcd.hooks.guesses.errors import corrects_guesses, with_advice
+from learnetcd.hooks.guesses.errors import corrects_guesses
 from learnetcd.hooks.hooks import EventTypes, Hook
 from learnetcd.hooks.results import WhyResult
 from learnetcd.tiny_stepper.api.alternatives import (
+    CLUSTER_ATTRIBUTES,
     explains_options,
     missing_attribute_error,
+    parse_types,
 )
 from learnetcd.tiny_stepper.api.client import TinyClientMethods
 from learnetcd.tiny_stepper.api.explanations import explain_request, explain_role
-from learnetcd.tiny_stepper.api.handles import TinyHandles, TinyMember, TinyMessage
+from learnetcd.tiny_stepper.api.handles import TinyMember, TinyMessage, bind
 from learnetcd.tiny_stepper.api.hooks import TinyHooks
 from learnetcd.tiny_stepper.api.requests import REQUEST_LIMIT_MS, TinyRequest
 from learnetcd.tiny_stepper.api.run import ProgramRun
 from learnetcd.tiny_stepper.api.timing import with_timing
 from learnetcd.tiny_stepper.api.v2 import V2Api
-from learnetcd.tiny_stepper.events.steps import SentMessage, parse_types
+from learnetcd.tiny_stepper.events.recorded import SentMessage
 from learnetcd.tiny_stepper.frames.drawing import command_text
 from learnetcd.tiny_stepper.loading.sources import read_sources
 from learnetcd.tiny_stepper.runs.moment import Command
@@ -203,8 +205,8 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         """Cut a member off from the others, in addition to an earlier partition."""
         self._perform(Command("partition", links=self._run.moment.isolating(self[member].name)))
 
-    @corrects_guesses
     @explains_options
+    @corrects_guesses
     def cut(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
         """Cut the link between two members in both directions, in addition to earlier cuts."""
         link = frozenset((self[sender].name, self[receiver].name))
@@ -382,13 +384,12 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
 
     def _events(self, types: EventTypes, first: int) -> list[Event]:
         """The events from a step up to the current one."""
-        is_v3 = self._run.sources.is_v3
         moments = self._run.moments[first : self._run.number + 1]
         return [
-            record.build(moment.beat.after.now_ms, number, TinyHandles(self), v3=is_v3)
+            bind(event, self, moment.beat.after.now_ms, number)
             for number, moment in enumerate(moments, start=first)
-            for record in moment.events
-            if record.type in types
+            for event in moment.events
+            if type(event) in types
         ]
 
     # -- showing ----------------------------------------------------------------------------------
@@ -430,7 +431,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise with_advice(missing_attribute_error(self, "Cluster", name), self, name)
+            raise missing_attribute_error(self, name, CLUSTER_ATTRIBUTES)
 
 
 def _is_tracer(given: object) -> bool:

@@ -1,11 +1,12 @@
-"""The members and the messages that a `TinyCluster` hands to a program."""
+"""The members, messages and events that a `TinyCluster` hands to a program."""
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any, Self, cast
 
 from learnetcd.errors import UserError
+from learnetcd.events import Event
 from learnetcd.hooks.common.member import (
     CommonMember,
     ElectionState,
@@ -14,12 +15,16 @@ from learnetcd.hooks.common.member import (
     Role,
 )
 from learnetcd.hooks.entry import Entry
-from learnetcd.hooks.guesses.errors import corrects_guesses, with_advice
-from learnetcd.tiny_stepper.api.alternatives import missing_attribute_error
+from learnetcd.hooks.guesses.errors import corrects_guesses
+from learnetcd.tiny_stepper.api.alternatives import (
+    MEMBER_ATTRIBUTES,
+    MESSAGE_ATTRIBUTES,
+    missing_attribute_error,
+)
 from learnetcd.tiny_stepper.api.client import TinyClientMethods
 from learnetcd.tiny_stepper.api.requests import TinyRequest
-from learnetcd.tiny_stepper.events.members import decode_entry
-from learnetcd.tiny_stepper.events.steps import SentMessage
+from learnetcd.tiny_stepper.events.entries import decode_entry
+from learnetcd.tiny_stepper.events.recorded import MemberName, RequestId, SentMessage
 from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.simulation.state import State
 
@@ -126,7 +131,7 @@ class TinyMember(TinyClientMethods, CommonMember):
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise with_advice(missing_attribute_error(self, "Member", name), self, name)
+            raise missing_attribute_error(self, name, MEMBER_ATTRIBUTES)
 
 
 class TinyMessage:
@@ -209,23 +214,24 @@ class TinyMessage:
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
-            raise missing_attribute_error(self, "Message", name)
+            raise missing_attribute_error(self, name, MESSAGE_ATTRIBUTES)
 
 
-class TinyHandles:
-    """The objects that stand for the plain values in a cluster's events."""
+def bind(event: Event, cluster: TinyCluster, time_ms: int, step: int) -> Event:
+    """Copy a recorded event, with a cluster's objects in place of its stand-ins."""
 
-    def __init__(self, cluster: TinyCluster) -> None:
-        self._cluster = cluster
+    def handle(value: object) -> Any:  # noqa: ANN401 (the value of any field)
+        match value:
+            case MemberName():
+                return cluster[value]
+            case RequestId():
+                return TinyRequest(cluster, value)
+            case SentMessage():
+                return TinyMessage(cluster, value)
+            case (MemberName(), *_):
+                return tuple(map(handle, value))
+        return value
 
-    def member(self, name: str) -> TinyMember:
-        """A member."""
-        return self._cluster[name]
-
-    def request(self, id_: int) -> TinyRequest:
-        """A request."""
-        return TinyRequest(self._cluster, id_)
-
-    def message(self, sent: SentMessage) -> TinyMessage:
-        """A message."""
-        return TinyMessage(self._cluster, sent)
+    values = {field.name: handle(getattr(event, field.name)) for field in fields(event)}
+    values.update(time_ms=time_ms, step=step)
+    return type(event)(**values)

@@ -16,10 +16,9 @@ from learnetcd import events
 from learnetcd.errors import UserError
 from learnetcd.tiny.raft import Entry
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.events.steps import status_of
 from learnetcd.tiny_stepper.frames.v3_labels import requests_in
 from learnetcd.tiny_stepper.runs.moment import Moment
-from learnetcd.tiny_stepper.simulation.client import Request
+from learnetcd.tiny_stepper.simulation.client import Request, status_of
 from learnetcd.util.linearizability import (
     IMPOSSIBLE,
     Impossible,
@@ -100,13 +99,15 @@ def _operations(moments: Sequence[Moment], key: str | None) -> Iterator[Operatio
                 yield Operation(step, None, logged)
 
 
-def _steps_of(kind: type[events.Event], moments: Sequence[Moment]) -> dict[int, int]:
-    """The step of each request's event of one type."""
+def _steps_of(
+    kind: type[events.RequestReceived | events.RequestCompleted], moments: Sequence[Moment]
+) -> dict[object, int]:
+    """The step of each request's event of one type, by the request's ID."""
     return {
-        record.fields["request"]: step
+        event.request: step
         for step, moment in enumerate(moments)
-        for record in moment.events
-        if record.type is kind
+        for event in moment.events
+        if isinstance(event, kind)
     }
 
 
@@ -114,9 +115,9 @@ def _appended_entries(moments: Sequence[Moment]) -> dict[Entry, int]:
     """Each entry that any log has had, with the step in which it first did."""
     steps: dict[Entry, int] = {}
     for step, moment in enumerate(moments):
-        for record in moment.events:
-            if record.type is events.EntryAppended:
-                for entry in moment.states[record.fields["member"]].log.entries:
+        for event in moment.events:
+            if isinstance(event, events.EntryAppended):
+                for entry in moment.states[str(event.member)].log.entries:
                     steps.setdefault(entry, step)
     return steps
 

@@ -6,13 +6,14 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from learnetcd.events import Event
+from learnetcd.events import Event, MessageDelivered, MessageDropped, MessageSent
 from learnetcd.hooks import notebook
 from learnetcd.hooks.hooks import ALL_EVENTS, Hook, Hooks
 from learnetcd.tiny_stepper.api.run import ProgramRun
-from learnetcd.tiny_stepper.events.steps import MESSAGE_EVENTS
 from learnetcd.tiny_stepper.simulation.world import Hook as Tracer
 from learnetcd.util.debuggers import honoring_breakpoints
+
+MESSAGE_EVENTS = {MessageSent, MessageDelivered, MessageDropped}
 
 
 class TinyHooks(Hooks):

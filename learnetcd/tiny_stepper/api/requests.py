@@ -11,9 +11,9 @@ from learnetcd.hooks.common.request import CommonRequest
 from learnetcd.hooks.entry import Change
 from learnetcd.hooks.literals import Status
 from learnetcd.tiny.v3.api import Txn
-from learnetcd.tiny_stepper.events.steps import is_swap, status_of
 from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.simulation import client
+from learnetcd.tiny_stepper.simulation.client import is_swap, status_of
 from learnetcd.util.text import strictly_printable
 
 if TYPE_CHECKING:

@@ -5,9 +5,8 @@ from __future__ import annotations
 from learnetcd.errors import UserError
 from learnetcd.hooks import arguments
 from learnetcd.hooks.entry import Change
-from learnetcd.tiny_stepper.events.steps import is_swap
 from learnetcd.tiny_stepper.runs.moment import Command
-from learnetcd.tiny_stepper.simulation.client import Request
+from learnetcd.tiny_stepper.simulation.client import Request, is_swap
 
 
 def needs_v3_error(feature: str) -> UserError:

@@ -126,7 +126,7 @@ class Recorder(Stepper):
             is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
             note=_server_note(world),
             landmarks=_landmarks(step),
-            events=tuple(events_of(step, self._id)),
+            events=tuple(events_of(step, self._id, v3=world.sources.is_v3)),
             cut_links=frozenset(world.cut_links),
             outline=None,
             requests=tuple(

@@ -2,107 +2,73 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator
-from dataclasses import asdict
 from operator import attrgetter
-from typing import Any
 
 from learnetcd import events
 from learnetcd.events import Event
-from learnetcd.hooks.entry import Change, Entry
+from learnetcd.hooks.entry import Change
 from learnetcd.tiny import raft
-from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.beats.step import Step
-from learnetcd.tiny_stepper.captions.words import kind_of
-from learnetcd.tiny_stepper.frames.v3_labels import entry_label, requests_in, text_of
+from learnetcd.tiny_stepper.events.entries import decode_entry
+from learnetcd.tiny_stepper.events.recorded import MEMBER, RAFT, STORE, V3_STORE, WAL, at, member
+from learnetcd.tiny_stepper.frames.drawing import added_flags
+from learnetcd.tiny_stepper.frames.v3_labels import text_of
 from learnetcd.tiny_stepper.simulation.state import Log, State
-from learnetcd.util.text import strictly_printable
-
-Fields = dict[str, Any]
-Observations = Iterator[tuple[type[Event], Fields]]
 
 
-def member_events(step: Step) -> Observations:
-    """The types and the fields of a member's events, in the order of its loop."""
+def member_events(step: Step, *, v3: bool) -> Iterator[Event]:
+    """A member's events, in the order of its loop."""
     if step.old.is_up and step.new.is_up:
         yield from _election_events(step)
         yield from _append_events(step)
         yield from _commit_events(step)
         yield from _disk_events(step)
         yield from _sending_events(step)
-        yield from _store_events(step)
+        yield from _store_events(step, v3=v3)
+        yield from _snapshot_events(step)
     elif step.old.is_up or step.name in step.failures:
-        yield events.MemberCrashed, {}
+        yield events.MemberCrashed(*at(step.name, MEMBER, "{member} goes down."))
     elif step.new.is_up and step.cause == "restart":
         log = step.new.log
-        indexes = {"snapshot_index": log.snapshot.index, "last_index": log.last_index}
-        yield events.MemberRestarted, indexes
+        place = at(step.name, MEMBER, "{member} restarts.")
+        yield events.MemberRestarted(*place, log.snapshot.index, log.last_index)
 
 
-def decode_entry(entry: raft.Entry) -> Entry:
-    """Describe an entry as `Cluster` does. A command in another format stays as it is."""
-    match requests_in(entry.command):
-        case [api.Put(key, value)]:
-            key, value = text_of(key), text_of(value)
-            command = strictly_printable(f"put {key}={value}")
-            return Entry(entry.index, entry.term, command, key, value)
-        case [api.Delete(keys)]:
-            command = str(entry_label(entry.command))
-            return Entry(entry.index, entry.term, command, text_of(keys.start))
-        case [_, *_]:
-            return Entry(entry.index, entry.term, str(entry_label(entry.command)))
-    try:
-        request = json.loads(entry.command)
-    except ValueError:
-        request = None
-    match request:
-        case [_, "PUT", str(key), str(value), *_]:
-            key = key.removeprefix("/")
-            return Entry(entry.index, entry.term, f"put {key}={value}", key, value)
-        case [_, "DELETE", str(key), *_]:
-            key = key.removeprefix("/")
-            return Entry(entry.index, entry.term, f"delete {key}", key)
-        case [_, "GET", str(key), *_]:
-            return Entry(entry.index, entry.term, f"get {key.removeprefix('/')}")
-    return Entry(entry.index, entry.term, entry.command or "no-op")
-
-
-def _election_events(step: Step) -> Observations:
+def _election_events(step: Step) -> Iterator[Event]:
     old = step.old
     new = step.new
-    term = {"term": new.term}
     if new.term != old.term:
-        yield events.TermChanged, term
+        yield events.TermChanged(*at(step.name, RAFT, "{member} enters term {term}."), new.term)
     if (old.role, old.term) != (new.role, new.term) and not step.stays_leader:
         if old.role == "leader":
-            reason = f"it is a {new.role} in term {new.term}"
-            yield events.SteppedDown, {"term": old.term, "reason": reason}
+            place = at(step.name, RAFT, "{member} steps down as the leader of term {term}.")
+            yield events.SteppedDown(*place, old.term, f"it is a {new.role} in term {new.term}")
         if new.role == "candidate":
-            yield events.ElectionStarted, {**term, "pre_vote": False}
+            place = at(step.name, RAFT, "{member} starts an election in term {term}.")
+            yield events.ElectionStarted(*place, new.term, pre_vote=False)
         if new.role == "leader":
             senders = [packet.message.sender for packet in step.received]
             voters = {new.name, *senders} | (step.after.keys() & (old.voters or ()))
-            yield events.BecameLeader, {**term, "voters": sorted(voters)}
+            place = at(step.name, RAFT, "{member} becomes the leader of term {term}.")
+            yield events.BecameLeader(*place, new.term, tuple(map(member, sorted(voters))))
     follows_peer = new.leader != new.name and new.leader in step.after
     if follows_peer and (old.leader, old.term) != (new.leader, new.term):
-        yield events.LeaderLearned, {**term, "leader": new.leader}
+        place = at(step.name, RAFT, "{member} follows {leader} in term {term}.")
+        yield events.LeaderLearned(*place, member(new.leader), new.term)
 
 
-def _fields_of(entry: raft.Entry) -> Fields:
-    return {"index": entry.index, "term": entry.term, "entry": decode_entry(entry)}
-
-
-def _append_events(step: Step) -> Observations:
+def _append_events(step: Step) -> Iterator[Event]:
     yield from _rejections(step)
     if discarded := step.discarded:
-        indexes = {"first_index": discarded[0].index, "last_index": discarded[-1].index}
-        yield events.LogTruncated, indexes
+        place = at(step.name, RAFT, "{member} removes entries {first_index} to {last_index}.")
+        yield events.LogTruncated(*place, discarded[0].index, discarded[-1].index)
     for entry in step.appended:
-        yield events.EntryAppended, _fields_of(entry)
+        place = at(step.name, RAFT, "{member} appends entry {index}: {entry.command}.")
+        yield events.EntryAppended(*place, entry.index, entry.term, decode_entry(entry))
 
 
-def _rejections(step: Step) -> Observations:
+def _rejections(step: Step) -> Iterator[Event]:
     """The reply may wait for an fsync, so the log must tell."""
     log = step.old.log
     for packet in step.received:
@@ -113,46 +79,64 @@ def _rejections(step: Step) -> Observations:
             continue
         terms = {entry.index: entry.term for entry in log.entries}
         if index > log.snapshot.index and terms.get(index) != term and step.new.log == log:
+            place = at(step.name, RAFT, "{member} rejects {leader}'s entries: {reason}.")
             reason = f"it lacks entry {index} of term {term}"
-            rejection = {"leader": request.sender, "previous_index": index, "reason": reason}
-            yield events.AppendRejected, rejection
+            yield events.AppendRejected(*place, member(request.sender), index, reason)
 
 
-def _commit_events(step: Step) -> Observations:
+def _commit_events(step: Step) -> Iterator[Event]:
     if step.new.role == "leader":
         for entry in step.committed:
-            yield events.EntryCommitted, _fields_of(entry)
+            place = at(step.name, RAFT, "{member} commits entry {index}: {entry.command}.")
+            yield events.EntryCommitted(*place, entry.index, entry.term, decode_entry(entry))
     elif step.new.commit_index > step.old.commit_index:
-        yield events.CommitLearned, {"index": step.new.commit_index}
+        place = at(step.name, RAFT, "{member} learns that entry {index} is committed.")
+        yield events.CommitLearned(*place, step.new.commit_index)
 
 
-def _disk_events(step: Step) -> Observations:
+def _disk_events(step: Step) -> Iterator[Event]:
     """A write is new bytes in any file, and a sync is a change in what recovery would find."""
     old = step.old
     new = step.new
     if step.name in step.has_written:
         unsaved = [entry for entry in new.log.entries if not old.durable.holds(entry)]
         entries = tuple(map(decode_entry, step.appended or unsaved))
-        yield events.WalWritten, {"entries": entries, "needs_sync": True}
+        place = at(step.name, WAL, "{member} writes to its WAL.")
+        yield events.WalWritten(*place, entries, needs_sync=True)
     if (old.durable, old.durable_vote) != (new.durable, new.durable_vote):
-        yield events.WalSynced, {"index": new.durable.last_index}
+        place = at(step.name, WAL, "{member}'s WAL is durable up to entry {index}.")
+        yield events.WalSynced(*place, new.durable.last_index)
 
 
-def _sending_events(step: Step) -> Observations:
+def _sending_events(step: Step) -> Iterator[Event]:
     for packet in step.shown:
         message = packet.message
-        kind = kind_of(packet)
-        vote = {"candidate": message.receiver, "term": message.term, "pre_vote": False}
-        if kind == "ballot":
-            yield events.VoteGranted, {**vote, "reason": f"it replied {message.body}"}
-        elif kind == "crossed-ballot":
-            reason = _why_rejected(step.new, step.after[message.receiver])
-            yield events.VoteRejected, {**vote, "reason": reason or f"it replied {message.body}"}
-        elif kind == "snapshot":
-            index = step.new.log.snapshot.index
-            yield events.SnapshotSent, {"follower": message.receiver, "index": index}
-        elif type(message.body).__name__ == "ForwardProposal":
-            yield events.ProposalForwarded, {"leader": message.receiver}
+        body = message.body
+        match type(body).__name__:  # a copy has classes of its own, with the same names
+            # With a flag such as `pre_vote`, a reply need not be a vote.
+            case raft.RequestVoteReply.__name__ if hasattr(body, "granted") and not added_flags(
+                body
+            ):
+                yield _vote_event(step, message)
+            case raft.InstallSnapshot.__name__:
+                sentence = "{member} sends {follower} its snapshot of entry {index}."
+                place = at(step.name, RAFT, sentence)
+                index = step.new.log.snapshot.index
+                yield events.SnapshotSent(*place, member(message.receiver), index)
+            case raft.ForwardProposal.__name__:
+                place = at(step.name, RAFT, "{member} forwards a request to {leader}.")
+                yield events.ProposalForwarded(*place, member(message.receiver))
+
+
+def _vote_event(step: Step, reply: raft.Message) -> Event:
+    candidate = member(reply.receiver)
+    reason = f"it replied {reply.body}"
+    if getattr(reply.body, "granted", False):
+        place = at(step.name, RAFT, "{member} votes for {candidate} in term {term}.")
+        return events.VoteGranted(*place, candidate, reply.term, pre_vote=False, reason=reason)
+    reason = _why_rejected(step.new, step.after[reply.receiver]) or reason
+    place = at(step.name, RAFT, "{member} denies {candidate} its vote in term {term}: {reason}.")
+    return events.VoteRejected(*place, candidate, reply.term, pre_vote=False, reason=reason)
 
 
 def _why_rejected(voter: State, candidate: State) -> str:
@@ -171,26 +155,29 @@ def _end_of(log: Log) -> tuple[int, int]:
     return last.term, last.index
 
 
-def _store_events(step: Step) -> Observations:
-    index = step.new.log.snapshot.index
+def _store_events(step: Step, *, v3: bool) -> Iterator[Event]:
     if step.restores_store:
-        yield events.SnapshotInstalled, {"index": index}
+        place = at(step.name, MEMBER, "{member} installs a snapshot of entry {index}.")
+        yield events.SnapshotInstalled(*place, step.new.log.snapshot.index)
     for entry in step.applied:
-        yield events.EntryApplied, _fields_of(entry)
+        place = at(step.name, MEMBER, "{member} applies entry {index}: {entry.command}.")
+        yield events.EntryApplied(*place, entry.index, entry.term, decode_entry(entry))
     changes = step.store_changes.get(step.name)
     if not (changes or step.restores_store):
         changes = _differences(step.old, step.new)
+    store, counter = (V3_STORE, "revision") if v3 else (STORE, "index")
     for change in changes or ():
-        yield events.KeyChanged, asdict(change)
+        action = "deletes {key}" if change.value is None else "sets {key} to {value!r}"
+        place = at(step.name, store, f"{{member}} {action} at {counter} {{revision}}.")
+        yield events.KeyChanged(*place, change.key, change.value, change.revision)
     if (old := step.old.keyspace) and (new := step.new.keyspace) and not step.restores_store:
         if new.compacted != old.compacted:
-            yield events.StoreCompacted, {"revision": new.compacted}
+            place = at(step.name, store, "{member} compacts its store at revision {revision}.")
+            yield events.StoreCompacted(*place, new.compacted)
         for lease in sorted(old.leases.keys() - new.leases.keys()):
             keys = sorted(text_of(key) for key, one in old.current.items() if one.lease == lease)
-            yield events.LeaseRevoked, {"lease": lease, "keys": tuple(keys)}
-    if index != step.old.log.snapshot.index and not step.installs_snapshot:
-        yield events.SnapshotTaken, {"index": index}
-        yield events.LogCompacted, {"first_index": index + 1}
+            place = at(step.name, store, "{member} revokes lease {lease:x}.")
+            yield events.LeaseRevoked(*place, lease, tuple(keys))
 
 
 def _differences(old: State, new: State) -> list[Change]:
@@ -203,3 +190,12 @@ def _differences(old: State, new: State) -> list[Change]:
         if (value, new.versions.get(key)) != (old.store.get(key), old.versions.get(key)):
             changes.append(Change(key, value, version if isinstance(version, int) else 0))
     return sorted(changes, key=attrgetter("revision"))
+
+
+def _snapshot_events(step: Step) -> Iterator[Event]:
+    index = step.new.log.snapshot.index
+    if index != step.old.log.snapshot.index and not step.installs_snapshot:
+        place = at(step.name, MEMBER, "{member} takes a snapshot at entry {index}.")
+        yield events.SnapshotTaken(*place, index)
+        place = at(step.name, RAFT, "{member} discards the entries before {first_index}.")
+        yield events.LogCompacted(*place, index + 1)

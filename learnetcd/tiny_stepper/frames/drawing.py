@@ -297,7 +297,7 @@ def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
 
 def _kind_and_label(body: Any) -> tuple[MessageKind, str]:  # noqa: ANN401 (a student's class)
     match type(body).__name__:
-        case "RequestVote" | "RequestVoteReply" if _flags(body):  # such as `pre_vote`
+        case "RequestVote" | "RequestVoteReply" if added_flags(body):  # such as `pre_vote`
             return "other", _own_label(body)
         case "RequestVote":
             return _plain("vote-request")
@@ -329,7 +329,7 @@ def _plain(kind: MessageKind) -> tuple[MessageKind, str]:
 def _own_label(body: object) -> str:
     """A student's name for a message: `✗ PreVoteReply`, or `RequestVote(pre_vote)`."""
     name = type(body).__name__
-    if flags := _flags(body):
+    if flags := added_flags(body):
         name += f"({','.join(flags)})"
     match getattr(body, "granted", None):
         case True:
@@ -339,7 +339,8 @@ def _own_label(body: object) -> str:
     return name
 
 
-def _flags(body: object) -> list[str]:
+def added_flags(body: object) -> list[str]:
+    """The true fields that a copy has added to a message of an election, such as `pre_vote`."""
     fields = getattr(body, "__dict__", {})
     return [name for name, value in fields.items() if value is True and name != "granted"]
 

@@ -7,10 +7,10 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, Literal
 
+from learnetcd.events import Event
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.beats.details import Details
 from learnetcd.tiny_stepper.captions.words import Statement
-from learnetcd.tiny_stepper.events.steps import EventRecord
 from learnetcd.tiny_stepper.loading.guard import Failure
 from learnetcd.tiny_stepper.simulation.client import CLIENT, Request, Response
 from learnetcd.tiny_stepper.simulation.state import State
@@ -99,7 +99,8 @@ class Moment:
     """Which of the student's code does not run, if any."""
     landmarks: tuple[object, ...]
     """What identifies its step in a run of other code, best first."""
-    events: tuple[EventRecord, ...]
+    events: tuple[Event, ...]
+    """With the stand-ins of `events.recorded`."""
     cut_links: frozenset[frozenset[str]]
     outline: TaskOutline | None
     requests: tuple[Request, ...] = ()

@@ -15,6 +15,7 @@ import h11
 import trio
 from trio.testing import MemoryReceiveStream, MemorySendStream
 
+from learnetcd.hooks.literals import Status
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.frames.v3_labels import request_label
 from learnetcd.tiny_stepper.loading.guard import OtherDesignError
@@ -24,6 +25,7 @@ from learnetcd.view_model.model import ClientState
 
 KEY_NOT_FOUND = 100
 TIMED_OUT = 300
+FALSE_CONDITION = (HTTPStatus.NOT_FOUND, HTTPStatus.PRECONDITION_FAILED)
 
 CLIENT = "client"
 _decode = lru_cache(maxsize=256)(api.decode)
@@ -131,6 +133,28 @@ class Request:
         elif self.verb == "watch":
             query["wait"] = "true"
         return f"{self.path}?{urlencode(query)}" if query else self.path
+
+
+def status_of(request: Request) -> Status:
+    """A request's state as `Cluster` classifies it. There, a false condition is no error.
+
+    Nor is the renewal of a lease that has ended, which gRPC's layer answers with a TTL of 0.
+    """
+    response = request.response
+    if response.state == "waiting":
+        return "pending"
+    if response.state == "unknown":
+        is_closed = request.verb == "watch" and (request.v3 or response == CANCELED)
+        return "closed" if is_closed else "unknown"
+    if isinstance(request.message, api.Renew) and response.text == api.LEASE_NOT_FOUND:
+        return "ok"
+    is_false = is_swap(request) and response.status in FALSE_CONDITION
+    return "ok" if response.state == "ok" or is_false else "rejected"
+
+
+def is_swap(request: Request) -> bool:
+    """Whether a put has a condition."""
+    return "prevValue" in request.options or "prevExist" in request.options
 
 
 def _operand(key: str, value: str | None) -> Label:

@@ -16,7 +16,7 @@ LOST_WRITE = "The committed write"
 
 
 class Violation(NamedTuple):
-    """The fields of `events.InvariantViolated`."""
+    """What becomes an `events.InvariantViolated`."""
 
     member: str
     invariant: str

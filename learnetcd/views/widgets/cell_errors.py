@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import linecache
 import re
+import sys
 from textwrap import fill
 from traceback import walk_tb
 from types import FrameType, TracebackType
@@ -17,7 +18,12 @@ from typing import Any, NamedTuple
 from learnetcd.errors import RequestError, TimeLimitError, UserError
 from learnetcd.hooks import notebook
 from learnetcd.hooks.guesses.errors import is_cluster, is_member
-from learnetcd.hooks.guesses.python_errors import hint_for, with_member_names
+from learnetcd.hooks.guesses.python_errors import (
+    hint_for,
+    missing_units,
+    with_member_names,
+    with_own_names,
+)
 from learnetcd.stepping.cluster import leaders
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.views.widgets.display import display_cluster
@@ -40,6 +46,13 @@ def install() -> None:
     if not shell.custom_exceptions:
         mistakes = (UserError, AttributeError, NameError, TypeError, SyntaxError)
         shell.set_custom_exc((RequestError, TimeLimitError, *mistakes), _show_error)
+    shell.events.register("post_run_cell", _note_missing_units)
+
+
+def _note_missing_units(result: Any) -> None:  # noqa: ANN401  # IPython is optional
+    if result is not None:  # as after a cell that was canceled
+        for note in missing_units(result.info.raw_cell, notebook.running_shell().user_ns):
+            print(note, file=sys.stderr)
 
 
 def _show_error(
@@ -97,16 +110,17 @@ def _how_to_continue(line: str) -> str:
 def _mistake(
     error: Exception, frames: list[tuple[FrameType, int]], variables: dict[str, object]
 ) -> Failure | None:
+    _, _, line = _last_line_in_cells(frames).partition(": ")
+    problem = with_own_names(str(error), line, variables)
     if isinstance(error, AttributeError):
         if error.name == "":  # as in all of ours
-            return Failure(str(error))
+            return Failure(problem)
         if failure := _missing_leader(error, *frames[-1]):
             return failure
     if isinstance(error, UserError):
         owners = [frame.f_locals.get("self", frame.f_locals.get("owner")) for frame, _ in frames]
         is_from_cluster = any(is_cluster(owner) or is_member(owner) for owner in owners)
-        _, _, line = _last_line_in_cells(frames).partition(": ")
-        return Failure(with_member_names(str(error), line)) if is_from_cluster else None
+        return Failure(with_member_names(problem, line)) if is_from_cluster else None
     frame, number = frames[-1]
     hint = hint_for(error, _source_line(frame, number), {**variables, **frame.f_locals})
     return Failure(hint) if hint else None

@@ -21,9 +21,9 @@ from itertools import islice
 from learnetcd import events
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.stepping.simulator import invariants
+from learnetcd.tiny_stepper.api.alternatives import TINY_EVENTS
 from learnetcd.tiny_stepper.beats.bare import BareRecorder
 from learnetcd.tiny_stepper.beats.recorder import Recorder
-from learnetcd.tiny_stepper.events.steps import ORIGINS
 from learnetcd.tiny_stepper.loading.imports import module_name
 from learnetcd.tiny_stepper.loading.sources import released_sources, with_changes
 from learnetcd.tiny_stepper.runs.run import TinyRun
@@ -103,15 +103,15 @@ class EditedRun:
     @property
     def violated(self) -> list[str]:
         """The invariants that the class has seen violated."""
-        records = (record for moment in self._moments[: self.shown + 1] for record in moment.events)
-        return [one.fields["invariant"] for one in records if one.type is events.InvariantViolated]
+        seen = (event for moment in self._moments[: self.shown + 1] for event in moment.events)
+        return [event.invariant for event in seen if isinstance(event, events.InvariantViolated)]
 
     def _conditions(self, number: int) -> Iterator[str]:
-        for record in self._moments[number].events:
-            if record.type is events.InvariantViolated:
-                yield VIOLATES + invariants.title_of(record.fields["invariant"])
-            yield record.type.__name__
-            yield f"{record.type.__name__} {record.fields.get('member')}"
+        for event in self._moments[number].events:
+            if isinstance(event, events.InvariantViolated):
+                yield VIOLATES + invariants.title_of(event.invariant)
+            yield event.name
+            yield f"{event.name} {event.member}"
         if number == self.last:
             yield END
 
@@ -122,8 +122,8 @@ def _validate(condition: str) -> str:
         condition = VIOLATES + invariants.title_of(condition.removeprefix(VIOLATES))
     known = [END, *(VIOLATES + one.title for one in invariants.catalogue())]
     known.append(f"{VIOLATES}linearizability")  # the tiny edition's own name for it
-    for kind in ORIGINS:
-        known += [kind.__name__, *(f"{kind.__name__} S{number}" for number in (1, 2, 3))]
+    for name in sorted(kind.__name__ for kind in TINY_EVENTS):
+        known += [name, *(f"{name} S{number}" for number in (1, 2, 3))]
     if condition not in known:
         expected = "an event such as `BecameLeader`, `violates` and an invariant, or `the end`"
         hint = did_you_mean(condition, known)

@@ -1,57 +1,56 @@
 """A wrong guess gets an example, that example runs, and `act` takes the prompt's lines."""
 
-import linecache
+import re
 
 import pytest
 
 from learnetcd import Cluster, RequestError, TinyCluster, UserError, events
 from learnetcd.hooks.guesses import examples
+from learnetcd.stepping.cluster.settings import CONFIG_SETTINGS, MAIN_SETTINGS
 
 BOTH_EDITIONS = {
     "c.sleep(10)": "c.run(seconds=2)",
     "c.run(secs=1)": "c.run(seconds=2)",
-    "c.time_out('S3')": 'c["S3"].campaign()',
+    "c.time_out('S3')": 'c["S1"].campaign()',
     "c['S3'].timeout()": 'c["S3"].campaign()',
-    "c.crash(2, 3)": 'c["S2"].crash()',
+    "c.crash(2, 3)": 'c["S1"].crash()',
     "c.partition('12|3')": 'c.partition(["S1"], ["S2", "S3"])',
-    "c.leader.isolate()": 'c.isolate("S1")',
+    "c.leader.isolate()": 'c.isolate("S2")',
     "c.cut('1>3')": 'c.cut("S1", "S3")',
     "c['S3'].set('x=a')": 'c["S3"].put("x", "1")',
     "c.watch('x', rev=5)": 'c.watch("x", revision=2)',
     "c.s3": 'c["S3"]',
-    "c.log('S2')": 'c["S2"].log',
+    "c.log('S2')": 'c["S1"].log',
     "c.logs": "[member.log for member in c]",
     "c['S3'].state": 'c["S3"].role',
     "c.get('x', consistency='s')": 'c["S1"].get("x", serializable=True)',
 }
 FULL_EDITION = {
-    "c.pause('S2')": 'c["S2"].pause()',
+    "c.pause('S2')": 'c["S1"].pause()',
     "c.delay(1, 3)": 'c.act("delay S1>S3 50")',
     "c['S3'].restart(empty=True)": 'c.act("lose disk S3"); c.act("start S3 empty")',
     "c.get('x', timeout=3)": 'c.act("etcdctl get x --command-timeout=3s")',
 }
 PREPARATIONS = {
-    "restart": "c['S2'].crash()",
-    "resume": "c['S2'].pause()",
+    "restart": "c['S1'].crash()",
+    "resume": "c['S1'].pause()",
     "revoke_lease": "lease = c.grant_lease(5)",
 }
 
 
 def follow_advice(cluster, guess, preparation=""):
     """Make a guess, run the lines that its error suggests, and return them."""
-    if cluster.wait_for_leader() != "S1":
+    if cluster.wait_for_leader() != "S2":
         cluster.run(ms=100)
-        cluster["S1"].campaign()
+        cluster["S2"].campaign()
     cluster.run(ms=100)
     variables = {"c": cluster, "cluster": cluster, "Cluster": Cluster}
     exec(preparation, variables)
-    filename = f"guess {guess}"
-    linecache.cache[filename] = (len(guess), None, [guess], filename)
     with pytest.raises((UserError, AttributeError)) as raised:
-        exec(compile(guess, filename, "exec"), variables)
+        exec(guess, variables)
     lines = [line.strip() for line in str(raised.value).splitlines() if line.startswith("    ")]
     exec("\n".join(lines), variables)
-    return "; ".join(lines)
+    return re.sub(r"\bcluster\b", "c", "; ".join(lines))
 
 
 @pytest.mark.parametrize(("guess", "line"), (BOTH_EDITIONS | FULL_EDITION).items())
@@ -105,6 +104,10 @@ def test_an_error_about_the_clusters_state_gets_no_example():
 def test_a_setting_of_the_whole_cluster_says_where_it_belongs():
     lines = follow_advice(Cluster(3), "c['S2'].configure(election_timeout_ms=(300, 400))")
     assert lines.startswith("c = Cluster(election_timeout_ms=(300, 400))")
+
+
+def test_the_table_of_settings_has_every_main_one_and_no_unknown_one():
+    assert {*MAIN_SETTINGS} <= {*examples.SETTINGS.split()} <= {*MAIN_SETTINGS, *CONFIG_SETTINGS}
 
 
 def test_a_transaction_in_words_gets_the_import():

@@ -61,6 +61,9 @@ def test_a_mistake_in_the_program_keeps_its_traceback(run_failing, code):
     [
         ("cluster.sleep(2)", "cluster.run(seconds=2)"),
         ("cluster.cut('1-3')", 'cluster.cut("S1", "S3")'),
+        ("mine = Cluster(3)\nmine.crash(2)", 'mine["S2"].crash()'),
+        ("mine = Cluster(3)\nmine.wipe('S3')", 'mine.act("lose disk S3")'),
+        ("mine = Cluster(3)\nmine['S1'].timeout(2)", 'mine["S1"].campaign()'),
         ("cluster.heal(1)", "cluster.heal()"),
         ("cluster[2].role", 'cluster["S2"].role'),
         ("partition 1|23", 'cluster.act("partition 1|23")'),
@@ -98,6 +101,6 @@ def test_a_syntax_error_at_run_time_shows_the_calls(run_failing):
 @pytest.mark.usefixtures("run_failing")
 def test_a_duration_without_a_unit_gets_one_note(capsys):
     loop = "for _ in 'ab':\n    cluster.run(5)\n    cluster.run(ms=5)\n    cluster.run(500)"
-    notebook.running_shell().run_cell(LOSE_QUORUM + loop)
+    notebook.running_shell().run_cell(LOSE_QUORUM + loop + "\n# cluster.run(7)")
     (note,) = capsys.readouterr().err.splitlines()
     assert "cluster.run(seconds=5)" in note
