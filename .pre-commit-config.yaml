@@ -1,4 +1,4 @@
-# The quick half of `make test`, before each commit. `make hooks` turns it on.
+# The quick half of `make test`, before each commit. To turn it on: .venv/bin/pre-commit install.
 # The tools are those of the virtual environment, so nothing is fetched and versions agree.
 repos:
   - repo: local

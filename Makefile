@@ -12,7 +12,7 @@ INSTALL = $(if $(UV),$(UV) pip install --python $(BIN)/python,$(BIN)/python -m p
 # Tests start many processes. Without cached bytecode, each would compile the source again.
 unexport PYTHONDONTWRITEBYTECODE
 
-# More workers than cores, because many tests wait for processes. For a debugger: ARGS='-n 0'.
+# More workers than cores, because many tests wait for processes. For a debugger, add -n 0 to ARGS.
 # Each test's duration is recorded in build/durations/.
 PYTEST = $(BIN)/python -m pytest -n 3 --dist loadfile --no-loadscope-reorder\
  --junit-xml=build/durations/$@$(VENV:.venv%=%).xml
@@ -21,10 +21,8 @@ PYTEST = $(BIN)/python -m pytest -n 3 --dist loadfile --no-loadscope-reorder\
 require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is not installed.\
  On Debian: apt-get install $(2)"; exit 1; }
 
-.PHONY: help tui lab class units test test-all tests quick-tests slow-tests lint types quick-types spelling javascript
-.PHONY: book site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
-.PHONY: advice-test fault-test colab-test webkit-test lowest-test wine-test platform-types platform-wheels
-.PHONY: affected stored stored-screens stored-course
+.PHONY: help tui lab class book site fast test affected lint format stored picture constraints clean
+.PHONY: oracle lab-test fault-test advice-test kubernetes-test fast-test wheel long
 .NOTPARALLEL:
 
 help:
@@ -34,7 +32,7 @@ help:
 	@echo "make book     typeset the course as book/how-etcd-works.pdf"
 	@echo "make site     build the course's website in build/site (needs npm)"
 	@echo "make fast     compile the core for more speed (needs a C compiler)"
-	@echo "make test     check style, types and spelling, and run the quick tests"
+	@echo "make test     run the linters and the quick tests (for other tests: ARGS=tests/tiny)"
 	@echo "make format   format the code"
 	@echo "make clean    remove the environments, builds and caches"
 	@echo
@@ -55,62 +53,6 @@ class: $(VENV)/installed
 book: $(VENV)/installed-pdf
 	@$(BIN)/learnetcd book --pdf book/how-etcd-works.pdf $(ARGS)
 
-fast: $(VENV)/installed
-	$(INSTALL) -e '.[fast]'
-	$(BIN)/python packaging/compile.py
-
-# --- checks; tests/suite/tiers.py defines the tiers ---
-
-# mypy uses one core, so it runs beside the tests.
-test: lint
-	@$(MAKE) --no-print-directory spelling quick-types & checks=$$!;\
-	 $(MAKE) --no-print-directory quick-tests; status=$$?; wait $$checks && exit $$status
-
-test-all: test types slow-tests
-
-lint: $(VENV)/installed-test
-	$(BIN)/ruff check
-	$(BIN)/ruff format --check
-
-types: $(VENV)/installed-dev
-	$(BIN)/mypy
-
-# Without the extras, their types are unknown, so this leaves out the rules that would object.
-quick-types: $(VENV)/installed-test
-	$(BIN)/mypy --cache-dir .mypy_cache/quick --ignore-missing-imports --allow-subclassing-any\
-	 --allow-untyped-decorators --no-warn-return-any --no-warn-unused-ignores
-
-platform-types: $(VENV)/installed-dev
-	$(BIN)/mypy --config-file tests/platforms/windows.ini
-	$(BIN)/mypy --platform darwin --cache-dir .mypy_cache/darwin
-
-spelling: $(VENV)/installed-test
-	$(BIN)/codespell
-
-javascript:
-	$(call require,npm,npm)
-	npm ci --no-audit --no-fund
-	npm run check
-
-units: $(VENV)/installed-dev
-	$(PYTEST) --tier units -n 2 $(ARGS)
-
-quick-tests: $(VENV)/installed-test
-	$(PYTEST) --tier quick -n 2 $(ARGS)
-
-slow-tests: $(VENV)/installed-dev
-	$(call require,tmux,tmux)
-	$(PYTEST) --tier slow $(ARGS)
-
-tests: $(VENV)/installed-dev
-	$(PYTEST) $(ARGS)
-
-# The quick and slow tests that the changes since a commit can affect.
-SINCE = HEAD
-
-affected: $(VENV)/installed-dev
-	selected=$$($(BIN)/python -m tests.suite.affected $(SINCE)) && $(PYTEST) --periodic=exclude $$selected $(ARGS)
-
 BASE_URL ?= https://example.org/etcd
 SOURCE_URL ?= https://example.org/source
 
@@ -119,6 +61,42 @@ site: $(VENV)/installed-dev
 	rm -rf build/site
 	$(BIN)/learnetcd site build/site --base-url $(BASE_URL) --source-url $(SOURCE_URL)
 
+fast: $(VENV)/installed
+	$(INSTALL) -e '.[fast]'
+	$(BIN)/python packaging/compile.py
+
+# --- checks for every change; tests/suite/tiers.py defines the tiers ---
+
+ifdef ARGS
+test: $(VENV)/installed-dev
+	$(PYTEST) $(ARGS)
+else
+# mypy uses one core, so it runs beside the tests. Without the extras, their types are unknown, so it
+# leaves out the rules that would object.
+test: $(VENV)/installed-test
+	$(BIN)/ruff check
+	$(BIN)/ruff format --check
+	$(BIN)/codespell && $(BIN)/mypy --cache-dir .mypy_cache/quick --ignore-missing-imports\
+	 --allow-subclassing-any --allow-untyped-decorators --no-warn-return-any\
+	 --no-warn-unused-ignores & checks=$$!;\
+	 $(PYTEST) --tier quick -n 2; status=$$?; wait $$checks && exit $$status
+endif
+
+# The quick and slow tests that the changes since a commit can affect.
+SINCE = HEAD
+
+affected: $(VENV)/installed-dev
+	selected=$$($(BIN)/python -m tests.suite.affected $(SINCE)) && $(PYTEST) --periodic=exclude $$selected $(ARGS)
+
+# What `make test` cannot check without every extra, or without Node.js.
+lint: $(VENV)/installed-dev
+	$(call require,npm,npm)
+	$(BIN)/mypy
+	npm ci --no-audit --no-fund
+	npm run check
+
+# --- checks that need other programs, or much time ---
+
 # The largest files start first, so that the two workers finish together.
 lab-test: site
 	$(PYTEST) -n 2 --loadscope-reorder tests/lab $(ARGS)
@@ -126,42 +104,6 @@ lab-test: site
 # In one process, because on an overloaded machine, the members stall.
 fault-test: $(VENV)/installed-dev
 	$(PYTEST) -n 0 tests/fault_test $(ARGS)
-
-NEEDS_UV = $(or $(UV),$(error make $@ needs uv. To install it: pip install uv))
-
-platform-wheels:
-	@$(NEEDS_UV) --version
-	sh packaging/check_wheels.sh
-
-# The installation fails if one of our bounds would replace a package of Colab's kernel.
-colab-test: $(VENV)/installed-dev
-	$(NEEDS_UV) venv --quiet --allow-existing --python $(BIN)/python build/colab
-	$(UV) pip install --quiet --python build/colab -r .ci/colab.txt -e '.[widgets]'
-	$(PYTEST) -n 0 tests/hosts/test_colab.py $(ARGS)
-
-# trio cannot run under Wine 8, so a lecture's room is left out.
-wine-test:
-	$(call require,wine,wine wine64)
-	tests/platforms/wine.sh -m pytest --noconftest tests/platforms/portable.py -k 'not room' $(ARGS)
-
-webkit-test: $(VENV)/installed-dev
-	$(call require,WebKitWebDriver,webkit2gtk-driver)
-	$(call require,xvfb-run,xvfb)
-	$(INSTALL) selenium
-	xvfb-run --auto-servernum $(PYTEST) -n 0 tests/hosts/test_webkit.py $(ARGS)
-
-# Some tests for each required package, and for those of the extra `widgets`. Use Python 3.14,
-# because the oldest versions have no wheels for later ones.
-lowest-test: $(VENV)/installed
-	$(NEEDS_UV) venv --quiet --clear --python $(BIN)/python build/lowest
-	$(UV) pip install --quiet --python build/lowest --resolution lowest-direct -e '.[widgets]'
-	$(UV) pip install --quiet --python build/lowest pytest hypothesis
-	build/lowest/bin/python -m pytest -q --hypothesis-profile=brief -W ignore::DeprecationWarning\
-	 $(addprefix tests/etcd/,etcdctl/test_shell.py etcdctl/test_v3_accounts.py\
-	 store_v3/test_accounts.py server/bootstrap/test_discovery.py\
-	 server/secure/test_certificates.py server/secure/test_tls_files.py)\
-	 $(addprefix tests/,lectures/test_qr_code.py tiny/test_server.py tui/test_screen.py\
-	 views/widgets/test_stage.py util/test_yaml_files.py) $(ARGS)
 
 # Later versions of etcd give different output. These tests spend three quarters of their time waiting.
 # The largest files start first, so that the workers finish together.
@@ -202,11 +144,6 @@ fast-test: $(VENV)/installed-dev fast
 	 $(addprefix tests/stepping/,simulator determinism scenarios/test_scenes.py session/build_views\
 	 prompt/test_prompt.py prompt/cluster/test_repairs.py stage/test_stage.py)\
 	 $(addprefix tests/,checks/test_model_checker.py checks/test_swarm.py views/figures/test_exports.py) $(ARGS)
-
-# Tracing, which stops endless loops and marks the lines that ran, differs between Python versions.
-determinism: $(VENV)/installed
-	$(INSTALL) pytest hypothesis psutil
-	$(BIN)/python -m pytest -q tests/stepping/determinism tests/student_code/test_parts.py tests/stepping/code_view
 
 # The wheel must contain every file of the packages, scenes and style sheets included.
 wheel: $(VENV)/installed
@@ -250,7 +187,8 @@ long: $(VENV)/installed-dev
 	LEARNETCD_TABLES=50000 $(PYTEST) tests/stepping/simulator/log_tables/test_spellings.py
 	LEARNETCD_SHELL_LINES=400 $(PYTEST) tests/oracle/test_shell.py
 	LEARNETCD_ADVICE_SEEDS=200 $(PYTEST) tests/checks/raft_lab/test_advice.py -k correct_design
-	LEARNETCD_EVERY_RUN=1 LEARNETCD_MIXED_SEEDS=20 $(MAKE) tests lab-test
+	LEARNETCD_EVERY_RUN=1 LEARNETCD_MIXED_SEEDS=20 $(MAKE) test ARGS=tests
+	LEARNETCD_EVERY_RUN=1 LEARNETCD_MIXED_SEEDS=20 $(MAKE) lab-test
 	$(MAKE) fast-test ARGS='--hypothesis-profile=ci tests/stepping/session/explain'
 
 # --- maintenance ---
@@ -262,19 +200,16 @@ format: $(VENV)/installed-test
 CHAPTERS = lessons/learnetcd_lessons/chapters
 
 # Rewrites every stored copy of the product's words. It needs no browser, and no idle machine.
-stored: stored-screens stored-course tables
-
-stored-screens: $(VENV)/installed-dev
+stored: $(VENV)/installed-dev
 	LEARNETCD_REWRITE=1 $(PYTEST) -q -n 2 -m stored $$(grep -rl --include='*.py' mark.stored tests)
 	$(BIN)/python tests/tui/readme_picture.py
 	$(BIN)/python -m tests.views.widgets.example_animation
-
-stored-course: $(VENV)/installed-dev
 	$(BIN)/python -m tests.lessons.repeatable_outputs
 	cp $(CHAPTERS)/the_architecture_of_etcd/outputs/1.svg docs/five-parts.svg
 	$(BIN)/python -m learnetcd_lessons.old_files.shipped_scenes
 	rm -f notebooks/*.ipynb
 	$(BIN)/python -m learnetcd_lessons.jupyter.notebook notebooks
+	$(BIN)/python -m learnetcd_book.manual.tables docs/*.md
 
 # Also renews what real processes print, and the README's screenshots of a browser.
 picture: $(VENV)/installed-dev
@@ -282,12 +217,6 @@ picture: $(VENV)/installed-dev
 	cp $(CHAPTERS)/the_tiny_edition/faults/outputs/13.svg docs/fault-test.svg
 	$(MAKE) stored
 	$(PYTEST) tests/lab/readme_pictures.py
-
-tables: $(VENV)/installed-dev
-	$(BIN)/python -m learnetcd_book.manual.tables docs/*.md
-
-hooks: $(VENV)/installed-dev
-	$(BIN)/pre-commit install
 
 constraints: $(VENV)/installed
 	$(BIN)/python -m venv --clear build/constraints

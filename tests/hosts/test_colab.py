@@ -1,4 +1,4 @@
-"""The notebooks with the versions of `.ci/colab.txt`, which `make colab-test` installs.
+"""The notebooks with the versions of `.ci/colab.txt`, for `tests/platforms/check colab`.
 
 Colab's own front end cannot run here. Notebook 6 displays the same versions of the widgets.
 """

@@ -2,7 +2,7 @@
 
     python -m pytest --noconftest tests/platforms/portable.py
 
-`make wine-test` runs them under Wine, and `test_without_unix.py` runs most of them in CI.
+`check wine` runs them under Wine, and `test_without_unix.py` runs most of them in CI.
 """
 
 import asyncio

@@ -1,8 +1,8 @@
 """The tiers of the test suite. `conftest.py` selects and enforces them.
 
-    units      use no process or socket                  make units
+    units      use no process or socket                  make test ARGS='--tier units'
     quick      those that are listed in QUICK            make test
-    slow       all others                                make test-all
+    slow       all others                                make test ARGS='--tier slow'
     periodic   those that are listed in periodic.txt     .ci/run periodic
     long       further seeds and combinations            make long
 
