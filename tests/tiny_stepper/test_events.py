@@ -9,6 +9,7 @@ from learnetcd import Cluster, TinyCluster, UserError, events
 from learnetcd.hooks.common.member import CommonMember
 from learnetcd.hooks.common.request import CommonRequest
 from learnetcd.hooks.hooks import ALL_EVENTS
+from tests.support.events import NOT_SIMULATED
 from tests.tiny_stepper.copies import copy_with
 
 FULL_EDITION_ONLY = {
@@ -91,7 +92,7 @@ def field_shapes(run):
 def test_each_field_holds_the_same_kind_of_value_in_both_editions(tiny_events, full_events):
     tiny = field_shapes(tiny_events)
     full = field_shapes(full_events)
-    assert {name for name, _ in tiny.keys() - full.keys()} == {"HttpRequestReceived"}
+    assert {name for name, _ in tiny.keys() - full.keys()} == NOT_SIMULATED
     for field in tiny.keys() & full.keys():
         assert tiny[field] == full[field], field
 

@@ -13,6 +13,7 @@ import pytest
 from learnetcd import Cluster, Member, Message, Request, RequestError, UserError, events
 from learnetcd.hooks.hooks import EVENT_TYPES
 from learnetcd.util.source_lookup import source_of
+from tests.support.events import NOT_SIMULATED
 
 SEEDS = range(8)
 
@@ -143,7 +144,7 @@ def test_every_type_of_event_occurs_and_describes_itself():
     examples = {}
     for cluster, seen in [*map(random_run, SEEDS), run_with_rare_events()]:
         examples |= {event.name: (cluster, event) for event in reversed(seen)}
-    assert set(EVENT_TYPES) - set(examples) == {"HttpRequestReceived"}
+    assert set(EVENT_TYPES) - set(examples) == NOT_SIMULATED
     for cluster, event in examples.values():
         assert event.sentence.endswith(".")
         assert source_of(event.source)

@@ -1,0 +1,3 @@
+"""The events that a simulated `Cluster` never reports."""
+
+NOT_SIMULATED = {"HttpRequestReceived"}
