@@ -277,7 +277,7 @@ class Camera:
                 return number, code_view.view_of(calls[-1], shot.code.member, line)
         code = self.shots[numbers[0]].code
         if code:
-            code = without_decisive_line(code)
+            code = code.without_decisive_line()
         return numbers[0], code
 
     def add_verdict(self, advice: str, code: code_view.CodeView | None) -> None:
@@ -511,12 +511,6 @@ def calls_of_last_input(calls: list[code_view.Call]) -> list[code_view.Call]:
         if not call.callers and call.function in INPUTS:
             return [call, *takewhile(lambda inner: inner.callers, calls[start + 1 :])]
     return []
-
-
-def without_decisive_line(code: code_view.CodeView) -> code_view.CodeView:
-    """Point at no line, for a run that shows only which function is wrong."""
-    lines = tuple(replace(line, is_decisive=False) for line in code.lines)
-    return replace(code, lines=lines)
 
 
 def _sets_follower(call: code_view.Call) -> bool:

@@ -82,6 +82,10 @@ class CodeView:
         """The same code, as that of one box of a picture."""
         return replace(self, traced_step=self.traced_step and replace(self.traced_step, box=name))
 
+    def without_decisive_line(self) -> CodeView:
+        """Point at no line, for a run that shows only which function is wrong."""
+        return replace(self, lines=tuple(replace(line, is_decisive=False) for line in self.lines))
+
 
 NO_CODE = CodeView("", "", (), "", (), "No member runs any code in this step.")
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import replace
 
-from learnetcd.checks.raft_lab.film import Film, verdict, without_decisive_line
+from learnetcd.checks.raft_lab.film import Film, verdict
 from learnetcd.checks.raft_lab.guard import Program
 from learnetcd.checks.raft_lab.retries.model import MEMBERS, Append, Step
 from learnetcd.checks.raft_lab.retries.reporter import Reporter, tile_text, visible_entries
@@ -80,7 +80,7 @@ class Camera:
             failed = [call for call in calls if call.raised_at][-1:]
             if (actor or failed) and (call := code_view.most_relevant(failed or calls, "")):
                 view = code_view.view_of(call, actor, "")
-                self.code = view if failed else without_decisive_line(view)
+                self.code = view if failed else view.without_decisive_line()
 
     def note_delivery(self, messages: list[Message]) -> None:
         """Remember the cluster as it is while some messages are in flight."""

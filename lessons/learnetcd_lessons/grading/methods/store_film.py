@@ -62,7 +62,7 @@ def film(
     mistake = _first_mistake(difference)
     for position, (step, expected, actual) in enumerate(difference.exchanges):
         call = take(step)
-        code = _plain_view(call) if call else NOT_CALLED
+        code = view_of(call, "").without_decisive_line() if call else NOT_CALLED
         with suppress(AttributeError, TypeError):  # after a wrong type, keep the last picture
             yours.take(step, actual, Keyspace.of(copy.store))
             board = yours.draw()
@@ -72,12 +72,6 @@ def film(
         add(_caption(step, expected, actual, is_mistake=bool(label)), board, code, label)
     add("For comparison, this is etcd's store after the same steps.", etcds.draw(), NOT_CALLED)
     return beats
-
-
-def _plain_view(call: Call) -> CodeView:
-    """The run shows only which call is wrong, so no line is emphasized."""
-    view = view_of(call, "")
-    return replace(view, lines=tuple(replace(line, is_decisive=False) for line in view.lines))
 
 
 def _first_mistake(difference: Difference) -> int:
