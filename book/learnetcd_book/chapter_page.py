@@ -45,9 +45,11 @@ from learnetcd_lessons.content.markup import heading_html, hints_html, inline_ht
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
 from learnetcd_lessons.grading.folder import open_scene_command
-from learnetcd_lessons.jupyter import cells, notebook, prediction
+from learnetcd_lessons.jupyter import layout, notebook, prediction
+from learnetcd_lessons.jupyter.pictures import picture_of_scene
+from learnetcd_lessons.terminal.cell_runner import Output
 from learnetcd_lessons.terminal.messages import title_with_note
-from learnetcd_lessons.terminal.output import Output, answer_with_output, outputs
+from learnetcd_lessons.terminal.output import answer_with_output, outputs
 
 EXAMPLE = re.compile(r"`examples/\w+\.py`")
 """The name of an example, which becomes a link to the manual."""
@@ -67,7 +69,7 @@ def chapter_page(chapter: Chapter, *, has_lab: bool = False) -> str:
     """Return a chapter's page, as the JSON of a notebook."""
     page_cells = _cells_with_handover([(chapter, part) for part in chapter.body()], has_lab=has_lab)
     if has_lab:
-        _link_to_notebook(page_cells, notebook.file_name(chapter))
+        _link_to_notebook(page_cells, layout.file_name(chapter))
     if chapter.appendix_text():
         page_cells.append(notebook.markdown_cell(v2_appendix.link()))
     return notebook.serialize_notebook(page_cells + notebook.next_step_cells(chapter))
@@ -159,7 +161,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.Source(symbol):
             return _listing_block(chapter, symbol)
         case lesson.ScenePart(name, in_strip=True):
-            figure = cells.picture_of_scene(chapter, part)
+            figure = picture_of_scene(chapter, part)
             claim = chapter.scene(name).claim
             picture = figure_block(figure, claim, open_scene_command(chapter, name))
             return f"{picture}\n\n{raw_html(frames.stage_element(name, has_poster=True))}"

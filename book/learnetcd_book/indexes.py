@@ -22,7 +22,7 @@ from importlib import import_module
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.etcd.raft.rules import Rules
 from learnetcd.etcd.tracing import Rule, TraceEvent
-from learnetcd.views.controller.glossary import ALIASES
+from learnetcd.views.controller.glossary import ALIASES, GLOSSARY
 from learnetcd_book.manual.pages import toctree
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content import claims, lesson, v2_appendix
@@ -34,7 +34,6 @@ from learnetcd_lessons.content.course import (
     SUGGESTED_PATHS,
     listed_routes,
 )
-from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.raft_page import raft_page
 from learnetcd_lessons.content.unnumbered import UnnumberedPage
 from learnetcd_lessons.search import chinese

@@ -46,7 +46,7 @@ from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapte
 from learnetcd_lessons.content.lesson import ScenePart
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.grading.folder import open_scene_command
-from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter import layout, notebook
 from learnetcd_lessons.jupyter.layout import CONTENTS_FILE
 from learnetcd_lessons.terminal.pages import played
 
@@ -136,7 +136,7 @@ def build_chapter(number: int, has_python: bool) -> Texts:
         for part, transcript in transcripts(chapter).items():
             name = transcript_name(chapter, part)
             texts[frames.run_path(name)] = frames.transcript_script(name, transcript)
-        texts[f"notebooks/{notebook.file_name(chapter)}"] = notebook.notebook_text(chapter)
+        texts[f"notebooks/{layout.file_name(chapter)}"] = notebook.notebook_text(chapter)
     return texts
 
 

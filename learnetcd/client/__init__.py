@@ -29,11 +29,11 @@ from learnetcd.client.results import (
     KeyNotFoundError,
     Node,
     NotEtcdError,
-    OutcomeUnknownError,
     PermissionDeniedError,
     RequestRejectedError,
 )
 from learnetcd.client.watch import Watch
+from learnetcd.errors import OutcomeUnknownError
 from learnetcd.etcd.net.credentials import Credentials
 
 __all__ = [

@@ -46,18 +46,14 @@ class Client:
         *,
         timeout_s: float = TIMEOUT_S,
         credentials: Credentials = NO_CREDENTIALS,
-        patience_s: float | None = None,
     ) -> None:
         """Create a client from the members' client URLs. Pass several to enable failover.
 
         The `http://` prefix is optional, and a string may contain several comma-separated URLs.
         `credentials` holds the certificates, user name and password, if the cluster requires them.
-        `patience_s` is the old name for `timeout_s`.
         """
         if transport is None:
             transport = HttpTransport(RESPONSE_TIMEOUT_S, credentials=credentials)
-        if patience_s is not None:
-            timeout_s = patience_s
         self._members = Members(parse_urls(urls), transport, timeout_s)
 
     async def __aenter__(self) -> Self:

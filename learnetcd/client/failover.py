@@ -30,9 +30,9 @@ from learnetcd.client.results import (
     ClientError,
     ClusterUnreachableError,
     NotEtcdError,
-    OutcomeUnknownError,
     parse_change,
 )
+from learnetcd.errors import OutcomeUnknownError
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.net.http_client import HandshakeError, NoResponseError, NotConnectedError
 

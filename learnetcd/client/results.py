@@ -18,7 +18,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from learnetcd import errors
-from learnetcd.errors import OutcomeUnknownError as OutcomeUnknownError
 from learnetcd.etcd.store_v2.errors import (
     COMPARE_FAILED,
     EVENT_INDEX_CLEARED,

@@ -11,13 +11,13 @@ import typst
 from pypdf import PdfReader
 
 from learnetcd.cli import main
+from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd_book.printed import chapter as printed_chapter
 from learnetcd_book.printed import document, markup
 from learnetcd_book.printed.command import output_file
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.course import ROUTES
-from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.unnumbered import TUTORIALS, folders_with_cells
 from learnetcd_lessons.jupyter import lab
 from learnetcd_lessons.terminal.output import outputs

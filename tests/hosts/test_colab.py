@@ -16,7 +16,7 @@ from learnetcd.views.widgets.still import WIDGET_VIEW
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.jupyter.notebook import file_name
+from learnetcd_lessons.jupyter.layout import file_name
 from tests.lab.conftest import free_port, notebook, stop
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
 from tests.lab.test_lab import save_screenshot

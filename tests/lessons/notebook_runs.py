@@ -9,7 +9,7 @@ from unittest.mock import patch
 from matplotlib import pyplot
 
 from learnetcd_lessons.grading import folder
-from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter import layout
 from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.terminal.cell_runner import SHOW_PICTURE, run, run_cell
 from learnetcd_lessons.terminal.output import code_cells
@@ -50,7 +50,7 @@ def run_notebook(chapter, lessons_dir):
 
 
 def stored_code(chapter):
-    text = (ROOT / "notebooks" / notebook.file_name(chapter)).read_text(encoding="utf-8")
+    text = (ROOT / "notebooks" / layout.file_name(chapter)).read_text(encoding="utf-8")
     cells = json.loads(text)["cells"]
     return ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
 

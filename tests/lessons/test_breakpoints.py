@@ -86,9 +86,10 @@ def test_a_removed_breakpoint_does_not_stop_after_a_restart(
     chapter, exercise = exercise_by_id(parse_id("read_answer"))
     cell = folder.code_stub(chapter, exercise) + edit
     keyboard += ["q"]
-    Lesson(1, tmp_path).check_code(exercise, f"{cell}breakpoint()\n")
+    stopping = f"{cell}breakpoint()\n"
+    Lesson(1, tmp_path).check_cell(exercise, stopping, stopping)
     assert INSTRUCTIONS in capsys.readouterr().out
-    result = Lesson(1, tmp_path).check_code(exercise, cell)
+    result, _ = Lesson(1, tmp_path).check_cell(exercise, cell, cell)
     assert capsys.readouterr().out == ""
     assert "breakpoint" not in result.sentence
 

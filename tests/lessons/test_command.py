@@ -310,11 +310,22 @@ def test_a_learning_path_decides_the_next_exercise(
     assert PATHS["operator"].audience in out
     assert max(map(len, out.split("\n"))) <= 80
     assert len(out.split("\n")) <= 24
-    assert main(["lesson", "path", "interview"]) == 0
-    assert (
-        "Next: Predict the leader [next_leader], in 03_leader_election" in capsys.readouterr().out
-    )
+    assert main(["lesson", "path", "operator"]) == 0
+    assert "Next: " in capsys.readouterr().out
+    assert Progress.read(current_folder).path == "operator"
+
+
+def test_a_folder_keeps_a_path_that_can_no_longer_be_selected(
+    current_folder: Path, capsys: pytest.CaptureFixture[str]
+):
     progress = Progress.read(current_folder)
+    with progress.updating():
+        progress.path = "interview"
+    with pytest.raises(SystemExit):
+        main(["lesson", "path", "builder"])
+    assert "operator" in capsys.readouterr().err
+    assert main(["lesson"]) == 0
+    assert "Next: Predict the leader [next_leader]" in capsys.readouterr().out
     for id_ in progress.ids():
         progress.for_exercise(id_).skipped = id_.partition(".")[0] in ("3", "4", "5", "8", "9")
     progress.save()

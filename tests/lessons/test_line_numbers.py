@@ -66,7 +66,7 @@ def test_a_notebook_counts_from_the_top_of_the_cell_as_it_was_typed(
     shell.events = SimpleNamespace(register=lambda *_: None)
     monkeypatch.setitem(sys.modules, "IPython", SimpleNamespace(get_ipython=lambda: shell))
     folder.start(tmp_path, only=[])
-    result = Lesson(chapter.number, tmp_path).check_code(exercise, stub)
+    result, _ = Lesson(chapter.number, tmp_path).check_cell(exercise, stub, stub)
     assert named_lines(result.sentence) == [line_at(stub, body.start()) + 1]
 
 

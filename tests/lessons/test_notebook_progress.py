@@ -121,13 +121,14 @@ def test_a_time_limit_is_no_verdict_and_loses_no_code(
     def check_with_result(code, result):
         with monkeypatch.context() as patch:
             patch.setattr(lesson, "grade_file", lambda *_: result)
-            lesson.check_code(exercise, code)
+            lesson.check_cell(exercise, code, code)
 
     if has_passed_before:
         check_with_result(solution, PASSED)
     before = Progress.read(lesson_folder).by_id
     monkeypatch.setattr(grader_process, "TIMEOUT_S", 0)
-    assert lesson.check_code(exercise, solution).status == "No result"
+    result, _ = lesson.check_cell(exercise, solution, solution)
+    assert result.status == "No result"
     assert Progress.read(lesson_folder).by_id == before
     check_with_result("wrong", ExerciseResult(False, ""))
     path = folder.path_of(lesson_folder, "3.3")

@@ -7,7 +7,7 @@ import pytest
 from learnetcd_lessons.authoring.reading_aids import with_reading_aids
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
-from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter import layout, notebook
 from tests.support.paths import ROOT
 
 ANSWER = "<summary>Answer</summary>"
@@ -31,7 +31,7 @@ def test_an_aid_is_only_an_output_and_a_learners_cell_has_none(part, label, text
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
 def test_each_stored_question_has_its_answer_and_each_scene_its_steps(chapter):
-    text = (ROOT / "notebooks" / notebook.file_name(chapter)).read_text(encoding="utf-8")
+    text = (ROOT / "notebooks" / layout.file_name(chapter)).read_text(encoding="utf-8")
     outputs = {
         cell["source"][-1]: str(cell["outputs"])
         for cell in json.loads(text)["cells"]

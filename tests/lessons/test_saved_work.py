@@ -102,8 +102,8 @@ def test_running_the_notebook_again_keeps_a_solution_from_the_editor(
 
 def test_a_notebook_that_was_saved_too_early_loses_no_unfinished_work(current_folder: Path):
     later = f"# almost\n{WRONG}"
-    Lesson(3).check_code(EXERCISE, later)
-    Lesson(3).check_code(EXERCISE, WRONG)
+    Lesson(3).check_cell(EXERCISE, later, later)
+    Lesson(3).check_cell(EXERCISE, WRONG, WRONG)
     assert Path("3_grant_vote.py.before").read_text() == later
 
 

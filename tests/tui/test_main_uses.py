@@ -8,7 +8,7 @@ import sys
 from urllib.request import Request
 
 from learnetcd_lessons.content.chapter import chapter_by_number
-from learnetcd_lessons.jupyter.notebook import file_name
+from learnetcd_lessons.jupyter.layout import file_name
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
 from tests.support.processes import OPENER, free_port_range
 from tests.support.waiting import TIMEOUT_S

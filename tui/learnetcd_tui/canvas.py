@@ -18,7 +18,6 @@ from itertools import groupby, zip_longest
 from rich.cells import cell_len
 
 from learnetcd.util.graphemes import graphemes
-from learnetcd.util.text import format_ms as format_ms  # released as `milliseconds`
 from learnetcd.util.text import printable, split_at_spaces
 from learnetcd.view_model.labels import fit_label
 from learnetcd.view_model.target import Target

@@ -10,8 +10,8 @@ from collections.abc import Iterable
 
 from learnetcd.etcd.etcdctl import verbs as v2_verbs
 from learnetcd.etcd.etcdctl.v3 import verbs as v3_verbs
+from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd_book.printed.markup import blocks, call, string
-from learnetcd_lessons.content.glossary import GLOSSARY
 
 OTHER_SUBJECTS = """\
 advertised URL · alarm · apiserver · applier · apply queue · authentication · B+ tree · backup ·

@@ -18,7 +18,6 @@ from learnetcd.client.results import (
     ClusterUnreachableError,
     HistoryCompactedError,
     NotEtcdError,
-    OutcomeUnknownError,
     PermissionDeniedError,
     RequestRejectedError,
 )
@@ -28,7 +27,7 @@ from learnetcd.client.v3.lease import Lease
 from learnetcd.client.v3.requests import Key, delete, get, put
 from learnetcd.client.v3.results import Change, KeyValueResult, LeaseNotFoundError, Pair, TxnResult
 from learnetcd.client.v3.watch import Watch
-from learnetcd.errors import NoSpaceError
+from learnetcd.errors import NoSpaceError, OutcomeUnknownError
 from learnetcd.etcd.net.credentials import Credentials
 
 __all__ = [

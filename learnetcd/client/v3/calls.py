@@ -23,10 +23,10 @@ from learnetcd.client.results import (
     ClientError,
     ClusterUnreachableError,
     NotEtcdError,
-    OutcomeUnknownError,
     RequestRejectedError,
 )
 from learnetcd.client.v3.results import error_for_status
+from learnetcd.errors import OutcomeUnknownError
 from learnetcd.etcd.api_v3.gateway_errors import parse_status
 from learnetcd.etcd.api_v3.message_json import read_message, to_json
 from learnetcd.etcd.net.credentials import Credentials

@@ -17,7 +17,3 @@ for each of etcd's .proto files: `raftpb`, `walpb`, `snappb`, `etcdserverpb`; `p
 the v3 API's messages in `rpcpb/`, and `proto3_spans`, which locates their fields; and `crc32c`, the
 checksum for records on disk.
 """
-
-from learnetcd.etcd.wire.protobuf import MalformedMessageError, Span
-
-__all__ = ["MalformedMessageError", "Span"]

@@ -26,8 +26,6 @@ from learnetcd.client import (
     OutcomeUnknownError,
 )
 from learnetcd.errors import unwrap_exception_group
-from learnetcd.recipes.demo.link import DelayedBody as DelayedBody  # also importable from here
-from learnetcd.recipes.demo.link import Link as Link
 
 FAULTS = ("killed", "paused", "cut", "leader")
 RETRY_DELAY_S = 0.1

@@ -28,6 +28,7 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.raft.rules import Rules
 from learnetcd.etcd.tracing import Rule
 from learnetcd.stepping.simulator.language import library, scene_runner
+from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd_lessons.authoring import house_rules
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.configurations import FORMS
@@ -53,7 +54,6 @@ from learnetcd_lessons.content.chapter import (
 )
 from learnetcd_lessons.content.chapter.chapter import wrong_options
 from learnetcd_lessons.content.claims import CLAIMS
-from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.grading import answer_sheet, folder, grader_process
 from learnetcd_lessons.grading.grader import grade_exercise
 from learnetcd_lessons.old_files.first_edition import is_builtin_chapter

@@ -17,7 +17,8 @@ from learnetcd_lessons.belief_test.findings import format_report
 from learnetcd_lessons.belief_test.paper import BeliefTestForm
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.jupyter import workspace
-from learnetcd_lessons.jupyter.cells import CellOutput, show_question
+from learnetcd_lessons.jupyter.cell_output import CellOutput
+from learnetcd_lessons.jupyter.cells import show_question
 
 
 def show_next_question(form: str = "") -> object:

@@ -24,7 +24,7 @@ from learnetcd_lessons.cli.plant import run_plant
 from learnetcd_lessons.cli.search import run_search, with_literal_words
 from learnetcd_lessons.cli.store_lab import run_store_lab
 from learnetcd_lessons.content import unnumbered
-from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.content.course import SUGGESTED_PATHS
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
 
 Handler = Callable[[argparse.Namespace], int]
@@ -185,7 +185,8 @@ def _add_reading_commands(command: _AddCommand) -> None:
     add("number", nargs="?", metavar="N", type=int, help="a chapter (default: all)")
 
     add = command("path", "list the paths through the course, or select one", reading.run_path)
-    add("path", nargs="?", choices=PATHS, metavar="NAME", help="evening, main or operator")
+    names = [path.name for path in SUGGESTED_PATHS]
+    add("path", nargs="?", choices=names, metavar="NAME", help="evening, main or operator")
 
     add = command("placement", "take a quiz to find your first chapter", reading.run_placement_quiz)
     add("answers", nargs="?", metavar="ABC", help="your answers (default: ask)")

@@ -204,7 +204,7 @@ PATHS = {
     )
 }
 SUGGESTED_PATHS = (EVENING, PATHS["main"], PATHS["operator"])
-"""The others are not listed, but learners' folders may have selected them."""
+"""The others can no longer be selected, but a learner's folder that has one keeps it."""
 
 
 def listed_routes() -> tuple[Route, ...]:

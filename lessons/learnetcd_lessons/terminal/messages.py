@@ -50,7 +50,8 @@ from learnetcd_lessons.grading.folder import (
     subfolder_name,
 )
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.output import Output, answer_with_output, outputs
+from learnetcd_lessons.terminal.cell_runner import Output
+from learnetcd_lessons.terminal.output import answer_with_output, outputs
 from learnetcd_lessons.terminal.wrap import WIDTH, wrap_feedback, wrap_prose
 
 COLUMN = 28

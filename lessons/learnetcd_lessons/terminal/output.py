@@ -21,8 +21,7 @@ from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.lesson import Cell, Suggestion
 from learnetcd_lessons.content.unnumbered import folders_with_cells
-from learnetcd_lessons.terminal.cell_runner import Output as Output
-from learnetcd_lessons.terminal.cell_runner import run_cells
+from learnetcd_lessons.terminal.cell_runner import Output, run_cells
 from learnetcd_lessons.terminal.recorded_blocks import RECORDED, record_blocks, record_kubernetes
 
 FOLDER = "outputs"

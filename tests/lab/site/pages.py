@@ -7,7 +7,8 @@ from learnetcd_book import frames, listing_runs, notebook_lab
 from learnetcd_book.chapter_page import transcript_name, work_area_block
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.transcripts import transcripts
-from learnetcd_lessons.jupyter.notebook import code_cell, file_name
+from learnetcd_lessons.jupyter.layout import file_name
+from learnetcd_lessons.jupyter.notebook import code_cell
 from tests.lab import test_second_sitting as sitting
 from tests.lab.conftest import REQUESTED_URLS, notebook
 from tests.lab.pages import PAGE

@@ -9,12 +9,12 @@ from urllib.parse import urlsplit
 import pytest
 
 from learnetcd.cli.commands import COMMANDS
+from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd_book.chapter_page import chapter_page
 from learnetcd_book.teach_page import PDF
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
-from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.content.unnumbered import PAGES
 from learnetcd_lessons.search.entries import course_index
 from tests.book.links import ONLY_ON_THE_SITE, Page, broken_links, read_pages, resolve, size_of

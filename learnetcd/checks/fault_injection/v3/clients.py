@@ -26,11 +26,12 @@ from learnetcd.checks.fault_injection.v3.reference_model import (
     unwrap_responses,
     without_headers,
 )
-from learnetcd.client.results import ClientError, OutcomeUnknownError
+from learnetcd.client.results import ClientError
 from learnetcd.client.v3.calls import JSON_HEADERS, parse_message
 from learnetcd.client.v3.client import operation
 from learnetcd.client.v3.requests import Key, delete, get, put
 from learnetcd.client.v3.results import LeaseNotFoundError
+from learnetcd.errors import OutcomeUnknownError
 from learnetcd.etcd.api_v3.message_json import to_json
 from learnetcd.etcd.net.http_client import HttpClient, NoResponseError, NotConnectedError
 from learnetcd.etcd.wire.proto3 import Message

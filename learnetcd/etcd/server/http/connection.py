@@ -31,7 +31,6 @@ from learnetcd.etcd.server.http import writer
 from learnetcd.etcd.server.http.buffered_socket import BufferedSocket
 from learnetcd.etcd.server.http.reader import Http2Preface, HttpReader, InvalidHttpError
 from learnetcd.etcd.server.http.responder import Responder
-from learnetcd.etcd.server.http.responder import Stream as Stream  # also importable from here
 from learnetcd.etcd.server.pacing import SLICE_S, yield_if_slice_expired
 
 if TYPE_CHECKING:
