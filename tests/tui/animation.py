@@ -20,15 +20,13 @@ from tests.tui.terminal_user import User
 
 KEY_NAMES = {"→": "right", "↑": "up", "↵": "enter", "Tab": "tab"}
 
-SIZE = (120, 36)
-"""Columns and rows: enough for the panels, while the words can still be read at 800 pixels."""
+COLUMNS, ROWS = 120, 36
+"""Enough for the panels, while the words can still be read at 800 pixels."""
 
 CELL_WIDTH, CELL_HEIGHT = 9.6, 19
 MARGIN = 12
-CAPTION_TOP = SIZE[1] * CELL_HEIGHT + 2 * MARGIN
 CAPTION_HEIGHT = 58
-WIDTH = SIZE[0] * CELL_WIDTH + 2 * MARGIN
-HEIGHT = CAPTION_TOP + CAPTION_HEIGHT
+WIDTH = COLUMNS * CELL_WIDTH + 2 * MARGIN
 BACKGROUND = "#10151c"
 
 STYLE = """
@@ -50,24 +48,28 @@ class AnimationFrame:
     presses: int = 1
 
 
-async def animate(application: StageApp, scenes: list[AnimationFrame], still_frame: int) -> str:
+async def animate(
+    application: StageApp, scenes: list[AnimationFrame], still_frame: int, rows: int = ROWS
+) -> str:
     """Press the keys, one after the other, and draw the screen after each.
 
     A viewer that asks for less motion sees the scene with the number `still_frame`, and no other.
     """
     elements = []
-    async with application.run_test(size=SIZE) as pilot:
+    caption_top = rows * CELL_HEIGHT + 2 * MARGIN
+    height = caption_top + CAPTION_HEIGHT
+    async with application.run_test(size=(COLUMNS, rows)) as pilot:
         for number, scene in enumerate(scenes):
             if scene.key:
                 await User(pilot).type(*[KEY_NAMES.get(scene.key, scene.key)] * scene.presses)
             await User(pilot).wait()
-            rows = application.screen._compositor.render_strips()
+            strips = application.screen._compositor.render_strips()
             elements.append(f'<g transform="translate({number * WIDTH:g})">')
-            elements += [line for y, row in enumerate(rows) for line in draw_row(row, y)]
-            elements += [*draw_caption(scene), "</g>"]
+            elements += [line for y, row in enumerate(strips) for line in draw_row(row, y)]
+            elements += [*draw_caption(scene, caption_top), "</g>"]
     return "\n".join(
         [
-            f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH:g} {HEIGHT:g}">',
+            f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH:g} {height:g}">',
             f"<style>{STYLE}"
             f"{animation_css([scene.seconds for scene in scenes], still_frame)}</style>",
             f'<rect width="100%" height="100%" rx="8" fill="{BACKGROUND}"/>',
@@ -149,9 +151,9 @@ def hex_of(color: Color | None) -> str:
     return color.get_truecolor().hex
 
 
-def draw_caption(scene: AnimationFrame) -> list[str]:
+def draw_caption(scene: AnimationFrame, top: int) -> list[str]:
     """The key as a cap, and what it did."""
-    top, baseline = CAPTION_TOP, CAPTION_TOP + 36
+    baseline = top + 36
     width = 20 + 18 * len(scene.key)
     cap = [
         f'<rect x="{MARGIN}" y="{top + 10}" width="{width}" height="38" rx="6" fill="#f2c879"/>',

@@ -1,8 +1,8 @@
-"""The README's pictures of the TUI, as animated SVGs: `make stored`.
+"""The TUI's pictures in the README and the manual, as animated SVGs: `make stored`.
 
-They show the first election and write of `learnetcd tui`, and a write's way through a member and
-through the tiny edition's tasks, and the run that a deleted line breaks. They are stepped by key in
-the real application. A test fails when the screen changes.
+They show kubectl's requests in the store, the first election and write of `learnetcd tui`, a
+write's path through a member and through the tiny edition's tasks, and the run that a deleted line
+breaks. They are stepped by key in the real application. A test fails when the screen changes.
 """
 
 import asyncio
@@ -12,16 +12,33 @@ from tempfile import TemporaryDirectory
 from animation import AnimationFrame, animate
 
 from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.kubectl.implementation import load
+from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.scenarios.search import Search
+from learnetcd.util.edits import FOLDER
 from learnetcd_tui.app.folder_application import FolderApplication
+from learnetcd_tui.app.kubectl_application import KubectlApplication
 from tests.support.paths import ROOT
 from tests.tiny_stepper.copies import copy_with
 from tests.tui import screen_helpers
 
+KUBECTL_PICTURE = ROOT / "tui" / "kubectl.svg"
 PICTURE = ROOT / "tui" / "first-election.svg"
 INSIDE_PICTURE = ROOT / "tui" / "inside.svg"
 TASKS_PICTURE = ROOT / "tui" / "trio-tasks.svg"
 EDIT_PICTURE = ROOT / "tui" / "deleted-line.svg"
+
+FIRST_CAPTION = "kubectl updates Deployment web: spec.replicas 2 → 3."
+KUBECTL = [
+    AnimationFrame("", "kubectl's write is a transaction in etcd. Below is the code that ran.", 10),
+    AnimationFrame("→", "A controller watches the Deployment, and updates its ReplicaSet.", 5),
+    AnimationFrame("→", "Another controller creates the third Pod.", seconds=5),
+    AnimationFrame("→", "Two people have read the Deployment. The first edit succeeds.", 5, 2),
+    AnimationFrame("→", "The second fails its condition, so it cannot overwrite the first.", 8),
+]
+KUBECTL_ROWS = 44
+"""Enough for the store's keys above a whole method."""
 
 ELECTION = [
     AnimationFrame("", "learnetcd tui starts paused, with three members.", seconds=3),
@@ -81,6 +98,15 @@ EDIT = [
 EDIT_STILL_FRAME = 1
 
 
+def kubectl() -> str:
+    """The SVG of the recorded kubectl, starting at the write of `kubectl scale`."""
+    run = KubectlRun(read_recording(), load(FOLDER))
+    run.seek([beat.caption for beat in run.beats()].index(FIRST_CAPTION))
+    application = KubectlApplication(run, folder=FOLDER, path=BUNDLED, animates=False)
+    application.open_tab("code")
+    return asyncio.run(animate(application, KUBECTL, still_frame=0, rows=KUBECTL_ROWS))
+
+
 def deleted_line() -> str:
     """The SVG of the run that the README's edit breaks."""
     with TemporaryDirectory() as parent:
@@ -127,6 +153,7 @@ def _after_election():
 
 
 if __name__ == "__main__":
+    KUBECTL_PICTURE.write_text(kubectl(), encoding="utf-8")
     PICTURE.write_text(first_election(), encoding="utf-8")
     INSIDE_PICTURE.write_text(inside(), encoding="utf-8")
     TASKS_PICTURE.write_text(trio_tasks(), encoding="utf-8")

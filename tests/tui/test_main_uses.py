@@ -1,4 +1,4 @@
-"""The README's three commands start as real programs, and show what it promises."""
+"""The README's commands start as real programs, and show what it promises."""
 
 import json
 import os
@@ -25,6 +25,14 @@ def test_the_tui_starts_an_election(start):
     tui.wait_for(b"Tour")
     os.write(tui.master_fd, RIGHT)
     tui.wait_for(b"times out")
+    assert_quits_normally(tui)
+
+
+def test_the_recorded_kubectl_leads_to_the_stores_code(start):
+    tui = start("tui --scenario kubectl")
+    tui.wait_for(b"resourceVersion")
+    os.write(tui.master_fd, b"e")
+    tui.wait_for(b"v3/store.py")
     assert_quits_normally(tui)
 
 

@@ -7,11 +7,13 @@ from readme_picture import (
     EDIT_PICTURE,
     ELECTION,
     INSIDE_PICTURE,
+    KUBECTL_PICTURE,
     PICTURE,
     TASKS_PICTURE,
     deleted_line,
     first_election,
     inside,
+    kubectl,
     trio_tasks,
 )
 
@@ -33,6 +35,10 @@ def test_animation_has_one_captioned_frame_per_scene(current_svg: str):
     assert film is not None
     captions = [picture.findtext(f"{svg}text[@class='caption']") for picture in film]
     assert captions == [scene.caption for scene in ELECTION]
+
+
+def test_the_picture_of_kubectl_has_the_current_text():
+    assert words_in(KUBECTL_PICTURE.read_text(encoding="utf-8")) == words_in(kubectl()), REFRESH
 
 
 def test_the_picture_of_the_tasks_has_the_current_text():
