@@ -48,8 +48,10 @@ def test_the_pages_list_everything_that_the_code_has():
     for form in (*scene_commands.FORMS, *conditions.FORMS):
         row = f"| `{form.example}` | {form.meaning} |".replace("1|23", "1\\|23")
         assert row in pages["manual/scenes.md"].splitlines()
-    for key in (key for key in KEYS if key.group in GROUPS):
-        assert f"| `{key.label}` | {key.help} |" in pages["manual/using-the-screen.md"]
+    for key in KEYS:
+        if key.group in GROUPS and key.label not in tables.MEMBER_KEYS:
+            assert f"| `{key.label}` | {key.help} |" in pages["manual/using-the-screen.md"]
+    assert "| `1` to `7` | select that member |" in pages["manual/using-the-screen.md"]
     for each in catalogue():
         row = f"| {each.id} | {each.title} | {each.sentence} | {each.citation} |"
         assert row in pages["manual/verification.md"]
@@ -119,7 +121,7 @@ def test_the_generated_tables_are_committed_and_current():
     for path in ROOT.glob("docs/*.md"):
         text = path.read_text("utf-8")
         found += tables.MARKED_TABLE.findall(text)
-        assert tables.update_tables(text) == text, f"{path.name}: run `make tables`"
+        assert tables.update_tables(text) == text, f"{path.name}: run `make stored`"
     assert sorted(found) == sorted(tables.TABLES)
 
 
@@ -146,7 +148,7 @@ def test_every_link_leads_to_a_file_and_a_heading(path):
 def test_links_into_the_source_lead_to_their_definitions():
     for path in ROOT.glob("docs/*.md"):
         text = path.read_text("utf-8")
-        assert source_links.update_links(text) == text, f"{path.name}: run `make tables`"
+        assert source_links.update_links(text) == text, f"{path.name}: run `make stored`"
 
 
 def test_a_link_into_the_source_follows_its_definition():

@@ -1,7 +1,7 @@
 """The manual's parts, and the files that they consist of.
 
 Every Markdown file in `docs/` becomes a page. To choose its part, add it to `PARTS`; until then, it
-is listed under "More pages". `make tables` writes the same list into `docs/README.md`.
+is listed under "More pages". `make stored` writes the same list into `docs/README.md`.
 """
 
 from __future__ import annotations
@@ -36,11 +36,11 @@ PARTS = (
         "Start here",
         "Read these from start to end.",
         {
-            "getting-started": "what learnetcd is, and its three main uses",
-            "README": "all pages of the manual, and learnetcd's ten terms",
+            "getting-started": "what learnetcd is, and how to start",
+            "README": "all pages of the manual, and learnetcd's own terms",
             "tutorial": "an election, a write, a fault, a snapshot and a hook, in 25 minutes",
             "tiny": "run, read and change the smallest complete etcd",
-            "tour": "follow a put and a restart through the full edition, function by function",
+            "kubernetes": "follow kubectl through etcd, in a recording or on a real control plane",
         },
     ),
     Part(
@@ -71,7 +71,6 @@ PARTS = (
             "server": "run, monitor and record members",
             "clients": "use the command-line clients, the Python client, and recipes such as locks",
             "security": "set up TLS, users and roles",
-            "kubernetes": "run a real control plane, and step through its writes",
             "data-files": "look inside the data directory of your own etcd",
         },
     ),
@@ -83,21 +82,24 @@ PARTS = (
             "commands/index": "every command and option",
             "../api": "the public Python interface",
             "../error_messages": "why a member won't start, and what its warnings mean",
+            "tiny-checks": "what its simulator runs, and what its checks prove",
             "limits": "the largest files, share codes and tables that learnetcd reads",
             "differences": "where learnetcd deliberately differs from etcd",
             "compatibility": "what keeps working in later versions, and the file formats",
             "performance": "speed and memory use, compared with etcd",
             "changelog": "what is new, and how to upgrade",
+            "upgrading": "checks for lost data, and other steps after an earlier version",
             "reporting-a-vulnerability": "what to report, and how",
         },
     ),
     Part(
         "explanation",
         "Changing learnetcd",
-        "These pages are for maintainers and contributors.",
+        "These pages are for contributors, and for readers of the source.",
         {
             "contributing": "set up a clone, run the tests, and follow the style",
             "architecture": "the packages, their layers, and where to find what",
+            "tour": "follow a put and a restart, function by function",
             "decisions": "the reasons for the design",
             "verification": "what each check proves, and how to read a failure",
             "writing-a-chapter": "add a chapter with exercises",

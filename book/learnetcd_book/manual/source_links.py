@@ -1,4 +1,4 @@
-"""Links from the manual to definitions in the source, whose line numbers `make tables` updates.
+"""Links from the manual to definitions in the source, whose line numbers `make stored` updates.
 
     [`clients.submit`](../learnetcd/etcd/member/clients.py#L72)
     [`Member.step`](../learnetcd/etcd/member/member.py#L180)

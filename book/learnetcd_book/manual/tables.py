@@ -1,7 +1,7 @@
 """The tables of the manual that are generated from the code.
 
 A file in `docs/` has each table between the lines `<!-- table: keys -->` and `<!-- end table -->`.
-`make tables` rewrites them, and a test checks that they are current.
+`make stored` rewrites them, and a test checks that they are current.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from learnetcd.views.controller import keys
 from learnetcd_book.manual import contents
 from learnetcd_book.manual.source_links import update_links
 
+MEMBER_KEYS = tuple("1234567")
 MARKED_TABLE = re.compile(r"^<!-- table: ([\w ]+) -->$.*?^<!-- end table -->$", re.M | re.S)
 
 
@@ -55,12 +56,22 @@ def key_tables() -> str:
     """Return a table for each group of the TUI's keys."""
     tables = []
     for group, title in keys.GROUPS.items():
-        rows = [_key_row(key) for key in keys.KEYS if key.group == group]
-        tables.append(table((title, "", "then type"), rows))
+        rows = [_key_row(key) for key in keys.KEYS if key.group == group and _has_row(key)]
+        if any(examples for _, _, examples in rows):
+            tables.append(table((title, "", "then type"), rows))
+        else:
+            tables.append(table((title, ""), [(label, effect) for label, effect, _ in rows]))
     return "\n".join(tables)
 
 
-def _key_row(key: keys.Key) -> tuple[str, ...]:
+def _has_row(key: keys.Key) -> bool:
+    """The digits share the first member's row."""
+    return key.label not in MEMBER_KEYS[1:]
+
+
+def _key_row(key: keys.Key) -> tuple[str, str, str]:
+    if key.label in MEMBER_KEYS:
+        return f"`{MEMBER_KEYS[0]}` to `{MEMBER_KEYS[-1]}`", "select that member", ""
     _, _, examples = key.prompt.partition(": ")
     return f"`{key.label}`", key.help, examples
 
