@@ -384,7 +384,7 @@ then random runs that lose messages and crash members. It checks Raft's safety p
 each step, and that the clients' history is linearizable. Exits with status 1 if a check fails.
 """,
         examples="""\
-  learnetcd check tiny                       about twenty seconds
+  learnetcd check tiny                       about thirty seconds
   learnetcd check tiny mine                  your copy of the folder
   learnetcd check tiny --bug second-vote     see the harness find a planted bug
   learnetcd check tiny mine --seed 7         every step of one run

@@ -101,7 +101,7 @@ V3_SCENARIOS = (
 LAB = "lab"
 """The name of the scenario that `from_lab` makes for the code at hand."""
 KUBECTL = "kubectl"
-"""The recording of `stepping.kubectl`, which needs no cluster."""
+"""The recording of `tiny_stepper.kubectl`, which needs no cluster."""
 RESPONSES = "responses"
 V3_RESPONSES = "v3-responses"
 """The names of those that `comparison` and `v3_comparison` make."""

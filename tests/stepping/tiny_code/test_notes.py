@@ -1,4 +1,4 @@
-"""Each note of `repeat` finds its statement in the tiny edition. Editing that breaks no view."""
+"""Each note of `tiny_code` finds its statement in the tiny edition. Editing that breaks no view."""
 
 import ast
 import inspect
@@ -59,7 +59,7 @@ def literal_arguments(function, *names):
 
 
 def notes():
-    """Yield the name of a function of `repeat`, a prefix in it, and the tiny functions."""
+    """Yield the name of a function of `tiny_code`, a prefix in it, and the tiny functions."""
     for module in MODULES:
         for function in ast.parse(inspect.getsource(module)).body:
             name = f"{module.__name__.rpartition('.')[2]}.{getattr(function, 'name', '')}"
