@@ -2,6 +2,9 @@
 
 import pytest
 
+from learnetcd.tiny.v3.api import Compact, Put
+from learnetcd.tiny.v3.store import Store
+from learnetcd.tiny.v3.watch import Stream
 from learnetcd_lessons.content import definitions
 from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.grading.methods.check import find_mistake
@@ -11,6 +14,11 @@ COUNT = "if len(self.history) > start:"
 PERFORM = "[self.perform(operation) for operation in branch]"
 MOVE = "max(since, self.store.revision + 1)"
 DELETE = "self.txn(Txn(success=[Delete(only(key)) for key in keys]))"
+KEPT = "sorted(older, key=lambda event: event.kv.mod_revision) + newer"
+AT_REVISION = "[e for e in newer if e.kv.mod_revision == revision]"
+LATER = "[e for e in newer if e.kv.mod_revision > revision]"
+AT_REVISION_FIRST = f"{AT_REVISION} + older + {LATER}"
+BY_KEY = f"sorted(older + {AT_REVISION}, key=lambda e: e.kv.key) + {LATER}"
 
 MISTAKES = [
     ("range", "latest[key].version", "latest[key].value", "empty value"),
@@ -45,6 +53,9 @@ MISTAKES = [
     ("compact", "self.compact_revision = revision", "pass", "Set `compact_revision`"),
     ("compact", "revision <= self", "revision < self", "is an error: COMPACTED"),
     ("compact", " if kv.mod_revision < revision", "", "each change once"),
+    ("compact", KEPT, BY_KEY, "puts a@2 before b@2. A watch"),
+    ("compact", KEPT, f"older + {AT_REVISION}[::-1] + {LATER}", "in which they were made"),
+    ("compact", KEPT, AT_REVISION_FIRST, "can then miss b@3"),
     ("revoke", "> request.renewals", ">= request.renewals", "seen every renewal"),
     ("revoke", "kv.lease == lease.id", "kv.lease", "does not have this lease"),
     ("revoke", "only(key)", "Keys(key)", "has never had a lease"),
@@ -64,6 +75,21 @@ def mistake_in(name, old, new, folder):
 @pytest.mark.parametrize(("name", "old", "new", "reason"), MISTAKES)
 def test_the_reason_fits_the_mistake(name, old, new, reason, tmp_path):
     assert reason in mistake_in(name, old, new, tmp_path).text.split("\n\n")[-1]
+
+
+@pytest.mark.parametrize("kept", ["older + newer", "older[::-1] + newer"])
+def test_the_versions_before_the_compacted_revision_may_have_any_order(kept, tmp_path):
+    assert mistake_in("compact", KEPT, kept, tmp_path) is None
+
+
+def test_a_watch_misses_a_change_that_stands_before_an_older_one():
+    store = Store()
+    store.apply(Put("b", "1"))
+    store.apply(Put("a", "1"))
+    store.apply(Compact(3))
+    assert [event.kv.key for event in Stream(store).since(3).history] == ["a"]
+    store.history.reverse()
+    assert Stream(store).since(3).history == []
 
 
 def test_a_difference_that_fits_no_rule_has_no_reason(tmp_path):

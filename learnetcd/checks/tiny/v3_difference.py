@@ -29,7 +29,7 @@ class Change(NamedTuple):
 
 @dataclass(frozen=True)
 class Contents:
-    """What a store and its watcher hold. It helps to explain a failure, but never makes one."""
+    """What a store and its watcher hold. It explains a failure, and `HISTORY` lists a part."""
 
     revision: int = 1
     compact_revision: int = 0
@@ -39,10 +39,16 @@ class Contents:
     """The watcher's."""
 
     @property
+    def comparable_history(self) -> tuple[Change, ...]:
+        """The versions before the compacted revision may swap places, since each key has one."""
+        floor = self.compact_revision or 0  # a copy may use None for "never"
+        older = iter(sorted(each for each in self.history if each.revision < floor))
+        return tuple(next(older) if each.revision < floor else each for each in self.history)
+
+    @property
     def essence(self) -> object:
-        """What two correct stores share. No watch sees the order before the compacted revision."""
-        order = [each if each.revision >= self.compact_revision else None for each in self.history]
-        return self.revision, self.compact_revision, sorted(self.history), order, self.leases
+        """What two correct stores share."""
+        return self.revision, self.compact_revision, self.comparable_history, self.leases
 
 
 @dataclass(frozen=True)
@@ -107,4 +113,4 @@ class Difference:
 
 def list_changes(history: Iterable[Change]) -> str:
     """Describe a history."""
-    return describe(tuple(map(str, sorted(history))))
+    return describe(tuple(map(str, history)))

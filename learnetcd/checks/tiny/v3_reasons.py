@@ -6,6 +6,7 @@ mistakes, a variation of the run decides between them. If no rule fits, there is
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
+from itertools import pairwise
 from typing import Any, NamedTuple
 
 from learnetcd.checks.tiny.v3_difference import Change, Contents, Difference, Outcome
@@ -328,8 +329,27 @@ def _explain_compaction(case: _Case) -> str:
         return f"Set `compact_revision` to {revision}, so that a read of an earlier one fails."
     if expected.revision != actual.revision:
         return "A compaction changes no key, so it creates no revision."
-    if expected.essence != actual.essence:
-        return "The history must still have each change once, oldest first."
+    return _explain_order(expected, actual) if expected.essence != actual.essence else ""
+
+
+def _explain_order(expected: Contents, actual: Contents) -> str:
+    """A compaction has kept the right changes, but has repeated or moved one."""
+    if len(expected.history) != len(actual.history):
+        return "The history must still have each change once."
+    floor = expected.compact_revision
+    for first, second in pairwise(actual.history):
+        if second.revision < floor <= first.revision:
+            return (
+                f"Your compaction puts {first} before {second}. The history must stay oldest "
+                "first, because the server finds a watcher's next change by a binary search, "
+                f"which can then miss {first}."
+            )
+    for ours, theirs in zip(expected.history, actual.history, strict=True):
+        if ours != theirs and ours.revision >= floor:
+            return (
+                f"Your compaction puts {theirs} before {ours}. A watch may start at the compacted "
+                "revision, and receives the changes in the order in which they were made."
+            )
     return ""
 
 

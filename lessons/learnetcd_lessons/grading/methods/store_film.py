@@ -103,8 +103,8 @@ def _brief(response: str) -> str:
 def _leftovers(expected: Outcome, actual: Outcome) -> Iterator[str]:
     """Describe how a step has left the two stores different."""
     ours, theirs = expected.contents, actual.contents
-    if sorted(ours.history) != sorted(theirs.history):
-        kept, right = list_changes(theirs.history), list_changes(ours.history)
+    kept, right = list_changes(theirs.comparable_history), list_changes(ours.comparable_history)
+    if kept != right:
         yield f"your history is now {kept}, and etcd's is {right}"
     for name in "revision", "compact_revision", "next_revision":
         if (found := getattr(theirs, name)) != (wanted := getattr(ours, name)):
