@@ -35,7 +35,7 @@ class CommonCluster[SomeMember: CommonMember](ABC):
 
     def __getitem__(self, name: CommonMember | str) -> SomeMember:
         """Return a member by its name, or this cluster's counterpart of a fork's member."""
-        members = {member.name: member for member in self.members}
+        members = {member.name.upper(): member for member in self.members}
         if name is None:
             raise UserError(
                 "Expected a member, found None. Call wait_for_leader() to get a leader."
@@ -43,7 +43,7 @@ class CommonCluster[SomeMember: CommonMember](ABC):
         if not isinstance(name, CommonMember | str):
             raise UserError(f"Expected a member or a name such as 'S1', found {name!r}.")
         if str(name).upper() not in members:
-            raise unknown_name_error("member", str(name), members)
+            raise unknown_name_error("member", str(name), map(str, members.values()))
         return members[str(name).upper()]
 
     def __iter__(self) -> Iterator[SomeMember]:

@@ -2,6 +2,7 @@
 
 import io
 
+from learnetcd import Cluster
 from learnetcd.cli import main
 from learnetcd.cli.simulate import VALUES_SHOWN
 from learnetcd.stepping.session.session import Session
@@ -39,6 +40,11 @@ def test_keys_and_values_are_hidden_without_show_secrets(tmp_path, capsys, monke
     controller.do("load", recording)
     assert controller.was_rejected
     assert not controller.session.has_real_values
+    cluster = Cluster.load(recording, show_secrets=True)
+    (member,) = cluster.members
+    assert member.name != member.name.upper()  # it is named after its hexadecimal ID
+    assert cluster[member.name] is member
+    assert member.name in cluster.why(member).title
     (tmp_path / "existing").touch(0o644)
     for name in ("existing", "new"):
         Session.load(recording).save(name)
