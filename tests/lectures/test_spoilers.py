@@ -8,7 +8,7 @@ import pytest
 
 from learnetcd.view_model.model.board import Board, BoardRow, Text
 from learnetcd_lectures.catalogue import lecture_names
-from learnetcd_lectures.parts import QuestionPart
+from learnetcd_lectures.parts import Card, QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.spoilers import without_warnings
 from learnetcd_lectures.terminal.notes import WAIT, note_lines
@@ -54,10 +54,13 @@ def question_index(lecture: Presentation, start: str) -> int:
 @pytest.mark.parametrize("name", lecture_names())
 def test_the_stage_hides_annotations_during_a_vote(name: str):
     lecture = start_presentation(name)
+    film = None
     for _ in lecture.parts[1:]:
         lecture.go_forward()
         script = published_script(lecture)
-        title = lecture.film.title if lecture.film else f"{lecture.rehearsed.lecture.title}, scene "
+        if not isinstance(lecture.part, Card):  # behind a card, the pages keep the film
+            film = lecture.film
+        title = film.title if film else f"{lecture.rehearsed.lecture.title}, scene "
         assert script["title"].startswith(title)
         if isinstance(lecture.part, QuestionPart):
             assert lecture.room.is_open
