@@ -51,7 +51,7 @@ def play_in_terminal(script, edition):
         state = app.state
         if app.return_code is not None:
             return Seen(state.view, "", "", 0, asks=False, has_quit=True)
-        tab = app.pane.section if app.tab else ""
+        tab = app.pane.widget.section if app.pane.tab else ""
         asks = app.is_typing or app.screen is not app.main_screen
         text = " ".join(user.screen.split())
         return Seen(state.view, text, tab, state.selected_member, asks, app.is_light)

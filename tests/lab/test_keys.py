@@ -39,7 +39,7 @@ async def states_in_terminal(user):
     for word in SCRIPT.split():
         names = [key.lower() if len(key) > 1 else key for key in keys_of(word)]
         await user.type(*(IN_TERMINAL.get(name, name) for name in names))
-        states.append(state_of(user.app.controller, user.app.tab))
+        states.append(state_of(user.app.controller, user.app.pane.tab))
     return states
 
 

@@ -78,7 +78,7 @@ def test_a_table_has_columns():
 def test_reading_and_watching_leave_nothing_to_save():
     app = app_with_pages()
     screen_after(app, "end", "right", "right", "pagedown", "pagedown", "end", "n", "pagedown")
-    assert not app.is_worth_saving()
+    assert not app.saver.is_worth_saving()
 
 
 def test_quitting_offers_each_run_that_the_reader_changed_on_an_earlier_page(tmp_path):
@@ -96,7 +96,7 @@ def test_quitting_offers_each_run_that_the_reader_changed_on_an_earlier_page(tmp
             await user.type("enter")
 
     use(app, scenario, (160, 45))
-    assert not app.is_worth_saving()
+    assert not app.saver.is_worth_saving()
     assert paths[0].read_text() != paths[1].read_text()
 
 
@@ -108,10 +108,10 @@ def test_a_signal_saves_each_run_that_the_reader_changed(tmp_path, monkeypatch):
         for member in ("S1", "S2"):
             app.controller.prompt.enter(f"crash {member}")
             await user.type("right", "pagedown", "pagedown")
-        app.save_recovery_file()
+        app.saver.save_recovery_file()
 
     use(app, scenario, (160, 45))
-    first, second = (path.read_text() for path in app.recovery_files)
+    first, second = (path.read_text() for path in app.saver.recovery_files)
     assert "crash S1" in first
     assert "crash S2" in second
 

@@ -209,6 +209,12 @@ def test_v_shows_and_hides_the_values(tmp_path: Path):
     assert [SECRET in press(player, key) for key in ("tab", "v", "v")] == [False, True, False]
 
 
+def test_ctrl_c_quits(tmp_path: Path):
+    app = open_app(browse(read(write_member(tmp_path, [(b"a", b"b")]))))
+    screen_after(app, "ctrl+c")
+    assert app.return_value == 0
+
+
 def test_a_log_that_depends_on_a_lost_snapshot_is_incomplete(tmp_path: Path):
     write_member(tmp_path, [(b"a", b"1")])
     records: list[Record] = [entry(1, 2), raftpb.HardState(2, 0, 1), walpb.Snapshot(9, 3)]

@@ -84,7 +84,7 @@ def test_escape_leads_back_to_stepping(mode, seed, tmp_path, monkeypatch):
         for _ in range(4):
             done += [await act_at_random(user, rng) for _ in range(8)]
             await user.type(*[rng.choice(["escape", KITTY["escape"]])] * MAX_ESCAPES)
-            assert (app.screen, app.tab, app.question) == (app.main_screen, "", None), done
+            assert (app.screen, app.pane.tab, app.question) == (app.main_screen, "", None), done
             pressed.clear()
             await user.type("right", "left")
             assert pressed == ["right", "left"], done
@@ -145,7 +145,7 @@ def test_the_letter_of_an_option_answers_a_quiz(keys, answer):
     )
     app = new_app(guide=Guide([page]))
     screen_after(app, keys, size=SMALL)
-    assert (app.guide.verdict, app.tab) == (answer, "")
+    assert (app.guide.verdict, app.pane.tab) == (answer, "")
 
 
 @pytest.mark.parametrize("mode", ["tour", "tiny"])
@@ -154,6 +154,6 @@ def test_the_question_mark_opens_why_and_code_before_it_closes_the_pane(mode):
         await user.type("right", "right", "up")
         for tab in ("why", "code", ""):
             await user.type("?")
-            assert user.app.tab == tab
+            assert user.app.pane.tab == tab
 
     use(MODES[mode](), scenario, (80, 24))

@@ -84,7 +84,7 @@ def test_escape_closes_any_dialog_or_question_and_restores_the_keys():
 def test_the_arrows_step_from_the_pane_but_move_the_cursor_in_a_field():
     async def scenario(user):
         await user.type(*ELECTION, "d", "j", "left")
-        assert user.app.has_pane_focus
+        assert user.app.pane.has_focus
         assert user.app.state.view.number == 5
         await user.type("j", "P", "y=1", "left", "2", "enter")
         assert "put y=21" in user.screen
@@ -179,7 +179,7 @@ def test_why_explains_the_beat_a_member_a_read_and_a_rejected_command():
         assert user.app.controller.explanation.title[:20] in user.screen
         await user.type("escape", "escape", "/", "restart S1", "enter", "?")
         assert "Nothing happened. S1" in user.screen
-        assert not user.app.tab
+        assert not user.app.pane.tab
 
     use(new_app(), scenario)
 
@@ -319,7 +319,7 @@ def test_an_unsaved_run_is_offered_to_be_saved(tmp_path, monkeypatch):
     use(app, scenario)
     assert app.return_code == 0
     assert (tmp_path / "kept").exists()
-    assert app.farewell.startswith("Saved: kept")
+    assert app.saver.farewell.startswith("Saved: kept")
 
 
 def test_a_second_ctrl_c_quits_and_saves_the_run(tmp_path, monkeypatch):
@@ -327,7 +327,7 @@ def test_a_second_ctrl_c_quits_and_saves_the_run(tmp_path, monkeypatch):
     app = new_app()
     screen_after(app, "n", "K", "ctrl+c", "ctrl+c")
     assert app.return_code == 0
-    assert [path.is_file() for path in app.recovery_files] == [True]
+    assert [path.is_file() for path in app.saver.recovery_files] == [True]
 
 
 def test_ctrl_c_copies_text_that_is_selected():

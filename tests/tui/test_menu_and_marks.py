@@ -55,13 +55,13 @@ def test_the_menu_and_the_glossary_show_pictures_and_tabs_without_changing_the_r
         await user.type("/logs", "enter")
         assert app.state.view.picture == "logs"
         await user.type("/wal", "enter")
-        assert app.tab == "disk"
+        assert app.pane.tab == "disk"
         await user.type("gcommit index")
         assert "S3, committed 1" in " ".join(user.screen.replace("│", " ").split())
         await user.type("enter")
         assert "S3: follower" in user.screen
         await user.type("1", "k")  # not K, which would crash S1
-        assert app.tab == "store"
+        assert app.pane.tab == "store"
         await user.type("/crash the moon", "enter")
         assert app.controller.was_rejected
 

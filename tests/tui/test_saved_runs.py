@@ -30,12 +30,12 @@ def test_quitting_saves_a_run_that_opens_as_it_was():
     app = tiny_app("--members", "5", "--snapshot-count", "2")
     keys = (*ELECTION, "P", 'é="1"', "enter", "X", "right", "C", "enter", "H1K", "right", "U")
     screen_after(app, *keys, "q", "my.run", "enter", size=SMALL)
-    assert app.farewell.endswith("learnetcd tui my.run")
+    assert app.saver.farewell.endswith("learnetcd tui my.run")
     assert selects_tiny(build_parser().parse_args(["tui", "my.run"]))
     opened = tiny_app("my.run")
     assert opened.player.notice == ""
     assert captions(opened.controller.run) == captions(app.controller.run)
-    assert not opened.is_worth_saving()
+    assert not opened.saver.is_worth_saving()
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_q_asks_only_if_the_user_has_unsaved_actions(keys, is_new, asks):
 def test_a_second_interrupt_keeps_a_recovery_file():
     app = tiny_app()
     screen_after(app, "K", "ctrl+c", "ctrl+c", size=SMALL)
-    assert [command.verb for command in read_run(*app.recovery_files).commands] == ["crash"]
+    assert [command.verb for command in read_run(*app.saver.recovery_files).commands] == ["crash"]
 
 
 def test_a_file_is_not_overwritten_and_the_tui_stays_open(tmp_path):

@@ -58,7 +58,7 @@ def test_j_gives_the_code_the_whole_height_of_a_small_screen(is_tiny):
     async def scenario(user):
         await user.type("right", "right", "right", "??", "j")
         assert "term 1 " not in user.screen
-        assert user.app.pane.size.height >= 19
+        assert user.app.pane.widget.size.height >= 19
         await user.type("j")
         assert "term 1 " in user.screen
 
@@ -186,7 +186,7 @@ def screen_of(seed, keys, size=(120, 40)):
         return user.screen
 
     app = RunApplication(run, animates=False)
-    app.open_tab("code")
+    app.pane.open("code")
     return use(app, scenario, size)
 
 

@@ -20,7 +20,8 @@ from learnetcd.tiny_stepper.v3.prompt import parse_command
 from learnetcd.util.edits import write_released
 from learnetcd.view_model.pictures import DATA
 from learnetcd.views.controller.run_menu import RunMenu
-from learnetcd_tui.app.folder_application import START_AGAIN, FolderApplication
+from learnetcd_tui.app.tiny_application import TinyApplication
+from learnetcd_tui.app.tiny_keys import TINY_KEYS
 from learnetcd_tui.players.tiny_controller import TinyController
 from tests.tui.screen_helpers import SMALL
 from tests.tui.terminal_user import use
@@ -97,7 +98,7 @@ def test_data_shows_a_condition_as_it_is_typed(text):
 
 def test_a_scenario_can_be_left_and_started_again():
     watcher = ScenarioWatcher(None, find_scenarios("racing-transactions"))
-    app = FolderApplication(watcher.run, watcher, animates=False)
+    app = TinyApplication(watcher.run, watcher, animates=False)
     app.controller.show(DATA)
 
     async def scenario(user):
@@ -155,7 +156,7 @@ def test_a_command_continues_a_v2_run_on_v3_and_txn_asks_for_its_parts():
         await user.type("/")
         assert "grant a lease" in user.screen
 
-    use(FolderApplication(watcher.run, watcher, animates=False), scenario, SMALL)
+    use(TinyApplication(watcher.run, watcher, animates=False), scenario, SMALL)
 
 
 def test_back_undoes_one_request_in_data():
@@ -199,6 +200,7 @@ def test_a_saved_v3_run_has_version_2_and_is_checked(tmp_path):
 
 def test_restart_means_a_member_while_one_is_down():
     controller = TinyController(open_run(size=1))
-    assert RunMenu(controller, [START_AGAIN]).find("restart")[0].key == START_AGAIN
+    own_keys = [row.key for row in TINY_KEYS if row.key.label == "0"]
+    assert RunMenu(controller, own_keys).find("restart")[0].key == own_keys[0]
     controller.run.perform(Command("crash", "S1"))
-    assert RunMenu(controller, [START_AGAIN]).find("restart")[0].text == "restart S1"
+    assert RunMenu(controller, own_keys).find("restart")[0].text == "restart S1"

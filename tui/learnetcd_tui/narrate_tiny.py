@@ -17,7 +17,7 @@ from functools import partial
 
 from learnetcd.errors import UserError
 from learnetcd.view_model.model import Beat, Member
-from learnetcd.view_model.pictures import DATA, TITLES
+from learnetcd.view_model.pictures import TITLES
 from learnetcd.view_model.run import Action
 from learnetcd.views.controller.full_edition import feature_of
 from learnetcd.views.controller.glossary import GLOSSARY
@@ -122,7 +122,7 @@ class Narrator:
         elif key.action == "glossary":
             self._define(argument)
         elif key.action == "save":
-            self._tiny.save(argument)
+            self._tiny.saver.save(argument)
             self._say(self._player.notice)
         elif key.action == "etcdctl":
             self._send_command(argument)
@@ -164,9 +164,7 @@ class Narrator:
         prompt.parse_command(text)  # a mistake must not start v3
         player = self._tiny.player
         name = player.controller.frame.name(player.controller.target_member)
-        if not player.controller.run.sources.is_v3:
-            self._tiny.use_v3()
-            player.controller.show(DATA)
+        self._tiny.use_v3()
         self._perform(player.controller.run.command_action("", name, text), "")
 
     def _search(self, words: str) -> None:

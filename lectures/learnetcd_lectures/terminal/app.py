@@ -91,10 +91,10 @@ class LectureApp(Application):
 
     def redraw(self) -> None:
         """Let the presenter follow what the TUI has done, and then draw."""
-        if self.tab in ("why", "code") and self.presentation.is_voting:
-            self.close_pane()
+        if self.pane.tab in ("why", "code") and self.presentation.is_voting:
+            self.pane.close()
             self.controller.notice = VOTING_NOTICE
-        shows_why = self.presenter.shows_why if self.presentation.film else self.tab == "why"
+        shows_why = self.presenter.shows_why if self.presentation.film else self.pane.tab == "why"
         if self._observe(shows_why) != self._seen:
             self.presenter.follow_terminal(shows_why=shows_why)
             self._seen = self._observe(shows_why)
@@ -132,7 +132,7 @@ class LectureApp(Application):
         if key.action in ("why", "compare_reads"):
             self.show_explanation()
         elif key.action == "show":
-            self.open_tab(key.argument)
+            self.pane.open(key.argument)
 
     # --- keys -----------------------------------------------------------------------------------
 
@@ -185,7 +185,7 @@ class LectureApp(Application):
     @property
     def _escape_moves_slide(self) -> bool:
         view = self.view
-        is_taken = view.shows_notes or view.is_covered or self.tab or self.player.selected
+        is_taken = view.shows_notes or view.is_covered or self.pane.tab or self.player.selected
         return view.has_slide and not is_taken
 
     def click(self, target: Target) -> None:
@@ -275,7 +275,7 @@ class LectureApp(Application):
         self._follow_presenter()
 
     def _stop_exploring(self) -> None:
-        self.close_pane()
+        self.pane.close()
         self.player.skip_replay()
         self.player.pause()
         self.player.selected = None

@@ -121,8 +121,8 @@ class Incident:
         elif name in USUAL_KEYS or (view.is_revealed and name in PANE_KEYS):
             return False
         elif view.is_revealed and name == "escape":
-            if app.tab:
-                app.close_pane()
+            if app.pane.tab:
+                app.pane.close()
             else:
                 self._do("reveal")
         elif view.is_revealed:
@@ -147,7 +147,7 @@ class Incident:
                 app.pop_screen()  # the editor, which returns with the prompt
             app.close_console()
         elif was_revealed:
-            app.close_pane()
+            app.pane.close()
             app.open_console()
 
     def click(self, target: Target) -> None:

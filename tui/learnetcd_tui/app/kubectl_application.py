@@ -47,7 +47,7 @@ class KubectlApplication(RunApplication):
         super().__init__(run, **options)  # type: ignore[arg-type]
         self._folder, self._path = folder, path
         self._seen = self._tried = self._read()
-        self.has_spare_pane = True
+        self.pane.use_spare_room(True)
 
     def on_mount(self) -> None:
         """Start watching. Textual calls the base classes' handlers too."""
@@ -61,7 +61,8 @@ class KubectlApplication(RunApplication):
         return run
 
     @property
-    def _spare_tab(self) -> str:
+    def spare_tab(self) -> str:
+        """The caption already says why."""
         return "code"
 
     def screen_state(self) -> StageState:
@@ -73,14 +74,14 @@ class KubectlApplication(RunApplication):
         if difference and story.is_at_difference:
             symptom = difference.symptom
             aside = f"expected: {symptom.expected}\nyours:    {symptom.found}"
-            if self.tab != "code":
+            if self.pane.tab != "code":
                 advice = "" if difference.is_unwritten else f"{difference.blame} Press e."
                 aside += f"\n{symptom.belief}\n{advice}".rstrip()
         elif difference and view.number == story.cause and difference.cause:
             symptom = difference.symptom
             aside = f"Here {difference.methods[0]} does the damage. It shows later, when:"
             aside += f"\nexpected: {symptom.expected}\nyours:    {symptom.found}"
-        elif self.tab == "code":
+        elif self.pane.tab == "code":
             aside = aside.partition("\n")[0]
         elif view.at_end:
             aside += f"\n{self._ending()}"
@@ -91,7 +92,7 @@ class KubectlApplication(RunApplication):
             marks=("wrong response",) if story.is_at_difference else (),
             clock=f"{view.number + 1}/{len(view.stops)}",
             can_play=False,
-            subtitle="" if self.tab == "code" else story.purpose,
+            subtitle="" if self.pane.tab == "code" else story.purpose,
             is_in_flight=False,  # or the last caption would stand below the next command
             prefers_pane=self.size.height < ROOMY_HEIGHT,
             keys=self._keys(state),
@@ -104,11 +105,12 @@ class KubectlApplication(RunApplication):
 
     def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
         story = self.story
-        code = NEXT_CALL if self.tab == "code" else CODE
+        tab = self.pane.tab
+        code = NEXT_CALL if tab == "code" else CODE
         first = [code, keys.BACK] if state.view.at_end else [keys.NEXT, keys.BACK, code]
         if story.difference and not story.is_at_difference:
             first.append(WRONG)
-        pane = keys.pane_keys(self.tab, "", has_focus=self.has_pane_focus) if self.tab else [WHY]
+        pane = keys.pane_keys(tab, "", has_focus=self.pane.has_focus) if tab else [WHY]
         return *first, *pane, RAFT, keys.QUIT
 
     def press(self, name: str) -> None:
@@ -131,14 +133,14 @@ class KubectlApplication(RunApplication):
         self.player.notice = ""
         if story.is_at_difference and story.cause != story.view().number:
             self.player.seek(story.cause)
-        elif self.tab == "code" and story.call + 1 < len(story.calls()):
+        elif self.pane.tab == "code" and story.call + 1 < len(story.calls()):
             story.call += 1
-        elif self.tab == "code" and story.view().at_end:
+        elif self.pane.tab == "code" and story.view().at_end:
             story.call = 0
-        elif self.tab == "code":
+        elif self.pane.tab == "code":
             self.player.next()
         self.player.land()
-        self.open_tab("code")
+        self.pane.open("code")
 
     def _open_raft(self) -> None:
         self.player.pause()
@@ -168,7 +170,7 @@ class KubectlApplication(RunApplication):
             self.player.open(new)
             self.player.notice = ""
             if new.difference:
-                self.close_pane()
+                self.pane.close()
             else:
                 self.player.notice = PASSES if old.difference else "Replayed: no response changes."
         self.redraw()

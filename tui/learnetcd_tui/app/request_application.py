@@ -13,8 +13,10 @@ from learnetcd.tiny_stepper.kubectl.fate import describe_fate
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.replay import Step, play
 from learnetcd.view_model.run import Run
-from learnetcd_tui.app.folder_application import FolderApplication
 from learnetcd_tui.app.run_application import RunApplication
+from learnetcd_tui.app.tiny_application import TinyApplication
+from learnetcd_tui.app.tiny_saver import TinySaver
+from learnetcd_tui.app.watched_folder import WatchedFolder
 from learnetcd_tui.painters import keys
 from learnetcd_tui.painters.state import KeyHint, StageState
 from learnetcd_tui.tiny import LATENCY_MS, MAX_OPENING_STEPS, SEEDS
@@ -38,27 +40,32 @@ def open_request(folder: str, path: str, number: int) -> tuple[Run, Callable[...
     return run, partial(RequestApplication, watcher=watcher, step=step)
 
 
-class RequestApplication(FolderApplication):
+class RequestApplication(TinyApplication):
     """Esc returns to the TUI that waits behind this one."""
+
+    folder: WatchedFolder
 
     def __init__(self, run: Run, watcher: Watcher, step: Step, **options: bool) -> None:
         super().__init__(run, watcher, None, **options)
+        assert self.search
+        self.search.starts_unasked = False  # or a failing scenario would replace the request
+        self.saver = DecliningSaver(self)
         self._step = step
         self._opening = watcher.run.number
 
     @property
     def _can_leave(self) -> bool:
         """Otherwise, Esc closes a tab or ends a selection."""
-        is_busy = self._watcher.is_replaying
-        return not (is_busy or self.tab or self.controller.selected or self.player.selected)
+        is_busy = self.folder.watcher.is_replaying
+        return not (is_busy or self.pane.tab or self.controller.selected or self.player.selected)
 
     def screen_state(self) -> StageState:
         """Say what becomes of the request. The way back follows the keys that step."""
         state = super().screen_state()
-        run = self._watcher.run
+        run = self.folder.watcher.run
         is_opening = run is self.own_run and run.number == self._opening
         aside = describe_fate(self._step, run.moment) or (ONLY_ITS_KEYS if is_opening else "")
-        if aside and self.tab != "code":
+        if aside and self.pane.tab != "code":
             state = replace(state, aside=aside, hint="")
         if not self._can_leave:
             return state
@@ -72,18 +79,17 @@ class RequestApplication(FolderApplication):
         else:
             super().press(name)
 
-    def _update_search(self) -> None:
-        """Search only for `Y`. Otherwise, a failing scenario would replace the request unasked."""
-        if self._search:
-            super()._update_search()
+
+class DecliningSaver(TinySaver):
+    """A saved run has no place for the store that this one starts from."""
 
     def is_worth_saving(self) -> bool:
-        """A saved run has no place for the store that this one starts from."""
+        """Never."""
         return False
 
     def save(self, name: str) -> str:
         """Decline."""
-        self.player.notice = NOT_SAVED
+        self.app.player.notice = NOT_SAVED
         return ""
 
     def save_recovery_file(self) -> None:

@@ -26,22 +26,22 @@ def run_footer_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ..
 def _run_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
     controller = app.controller
     moves = [keys.NEXT, keys.BACK]
-    pane = keys.pane_keys(app.tab, app.next_explanation, has_focus=app.has_pane_focus)
+    pane = keys.pane_keys(app.pane.tab, app.pane.next_explanation, has_focus=app.pane.has_focus)
     if controller.is_film:
         return *moves, *pane, END, keys.PAUSE if state.is_playing else keys.PLAY, keys.QUIT
     if state.selected:
         return selection_footer(state, keys.move_keys(state, *moves), pane)
     is_data = state.view.picture == DATA
-    if not is_data or app.tab == "code":
+    if not is_data or app.pane.tab == "code":
         moves.append(NEXT_CALL)
-    elif app.next_explanation != "code":  # otherwise `?` has that label
+    elif app.pane.next_explanation != "code":  # otherwise `?` has that label
         moves.append(CODE)
     moves = keys.move_keys(state, *moves)
     if state.pictures and state.is_away:
         following = state.pictures.neighbor(state.view.picture, +1)
         moves.append(KeyHint("tab", "tab", TITLES[following]))
     cluster = keys.cluster_keys(state, controller.target_of, has_prompt=is_data)
-    if app.tab or state.shows_map:
+    if app.pane.tab or state.shows_map:
         return *moves, *pane, *cluster, *keys.KEPT_KEYS
     if state.selected_member:
         cluster.insert(3, keys.DESELECT)

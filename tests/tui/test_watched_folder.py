@@ -1,7 +1,7 @@
 """Keys that are pressed while a saved edit is being replayed."""
 
 from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd_tui.app.folder_application import FolderApplication
+from learnetcd_tui.app.tiny_application import TinyApplication
 from tests.tiny_stepper.copies import copy_with, play_until
 from tests.tiny_stepper.test_replay import replay, save
 
@@ -12,7 +12,7 @@ def test_f_does_not_go_to_the_difference_of_the_save_before(tmp_path):
     play_until(watcher.run, "elected")
     save(folder, "raft.py", {"self.term + 1": "self.term + 77"})
     replay(watcher)
-    application = FolderApplication(watcher.run, watcher)
+    application = TinyApplication(watcher.run, watcher)
     save(folder, "raft.py", {"self.term + 77": "self.term + 1"})
     watcher.poll()
     watcher.poll()
