@@ -17,8 +17,8 @@ from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.scenarios.search import Search
 from learnetcd.util.edits import FOLDER
-from learnetcd_tui.app.folder_application import FolderApplication
 from learnetcd_tui.app.kubectl_application import KubectlApplication
+from learnetcd_tui.app.tiny_application import TinyApplication
 from tests.support.paths import ROOT
 from tests.tiny_stepper.copies import copy_with
 from tests.tui import screen_helpers
@@ -103,7 +103,7 @@ def kubectl() -> str:
     run = KubectlRun(read_recording(), load(FOLDER))
     run.seek([beat.caption for beat in run.beats()].index(FIRST_CAPTION))
     application = KubectlApplication(run, folder=FOLDER, path=BUNDLED, animates=False)
-    application.open_tab("code")
+    application.pane.open("code")
     return asyncio.run(animate(application, KUBECTL, still_frame=0, rows=KUBECTL_ROWS))
 
 
@@ -116,7 +116,7 @@ def deleted_line() -> str:
             pass
         run = search.found.run
         run.title = "Your edit of raft.py"  # as if the copy were the folder itself
-        application = FolderApplication(run, search.found, animates=False)
+        application = TinyApplication(run, search.found, animates=False)
         return asyncio.run(animate(application, EDIT, EDIT_STILL_FRAME))
 
 
@@ -126,7 +126,7 @@ def trio_tasks() -> str:
     run = application.controller.run
     next(action for action in run.actions() if action.verb == "put").perform("x=1")
     application.controller.round = None
-    application.open_tab("code")
+    application.pane.open("code")
     return asyncio.run(animate(application, WRITE, WRITE_STILL_FRAME))
 
 
