@@ -24,6 +24,7 @@ from learnetcd.hooks.hooks import (
 from learnetcd.hooks.results import WhyResult
 from learnetcd.stepping.cluster import commands, explanations, leaders
 from learnetcd.stepping.cluster.client import ClientMethods
+from learnetcd.stepping.cluster.event_table import REPORTED
 from learnetcd.stepping.cluster.member import Member
 from learnetcd.stepping.cluster.message import Message
 from learnetcd.stepping.cluster.programs import links as client_links
@@ -267,6 +268,9 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
     def _parse_event_types(self, given: Iterable[object]) -> EventTypes:
         """Check the types that a program has named, and warn it if none of them can happen."""
         types = parse_event_types(given)
+        if types.isdisjoint(REPORTED):
+            names = " or ".join(sorted(kind.__name__ for kind in types))
+            raise UserError(f"The full edition has no {names} events. Use a TinyCluster.")
         if types == {HttpRequestReceived} and not self._serves_http:
             warnings.warn(
                 "A simulated Cluster has no HTTP server, so HttpRequestReceived never happens. "

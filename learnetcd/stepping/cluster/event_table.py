@@ -468,3 +468,6 @@ EFFECTS: dict[Derivation, set[type[Event]]] = {
     violations: {events.InvariantViolated},
 }
 """The events that follow them."""
+
+REPORTED = {row.event_type for row in TABLE}.union(*CAUSES.values(), *EFFECTS.values())
+"""Every type of event that the full edition has."""

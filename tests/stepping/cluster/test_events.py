@@ -12,6 +12,7 @@ import pytest
 
 from learnetcd import Cluster, Member, Message, Request, RequestError, UserError, events
 from learnetcd.hooks.hooks import EVENT_TYPES
+from learnetcd.stepping.cluster import base
 from learnetcd.util.source_lookup import source_of
 from tests.support.events import NOT_SIMULATED
 
@@ -186,6 +187,12 @@ def test_asking_a_simulated_cluster_for_http_events_names_the_cluster_that_has_t
     with pytest.warns(UserWarning, match="Use a LiveCluster") as caught:
         getattr(Cluster(), method)(events.HttpRequestReceived)
     assert [warning.filename for warning in caught] == [__file__]
+
+
+def test_waiting_for_an_event_that_only_the_tiny_edition_reports_is_an_error(monkeypatch):
+    monkeypatch.setattr(base, "REPORTED", base.REPORTED - {events.LinkCut})
+    with pytest.raises(UserError, match=r"no LinkCut events\. Use a TinyCluster"):
+        Cluster().run_until(events.LinkCut)
 
 
 @pytest.mark.filterwarnings("error")
