@@ -76,7 +76,7 @@ def test_the_stored_runs_show_what_the_text_describes(run):
     blind_txn = next(each.text for cell, each in stored.items() if "(blind_txn)" in cell.code)
     assert "Failed after 0 faults" in blind_txn
     assert "✗ Compare-and-swap is atomic" in blind_txn
-    assert re.match("Failed after [13] fault", naive_voter), "at the end of a partition"
+    assert re.match("Failed after [24] faults", naive_voter), "when an isolated member returns"
     assert "✗ No acknowledged write is lost" in naive_voter
 
 
