@@ -165,7 +165,7 @@ def test_an_exception_is_reported_with_its_step_and_line():
     assert found.is_fault
     assert found.sentence == (
         "After message 1 of the scene first-leader (RequestVote, S2 to S1): grant_vote, line 2 of "
-        "mine.py: ZeroDivisionError: integer division or modulo by zero."
+        "mine.py: ZeroDivisionError: division by zero."
     )
 
 

@@ -25,7 +25,7 @@ def with_mistake_in_s1(tmp_path, statement):
         ("sys.exit(1)", "SystemExit: 1"),
         ("return self.start_election()", "RecursionError"),
         ("while self.log.term_at(0) == 0: pass", "this loop never ends"),
-        ("while True: pass", "this line blocks"),
+        ("while True: pass", "this loop never ends"),
         ("time.sleep(1000)", "this line blocks"),
         ("answer = input()", "this line blocks"),
         ("threading.Event().wait(10)", "this line blocks"),
