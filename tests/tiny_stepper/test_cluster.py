@@ -10,6 +10,7 @@ import trio
 import learnetcd
 from learnetcd import OutcomeUnknownError, TimeLimitError, TinyCluster, UserError
 from learnetcd.tiny import member, raft
+from learnetcd.tiny_stepper.loading.sources import read_sources
 from learnetcd.tiny_stepper.simulation.host import THREAD_NAME
 from tests.checks.raft_lab.designs import DESIGNS
 from tests.support.paths import ROOT
@@ -124,6 +125,15 @@ def test_a_class_with_messages_of_its_own_is_elected():
     cluster = TinyCluster(raft=cell["Raft"])
     cluster.put("x", "1")
     assert cluster.get("x") == "1"
+
+
+def test_the_code_of_a_class_does_not_include_the_standard_library():
+    class Mine(raft.Raft):
+        def start_election(self):
+            super().start_election()
+
+    added = read_sources(raft=Mine).texts.keys() - read_sources().texts.keys()
+    assert added == {__file__}
 
 
 def test_a_member_class_runs_the_given_raft_and_keeps_its_own():

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import linecache
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
@@ -225,9 +226,13 @@ def _files_of(given: type | None) -> set[str]:
                 functions += methods_of(used)
             elif is_near and isfunction(used):
                 functions.append(used)
-    # A dataclass's generated methods have no text, or are wrappers from the standard library.
-    written = [function for function in functions if function.__name__ != "__repr__"]
-    return {function.__code__.co_filename for function in written} - {"<string>"}
+    # The methods that `dataclass` adds come from the standard library, or have no text.
+    files = {
+        function.__code__.co_filename
+        for function in functions
+        if function.__globals__.get("__name__") not in sys.stdlib_module_names
+    }
+    return files - {"<string>"}
 
 
 def _cached_text(path: str) -> str:
