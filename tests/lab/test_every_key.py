@@ -163,6 +163,8 @@ IN_TINY_TERMINAL = {
     "b": asks("post /raft"),
     "h": asks("put /v2/keys/x"),
     "!": says("no invariant is violated"),
+    "0": says("this is the start again"),
+    "$": asks("etcdctl at s1"),
     "g": CASES["g"],
     "w": CASES["w"],
     "F": Case(lambda old, new: "F goes to the first" in new.text),
