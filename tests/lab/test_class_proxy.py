@@ -221,12 +221,15 @@ def test_a_vote_survives_a_bad_gateway_and_a_killed_lecture(
         with lecture(port, url):
             expect(phone.locator("#trouble")).to_be_hidden()
             expect(projector.locator("#trouble")).to_be_hidden()
+            answers = projector.locator("#answers")
+            expect(answers).to_be_visible()  # the class resumes at its vote
+            expect(answers).to_have_text("1 answer")
+            projector.keyboard.press("b")  # the presenter page does not open during a vote
+            expect(answers).to_be_hidden()
             with projector.expect_popup() as popup:
                 projector.keyboard.press("p")
             presenter = popup.value
             expect(presenter.locator("#options strong")).to_have_text(["0", "1", "0"])
-            expect(projector.locator("#answers")).to_be_visible()  # the class resumes at its vote
-            expect(projector.locator("#answers")).to_have_text("1 answer")
             phone.get_by_role("button", name="S1").click()
             expect(presenter.locator("#options strong")).to_have_text(["1", "0", "0"])
     assert PAGE_ERRORS == []
