@@ -30,6 +30,10 @@ def sync(file, real_sync=RealFile.sync):
     real_sync(file)
 
 
+def vote_requests(gate):
+    return [item for item in gate.waiting if isinstance(item.subject, RequestVote)]
+
+
 def obey(driver, command):
     gate = driver.gates.delivered
     actions = {
@@ -38,6 +42,7 @@ def obey(driver, command):
         "forget leader": lambda: driver.feed(LeaderForgotten(driver.now_ms)),
         "hang fsync": should_hang.set,
         "delay messages": gate.hold,
+        "deliver the oldest request": lambda: gate.release_action(vote_requests(gate)[0]),
         "deliver messages": gate.release,
     }
     actions[command]()
@@ -50,7 +55,7 @@ def obey(driver, command):
         "voters": len(raft.configuration.voters),
         "responses": len(getattr(raft.role, "votes", ())),
         "is_hanging": is_hanging.is_set(),
-        "delayed_requests": sum(isinstance(item.subject, RequestVote) for item in gate.waiting),
+        "delayed_requests": len(vote_requests(gate)),
     }
 
 

@@ -114,12 +114,14 @@ def test_a_candidate_that_lost_an_acknowledged_write_wins_only_without_the_fix(m
     assert victim.tell("campaign")["term"] == term
     wait_until(lambda: voter.tell()["delayed_requests"] > held)
     voter.tell("forget leader")  # as it would after an election timeout
-    voter.tell("deliver messages")
+    # Only one: responses to two could arrive in either order, and the candidate counts the first.
+    voter.tell("deliver the oldest request")
 
     if edition == "unfixed":
         victim.wait_for(role="leader", term=term)
         return
     victim.wait_for(role="candidate", responses=2)  # its own vote, and a rejection
+    voter.tell("deliver messages")
     voter.tell("campaign")
     voter.wait_for(role="leader")
     assert victim.request("GET", "x?quorum=true") == "1"
