@@ -232,4 +232,6 @@ def test_a_vote_survives_a_bad_gateway_and_a_killed_lecture(
             expect(presenter.locator("#options strong")).to_have_text(["0", "1", "0"])
             phone.get_by_role("button", name="S1").click()
             expect(presenter.locator("#options strong")).to_have_text(["1", "0", "0"])
+            presenter.get_by_role("button", name="QR code").click()
+            expect(projector.locator("#slide img")).to_be_visible()
     assert PAGE_ERRORS == []
