@@ -26,6 +26,7 @@ def with_mistake_in_s1(tmp_path, statement):
         ("return self.start_election()", "RecursionError"),
         ("while self.log.term_at(0) == 0: pass", "this loop never ends"),
         ("while True: pass", "this loop never ends"),
+        ("exec('while True: pass')", "this line blocks"),
         ("time.sleep(1000)", "this line blocks"),
         ("answer = input()", "this line blocks"),
         ("threading.Event().wait(10)", "this line blocks"),
