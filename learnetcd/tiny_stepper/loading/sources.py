@@ -68,7 +68,7 @@ class Sources:
     recovered: dict[object, Any] = field(default_factory=dict, init=False, compare=False)
     """What the code has recovered from each disk so far, which a replay meets again."""
     is_control: bool = False
-    """Whether its run is compared with that of an edit, and so needs the same words."""
+    """Whether its run is compared with an edit's run, and so needs the same words."""
     recording: Recording | None = None
     """The store with which the members start, and the requests that Next sends."""
 
@@ -122,7 +122,7 @@ def read_sources(
     *,
     v3: bool = False,
 ) -> Sources:
-    """Read a copy of the tiny edition. Our modules stand in for any that it lacks.
+    """Read a copy of the tiny edition. Any module that it lacks comes from ours.
 
     The default is the tiny edition's own folder, or the original if that is what gets imported.
     """
