@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from codecs import BOM_UTF8
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from pathlib import Path
@@ -18,7 +19,8 @@ def is_tiny_run(name: str) -> bool:
     with suppress(OSError, ValueError):  # a share code may be too long for a file's name
         if path.is_file():
             with path.open("rb") as file:
-                return file.read(len(HEADER)) == HEADER.encode()
+                start = file.read(len(BOM_UTF8) + len(HEADER))
+            return start.removeprefix(BOM_UTF8).startswith(HEADER.encode())
     return False
 
 

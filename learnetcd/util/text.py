@@ -56,6 +56,11 @@ def read_text(path: Path, kind: str, *, save_as: str = "UTF-8") -> str:
         raise UserError(f"{path} does not fit into this computer's memory.") from None
 
 
+def numbered_lines(text: str) -> list[tuple[int, str]]:
+    """Number the lines of a file, and leave out the blank ones, which editors tend to add."""
+    return [(number, line) for number, line in enumerate(text.split("\n"), 1) if line.strip()]
+
+
 def read_bytes(path: Path, kind: str) -> bytes:
     """Read a file, or raise `UserError` if it is over the limit for its `kind`."""
     return b"".join(_read_chunks(path, kind))

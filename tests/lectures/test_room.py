@@ -84,6 +84,16 @@ def test_an_invalid_room_file_is_rejected(tmp_path: Path):
         Room(tmp_path / "notes.txt")
 
 
+def test_a_room_file_may_have_blank_lines_and_a_damaged_line_is_named(tmp_path: Path):
+    file = tmp_path / "room"
+    name = Room(file).name
+    file.write_text(file.read_text() + "\n")
+    assert Room(file).name == name
+    file.write_text(file.read_text() + "{\n")
+    with pytest.raises(UserError, match="line 4"):
+        Room(file)
+
+
 def test_only_the_latest_step_is_published():
     room, run = Room(), Session.open(seed=7)
     before = len(room.public_events)

@@ -105,7 +105,8 @@ def test_a_run_opens_up_to_an_impossible_step(command, tmp_path):
     [
         ("learnetcd tiny run 3\n", "Upgrade"),
         ("learnetcd tiny run 1\n", "damaged"),
-        (START + '{"verb": "nex', "damaged"),
+        (START + '\n{"verb": "nex', "Line 4 of .* is damaged"),
+        (START.replace('"seed": 9', '"size": -1'), "Line 2 of .* is damaged"),
         (START + '{"verb": "start"}', "damaged"),
         (START + '{"verb": "partition", "links": 3}', "damaged"),
         (START.replace('"seed": 9', '"size": 99'), "1 to 7"),
@@ -115,6 +116,12 @@ def test_a_damaged_file_is_an_error(text, problem, tmp_path):
     (tmp_path / "a.run").write_text(text)
     with pytest.raises(UserError, match=problem):
         tiny_app("a.run")
+
+
+def test_a_file_opens_with_what_an_editor_adds(tmp_path):
+    (tmp_path / "a.run").write_text("\ufeff" + START + '\n{"verb": "next"}\r\n \n\n', "utf-8")
+    assert selects_tiny(build_parser().parse_args(["tui", "a.run"]))
+    assert [command.verb for command in read_run(tmp_path / "a.run").commands] == ["next"]
 
 
 @pytest.mark.parametrize("option", ["--full", "--seed=2"])

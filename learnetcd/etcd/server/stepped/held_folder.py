@@ -22,6 +22,7 @@ from typing import NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.server.options.settings import InitialMember, Settings
+from learnetcd.util.text import numbered_lines
 
 ADDRESSES = "addresses"
 MAX_MEMBERS = 7
@@ -83,12 +84,17 @@ def read_addresses(folder: Path) -> list[Address]:
     """The addresses of an existing cluster; none if the folder has none."""
     path = folder / ADDRESSES
     try:
-        lines = path.read_text(encoding="utf-8").splitlines()
-        return [Address(name, client, peer) for name, client, peer in map(str.split, lines)]
+        text = path.read_text(encoding="utf-8")
     except FileNotFoundError:
         return []
     except (OSError, ValueError) as error:
         raise UserError(f"Cannot read {path}: {error}.") from None
+    addresses = []
+    for number, line in numbered_lines(text):
+        if len(line.split()) != 3:
+            raise UserError(f"Line {number} of {path} is damaged. Expected a name and two URLs.")
+        addresses.append(Address(*line.split()))
+    return addresses
 
 
 def new_addresses(folder: Path, size: int, *, default_ports: bool = True) -> list[Address]:
