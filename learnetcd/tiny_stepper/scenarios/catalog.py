@@ -79,12 +79,24 @@ SCENARIOS = (
 )
 """What every copy must pass."""
 
+READ_STORIES = (
+    Scenario("deposed-read", "read at a replaced leader", stories.deposed_read, v3=True),
+    Scenario("early-read", "read at a leader that has just won", stories.early_read, v3=True),
+    Scenario("lagging-read", "read twice at a slow follower", stories.lagging_read, v3=True),
+)
+LEASE_STORIES = (
+    Scenario("forwarded-renewal", "renew at a follower", stories.forwarded_renewal, v3=True),
+    Scenario("deposed-renewal", "renew at a replaced leader", stories.deposed_renewal, v3=True),
+    Scenario("late-renewal", "renew just in time, then too late", stories.late_renewal, v3=True),
+    Scenario("outliving-lease", "crash a leader during a lease", stories.outliving_lease, v3=True),
+)
 STORIES = (
+    *READ_STORIES,
     Scenario("racing-transactions", "let two updates race", stories.racing_transactions, v3=True),
     Scenario("stale-read", "read at a member that is cut off", stories.stale_read, v3=True),
     Scenario("silent-watcher", "cut off a watcher's member", stories.silent_watcher, v3=True),
     Scenario("compacted-watcher", "compact past a watcher", stories.compacted_watcher, v3=True),
-    Scenario("outliving-lease", "crash a leader during a lease", stories.outliving_lease, v3=True),
+    *LEASE_STORIES,
 )
 """The hard parts of v3, which are meant to be watched."""
 

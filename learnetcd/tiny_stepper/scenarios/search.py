@@ -18,6 +18,8 @@ from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.loading.sources import FOLDER, Sources, read_sources, with_changes
 from learnetcd.tiny_stepper.scenarios.catalog import (
     LAB,
+    LEASE_STORIES,
+    READ_STORIES,
     RESPONSES,
     SCENARIOS,
     V3_RESPONSES,
@@ -36,6 +38,11 @@ from learnetcd.util.platforms import shell_command
 FOR_REQUESTS = {"first-write", "forward", "deposed-leader", "store", "missed-delete", "snapshot"}
 V3_STORE = {"v3/api.py", "v3/store.py", "v3/watch.py"}
 """The files whose edits the comparison of v3 stores can show."""
+STORIES_BY_FILE = {
+    "v3/reads.py": READ_STORIES,
+    "v3/peers.py": READ_STORIES,
+    "v3/leases.py": LEASE_STORIES,
+}
 VERDICTS = {
     "harmless": "Raft stays correct with this edit.",
     "out of reach": "The line is needed, but no run here shows it.",
@@ -84,7 +91,7 @@ class Search:
             if not edited or not all(map(_is_v3, edited)):
                 stages.append(self._search_v2(edited))
             if any(map(_is_v3, edited)):
-                stages.append(self._search_v3(edited, copy))
+                stages.append(self._search_v3(set(filter(_is_v3, edited)), copy))
             for stage in *stages, self._make_exchanges(copy):
                 with suppress(UserError):  # the next save may have broken a file
                     for step in stage:
@@ -172,8 +179,11 @@ def v2_scenarios_for(edited: set[str]) -> list[Scenario]:
 
 
 def v3_scenarios_for(edited: set[str]) -> list[Scenario]:
-    """Only an edit of the member needs three of them, which takes much longer."""
-    return [each for each in V3_SCENARIOS if each.size == 1 or "v3/member.py" in edited]
+    """An edit of the store needs only one member. Any other begins with its own stories."""
+    if edited <= V3_STORE:
+        return [each for each in V3_SCENARIOS if each.size == 1]
+    own = [each for file, stories in STORIES_BY_FILE.items() if file in edited for each in stories]
+    return list(dict.fromkeys([*own, *V3_SCENARIOS]))
 
 
 def _is_v3(name: str) -> bool:

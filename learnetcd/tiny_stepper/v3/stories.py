@@ -6,10 +6,11 @@ from collections.abc import Generator
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.runs.moment import Command, v3_command
-from learnetcd.tiny_stepper.scenarios.driver import Driver, Script, require
+from learnetcd.tiny_stepper.scenarios.driver import ELECTION_MS, Driver, Script, require
 from learnetcd.tiny_stepper.simulation.client import Request
 
 PODS = api.Keys("pods/", "pods0")
+READ_IMAGE = api.Range(api.only("image"))
 TTL_S = 5
 
 type Outcome[Result] = Generator[Command, None, Result]
@@ -58,6 +59,55 @@ def stale_read(driver: Driver) -> Script:
     require(_values(latest) == ["v2"], "A linearizable read missed the acknowledged image=v2.")
 
 
+def deposed_read(driver: Driver) -> Script:
+    """A leader that has been replaced gets no confirmation, so its read waits."""
+    yield from driver.elect()
+    yield from _call(driver, "Alice", api.Put("image", "v1"))
+    old = driver.moment.leader
+    yield from driver.isolate(old)
+    yield from driver.elect()
+    yield from _call(driver, "Alice", api.Put("image", "v2"))
+    driver.situation = f"{old} had been replaced as the leader before this read began."
+    read = yield from _send(driver, "Bob", READ_IMAGE, old)
+    yield from driver.run(ELECTION_MS, lambda: driver.moment.states[old].role != "leader")
+    yield from driver.run(200)
+    yield Command("heal")
+    yield from driver.wait_for(read)
+    yield from _spread(driver)
+
+
+def early_read(driver: Driver) -> Script:
+    """A new leader does not know what is committed, so its read waits for its no-op."""
+    yield from driver.elect()
+    yield from _call(driver, "Alice", api.Put("image", "v1"))
+    yield from _receive(driver, (yield from _send(driver, "Alice", api.Put("image", "v2"))))
+    yield from driver.isolate(driver.moment.leader)  # before the others learn of the commit
+    read = yield from _send(driver, "Bob", READ_IMAGE)
+    driver.situation = f"{read.name} is a new leader, and has committed no entry of its own term."
+    yield from driver.run(0, drops_entries=True)
+    driver.situation = ""
+    yield from _receive(driver, read)
+    yield from _spread(driver)
+
+
+def lagging_read(driver: Driver) -> Script:
+    """A follower's second read needs a later round than its first, and the entries up to there."""
+    yield from driver.elect()
+    yield from _call(driver, "Alice", api.Put("image", "v1"))
+    follower = driver.followers[0]
+    driver.delayed_links = frozenset({(driver.moment.leader, follower)})
+    first = yield from _send(driver, "Bob", READ_IMAGE, follower)
+    yield from driver.run(0)  # the first read index is now on its way
+    yield from driver.wait_for((yield from _send(driver, "Alice", api.Put("image", "v2"))))
+    second = yield from _send(driver, "Alice", READ_IMAGE, follower)
+    driver.situation = f"{follower} had not applied that write, which ended before this read began."
+    driver.delayed_links = frozenset()
+    yield from driver.run(0, drops_entries=True)
+    yield from _receive(driver, first)
+    yield from _receive(driver, second)
+    yield from _spread(driver)
+
+
 def silent_watcher(driver: Driver) -> Script:
     """A watcher gets neither events nor an error from a cut member, and resumes elsewhere."""
     yield from driver.elect()
@@ -103,10 +153,7 @@ def compacted_watcher(driver: Driver) -> Script:
 def outliving_lease(driver: Driver) -> Script:
     """A new leader restarts a lease's clock, so a key outlives its TTL without any renewal."""
     yield from driver.elect()
-    lease = (yield from _call(driver, "Alice", api.Grant(TTL_S))).lease
-    require(lease, "The response to a grant has no lease.")
-    assert lease is not None
-    yield from _call(driver, "Alice", api.Put("lock", "Alice", lease.id))
+    yield from _lock(driver)
     yield from driver.run(1000 * (TTL_S - 1))
     yield from driver.crash(driver.moment.leader)
     yield from driver.elect()
@@ -119,6 +166,76 @@ def outliving_lease(driver: Driver) -> Script:
     yield from driver.run(1000 * TTL_S, lambda: not _has_lease(driver))
     yield from _spread(driver)
     require(not _values((yield from _call(driver, "Bob", read))), "The key outlived its lease.")
+
+
+def forwarded_renewal(driver: Driver) -> Script:
+    """A follower forwards a renewal to the leader, which restarts the lease's clock."""
+    yield from driver.elect()
+    lease = yield from _lock(driver)
+    yield from driver.run(2000)
+    renewal = yield from _send(driver, "Alice", api.Renew(lease), driver.followers[0])
+    yield from _await_expiry(driver, renewal)
+
+
+def deposed_renewal(driver: Driver) -> Script:
+    """A leader that has been replaced gets no confirmation, so its successor gets the renewal."""
+    yield from driver.elect()
+    lease = yield from _lock(driver)
+    old = driver.moment.leader
+    yield from driver.isolate(old)
+    yield from driver.elect()
+    yield from driver.run(500)
+    yield Command("heal")
+    renewal = yield from _send(driver, "Alice", api.Renew(lease), old)
+    yield from _await_expiry(driver, renewal)
+
+
+def late_renewal(driver: Driver) -> Script:
+    """A renewal at the last moment saves a lease. One that follows its revocation cannot."""
+    yield from driver.elect()
+    lease = yield from _lock(driver)
+    yield from driver.run(1000 * TTL_S - 200)
+    leader = driver.moment.leader
+    driver.delayed_links = frozenset((peer, leader) for peer in driver.followers)
+    renewal = yield from _send(driver, "Alice", api.Renew(lease))
+    yield from driver.run(400)
+    driver.delayed_links = frozenset()
+    yield from driver.serve(renewal)
+    require(
+        driver.response(renewal).text != api.LEASE_NOT_FOUND,
+        f"Alice's renewal reached {leader} in time, but her lease ended while it waited there.",
+    )
+    last = driver.moment.states[leader].log.last_index
+    yield from driver.run(2000 * TTL_S, lambda: driver.moment.states[leader].log.last_index > last)
+    renewal = yield from _send(driver, "Alice", api.Renew(lease))
+    yield from driver.run(0, drops_entries=True)
+    yield from driver.serve(renewal)
+    if driver.response(renewal).state == "ok":
+        yield from _await_expiry(driver, renewal)
+    yield from _spread(driver)
+
+
+def _lock(driver: Driver) -> Outcome[int]:
+    """Let Alice put a key under a new lease, and return its ID."""
+    lease = (yield from _call(driver, "Alice", api.Grant(TTL_S))).lease
+    require(lease, "The response to a grant has no lease.")
+    assert lease is not None
+    yield from _call(driver, "Alice", api.Put("lock", "Alice", lease.id))
+    return lease.id
+
+
+def _await_expiry(driver: Driver, renewal: Request) -> Script:
+    """A renewal must succeed. Its lease must then last for one more TTL, and end."""
+    yield from _receive(driver, renewal)
+    yield from driver.run(2000 * TTL_S, lambda: not _has_lease(driver))
+    require(not _has_lease(driver), f"Alice's lease still exists {2 * TTL_S} s after its renewal.")
+    lasted_s = (driver.now_ms - renewal.sent_ms) / 1000
+    require(
+        lasted_s >= TTL_S,
+        f"Alice's lease has ended {lasted_s:.1f} s after her renewal, although {renewal.name} "
+        f"promised her {TTL_S} s.",
+    )
+    yield from _spread(driver)
 
 
 def _update(key: str, value: str, seen: int) -> api.Txn:
