@@ -56,7 +56,6 @@ MISTAKES = [
     ("compact", KEPT, BY_KEY, "puts a@2 before b@2. A watch"),
     ("compact", KEPT, f"older + {AT_REVISION}[::-1] + {LATER}", "in which they were made"),
     ("compact", KEPT, AT_REVISION_FIRST, "can then miss b@3"),
-    ("revoke", "> request.renewals", ">= request.renewals", "seen every renewal"),
     ("revoke", "kv.lease == lease.id", "kv.lease", "does not have this lease"),
     ("revoke", "only(key)", "Keys(key)", "has never had a lease"),
     ("revoke", "in keys]", "in keys[::-1]]", "order of the names"),

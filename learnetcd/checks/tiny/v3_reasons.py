@@ -14,7 +14,6 @@ from learnetcd.checks.tiny.v3_steps import (
     OPERATIONS,
     POLL,
     WATCH_ALL,
-    Expiry,
     covers,
     describe,
     operations,
@@ -71,7 +70,7 @@ def explain(difference: Difference, passes: Callable[[Sequence[Any]], bool]) -> 
         return _explain_request(case)
     if isinstance(step, kv.CompactionRequest):
         return _reason("compact", _explain_compaction(case))
-    if isinstance(step, lease.LeaseRevokeRequest | Expiry):
+    if isinstance(step, lease.LeaseRevokeRequest):
         return _reason("revoke", _explain_revocation(case))
     return _reason("poll", _explain_poll(case)) if step == POLL else None
 
@@ -357,18 +356,11 @@ def _explain_revocation(case: _Case) -> str:
     expected, actual = case.expected.contents, case.actual.contents
     if case.expected.error != case.actual.error:
         return "Revoking a lease that does not exist is an error." if case.expected.error else ""
-    if expected.leases == case.before.leases:
-        if case.expected.error:
-            return ""
-        return (
-            f"The leader has seen {case.step.renewals} renewals, and there has been another since. "
-            "Its client was promised another TTL, so the lease and its keys must stay."
-        )
+    if case.expected.error:
+        return ""
     ours, theirs = case.made(case.expected), case.made(case.actual)
     if ours and actual.essence == case.before.essence:
-        if isinstance(case.step, Expiry):
-            return "The leader has seen every renewal, so the lease ends. Yours changes nothing."
-        return "A client's revocation, with `renewals` None, always counts. Yours changes nothing."
+        return "A revocation ends the lease, and deletes its keys. Yours changes nothing."
     our_keys, their_keys = ([each.key for each in made] for made in (ours, theirs))
     for key in _without(their_keys, our_keys):
         if not _was_ever_leased(key, case.earlier):

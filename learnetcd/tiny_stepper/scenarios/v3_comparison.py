@@ -15,7 +15,7 @@ from typing import Any
 from learnetcd.checks.tiny import v3_store
 from learnetcd.checks.tiny.endless_loops import EndlessLoopError, reporting_endless_loops
 from learnetcd.checks.tiny.v3_difference import Difference
-from learnetcd.checks.tiny.v3_steps import HISTORY, POLL, Expiry, describe, random_steps
+from learnetcd.checks.tiny.v3_steps import HISTORY, POLL, describe, random_steps
 from learnetcd.errors import UserError
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
@@ -78,8 +78,6 @@ def _send(steps: list[Any], driver: Driver) -> Script:
         match step:
             case LeaseGrantRequest():
                 yield from client.send(api.Grant(step.TTL, step.ID))
-            case Expiry():
-                yield from client.send(api.Revoke(step.id, step.renewals))
             case str() if step == HISTORY:  # no client sees it, but a read may show the harm
                 yield from client.send(api.Range(api.Keys()))
             case str():  # a member polls by itself

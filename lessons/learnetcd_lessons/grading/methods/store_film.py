@@ -14,7 +14,7 @@ from typing import Any
 
 from learnetcd.checks.raft_lab.film import MISTAKE
 from learnetcd.checks.tiny.v3_difference import Difference, Outcome, list_changes
-from learnetcd.checks.tiny.v3_steps import POLL, WATCH_ALL, Expiry, describe
+from learnetcd.checks.tiny.v3_steps import POLL, WATCH_ALL, describe
 from learnetcd.checks.tiny.v3_store import Copy, Reference
 from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
@@ -159,11 +159,8 @@ class _Picture:
 
 
 def _request(step: Any) -> object:  # noqa: ANN401
-    match step:
-        case Expiry():
-            return api.Revoke(step.id, step.renewals)
-        case lease.LeaseGrantRequest():
-            return api.Grant(step.TTL, step.ID)
+    if isinstance(step, lease.LeaseGrantRequest):
+        return api.Grant(step.TTL, step.ID)
     return to_request(api, step)
 
 
@@ -187,5 +184,5 @@ def _version(message: Any) -> Version:  # noqa: ANN401
 def _keyspace_of(reference: Reference) -> Keyspace:
     keys = reference.store.keys
     history = tuple(_version(each.kv)._replace(revision=at.main) for at, each in keys.records)
-    leases = {id_: Lease(TTL_S, renewals) for id_, renewals in reference.renewals.items()}
+    leases = {each.id: Lease(TTL_S, 0) for each in reference.store.leases.all()}
     return Keyspace(keys.revision, max(keys.compact_revision, 0), history, leases)

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from learnetcd.checks.tiny.v3_steps import POLL, Expiry
+from learnetcd.checks.tiny.v3_steps import POLL
 from learnetcd.etcd.wire.rpcpb import kv
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest as Compact
-from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest, LeaseKeepAliveRequest
+from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest as Revoke
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
 
@@ -47,7 +47,6 @@ TRUE, FALSE = (
 GRANT = LeaseGrantRequest(60, 7)
 LEASED_A, LEASED_B = _put(b"a", lease=7), _put(b"b", lease=7)
 
-RENEW = LeaseKeepAliveRequest(7)
 
 SHORT_RUNS: dict[str, list[list[Any]]] = {
     "range": [
@@ -106,8 +105,5 @@ SHORT_RUNS: dict[str, list[list[Any]]] = {
         [GRANT, LEASED_B, _put(b"c", lease=7), LEASED_A, _watch(0), Revoke(7), POLL],
         [GRANT, LeaseGrantRequest(60, 8), LEASED_A, Revoke(8), _get()],
         [GRANT, Revoke(7), Revoke(7)],
-        [GRANT, LEASED_A, RENEW, Expiry(7, 0), RENEW],
-        [GRANT, LEASED_A, RENEW, Expiry(7, 1)],
-        [GRANT, LEASED_A, RENEW, Revoke(7)],
     ],
 }
