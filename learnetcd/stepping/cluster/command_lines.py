@@ -116,7 +116,7 @@ def _warn_of_command_in_value(line: str) -> None:
 def _is_unfinished(lines: list[str]) -> bool:
     """Whether the next line continues a here-document, a loop or a quoted text."""
     # Lazy, because the shell takes longer to import than a hundred runs take.
-    from learnetcd.stepping.prompt.shell import parser, syntax
+    from learnetcd.util.shell import parser, syntax
 
     try:
         parser.parse("\n".join(lines) + "\n")

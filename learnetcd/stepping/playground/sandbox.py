@@ -22,7 +22,6 @@ from learnetcd.stepping.playground.timings import Timings
 from learnetcd.stepping.prompt.cluster.faults import is_scene_command, needs_shell
 from learnetcd.stepping.prompt.cluster.monitor import Monitor
 from learnetcd.stepping.prompt.shell.shell import PS1, Shell
-from learnetcd.stepping.prompt.shell.syntax import ShellError
 from learnetcd.stepping.simulator import calls, world_queries
 from learnetcd.stepping.simulator.decisions import Cut, Decision, Drop, Heal, TypeLine
 from learnetcd.stepping.simulator.language import scene_commands
@@ -30,6 +29,7 @@ from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.share import make_share_code, read_code
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell.syntax import ShellError
 
 MEMORY_MS = 60_000
 """Requests and revisions are kept for at least this long."""

@@ -24,7 +24,6 @@ from learnetcd.etcd.member.version import SERVER_VERSION
 from learnetcd.etcd.tracing import discard
 from learnetcd.stepping.prompt.cluster import endpoints, etcdctl_lines
 from learnetcd.stepping.prompt.cluster.connection import Connection
-from learnetcd.stepping.prompt.shell import pasted
 from learnetcd.stepping.prompt.shell.arguments import (
     Options,
     UsageError,
@@ -34,11 +33,12 @@ from learnetcd.stepping.prompt.shell.arguments import (
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.stepping.prompt.shell.streams import Terminal, join_lines, last_lines
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.simulator.disks.database_file import database_sizes
 from learnetcd.stepping.simulator.gateway import CLUSTER_ID
 from learnetcd.stepping.simulator.language.scene_commands import YOU
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell import pasted
+from learnetcd.util.shell.syntax import UnsupportedError
 
 CURL = "Type `curl 127.0.0.1:2379/health`, or /metrics, /version, /livez or /readyz."
 PATHS = "health|metrics|version|livez|readyz"

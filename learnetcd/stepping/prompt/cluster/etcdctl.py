@@ -17,11 +17,11 @@ from learnetcd.stepping.prompt.cluster.simulated_host import (
     VARIABLES,
     SimulatedHost,
 )
-from learnetcd.stepping.prompt.shell import pasted
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Interrupted, Steps
 from learnetcd.stepping.prompt.shell.streams import Terminal
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
+from learnetcd.util.shell import pasted
+from learnetcd.util.shell.syntax import UnsupportedError
 
 TLS_VARIABLES = ("CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY")
 

@@ -16,11 +16,11 @@ from learnetcd.etcd.etcdctl.verbs import HELP as HELP_FLAG
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
 from learnetcd.stepping.prompt.cluster import endpoints
-from learnetcd.stepping.prompt.shell import pasted
-from learnetcd.stepping.prompt.shell.syntax import Script, ShellError, commands_in, literal
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.server import listings
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell import pasted
+from learnetcd.util.shell.syntax import Script, ShellError, commands_in, literal
 from learnetcd.util.text import text_to_bytes
 
 READS_TRANSACTION = (

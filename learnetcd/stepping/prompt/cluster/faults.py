@@ -14,13 +14,13 @@ from collections.abc import Sequence
 from learnetcd.errors import UserError
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Steps, Wait
-from learnetcd.stepping.prompt.shell.syntax import ShellError
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Cut
 from learnetcd.stepping.simulator.language import scene_commands
 from learnetcd.stepping.simulator.language.corrections import find_correction
 from learnetcd.stepping.simulator.language.time_commands import settle_remark
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell.syntax import ShellError
 
 MEMBER_VERBS = ("crash", "restart", "pause", "resume")
 VERBS = (*MEMBER_VERBS, "partition", "heal")

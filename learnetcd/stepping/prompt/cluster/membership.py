@@ -22,11 +22,11 @@ from learnetcd.etcd.wire.rpcpb.errors import RpcError, Status
 from learnetcd.etcd.wire.rpcpb.maintenance import MoveLeaderRequest, MoveLeaderResponse
 from learnetcd.stepping.prompt.cluster import endpoints, processes, roster
 from learnetcd.stepping.prompt.shell.scheduler import Scheduler, Steps, Wait
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Configure, StartMember, Transfer
 from learnetcd.stepping.simulator.server import listings, reconfiguration
 from learnetcd.stepping.simulator.setup import are_valid_ids
+from learnetcd.util.shell.syntax import UnsupportedError
 
 if TYPE_CHECKING:
     from learnetcd.stepping.prompt.cluster.connection import Connection

@@ -19,11 +19,11 @@ from learnetcd.stepping.prompt.cluster.monitor import REMOVED
 from learnetcd.stepping.prompt.shell.arguments import UsageError
 from learnetcd.stepping.prompt.shell.context import Builtin, Context
 from learnetcd.stepping.prompt.shell.scheduler import Scheduler, Steps, Wait
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.simulator import calls, load
 from learnetcd.stepping.simulator.decisions import Crash, Transfer
 from learnetcd.stepping.simulator.server import removals
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell.syntax import UnsupportedError
 
 FIRST_PID = 100
 START_MS = 1500

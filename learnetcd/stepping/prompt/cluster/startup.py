@@ -35,11 +35,11 @@ from learnetcd.stepping.prompt.cluster.member_flags import (
 )
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Scheduler, Steps
-from learnetcd.stepping.prompt.shell.syntax import ShellError, UnsupportedError
 from learnetcd.stepping.simulator.decisions import CreateData, CreateDatabase, ForceNewCluster
 from learnetcd.stepping.simulator.disks import files
 from learnetcd.stepping.simulator.server import listings
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell.syntax import ShellError, UnsupportedError
 
 if TYPE_CHECKING:
     from learnetcd.etcd.server.options.settings import Settings

@@ -36,10 +36,10 @@ from learnetcd.stepping.prompt.cluster import membership, roster
 from learnetcd.stepping.prompt.cluster.connection import Connection
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Steps
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.simulator import calls
 from learnetcd.stepping.simulator.gateway import CLUSTER_ID
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell.syntax import UnsupportedError
 from learnetcd.util.text import text_to_bytes
 
 VERBS = (

@@ -11,8 +11,8 @@ from learnetcd.stepping.prompt.kubeadm.pki import AUTHORITIES, DAY_MS, LEAVES, Y
 from learnetcd.stepping.prompt.shell.arguments import UsageError
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Steps
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.prompt.shell.utilities import format_time
+from learnetcd.util.shell.syntax import UnsupportedError
 
 if TYPE_CHECKING:
     from learnetcd.stepping.prompt.kubeadm.node import Node

@@ -16,10 +16,10 @@ from learnetcd.stepping.prompt.kubeadm.kubelet import quiet
 from learnetcd.stepping.prompt.kubeadm.manifest import ADDRESS, ETCD
 from learnetcd.stepping.prompt.shell.arguments import UsageError
 from learnetcd.stepping.prompt.shell.context import Context
-from learnetcd.stepping.prompt.shell.pasted import end_of_flags
 from learnetcd.stepping.prompt.shell.scheduler import Steps
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.simulator.incidents.node import MEMBER
+from learnetcd.util.shell.pasted import end_of_flags
+from learnetcd.util.shell.syntax import UnsupportedError
 
 if TYPE_CHECKING:
     from learnetcd.stepping.prompt.kubeadm.node import Node

@@ -14,7 +14,7 @@ from learnetcd.stepping.prompt.shell.arguments import UsageError
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.file_system import FileError
 from learnetcd.stepping.prompt.shell.streams import split_lines
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
+from learnetcd.util.shell.syntax import UnsupportedError
 
 if TYPE_CHECKING:
     from learnetcd.stepping.prompt.kubeadm.node import Node

@@ -32,11 +32,11 @@ from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.file_system import world_path
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, Transcript
-from learnetcd.stepping.prompt.shell.syntax import ShellError
 from learnetcd.stepping.prompt.shell.utilities import format_time
 from learnetcd.stepping.simulator.disks import files
 from learnetcd.stepping.simulator.incidents.node import MEMBER
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell.syntax import ShellError
 
 BACK_OFF_MS = 10_000
 CONTAINER_FILES = "/run/containerd"

@@ -24,12 +24,12 @@ from learnetcd.stepping.prompt.kubeadm.kubelet import Kubelet
 from learnetcd.stepping.prompt.shell.context import Builtin, Context, run_builtin
 from learnetcd.stepping.prompt.shell.file_system import HOME, Inode, absolute
 from learnetcd.stepping.prompt.shell.interpreter import BUILTINS
-from learnetcd.stepping.prompt.shell.pasted import Unwrapped
 from learnetcd.stepping.prompt.shell.scheduler import Steps, Wait
 from learnetcd.stepping.prompt.shell.streams import Pipe
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.simulator.decisions import ReportLayer
 from learnetcd.stepping.simulator.incidents import node as reported
+from learnetcd.util.shell.pasted import Unwrapped
+from learnetcd.util.shell.syntax import UnsupportedError
 
 SYNC_S = 1
 HELP = """\

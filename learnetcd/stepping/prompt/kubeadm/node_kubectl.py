@@ -14,9 +14,9 @@ from learnetcd.stepping.prompt.kubeadm.manifest import ADDRESS, NODE
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Steps, Wait
 from learnetcd.stepping.prompt.shell.streams import join_lines
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.simulator.kubernetes.objects import NAMESPACE, ApiObject, decode, key_of
 from learnetcd.stepping.simulator.language.scene_commands import YOU
+from learnetcd.util.shell.syntax import UnsupportedError
 
 if TYPE_CHECKING:
     from learnetcd.stepping.prompt.kubeadm.node import Node

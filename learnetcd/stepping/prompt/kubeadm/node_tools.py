@@ -19,8 +19,8 @@ from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.patterns import Pattern
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import join_lines, last_lines
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.simulator.incidents.node import MEMBER
+from learnetcd.util.shell.syntax import UnsupportedError
 
 if TYPE_CHECKING:
     from learnetcd.stepping.prompt.kubeadm.node import Node

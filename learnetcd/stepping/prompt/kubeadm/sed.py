@@ -16,7 +16,7 @@ from learnetcd.stepping.prompt.shell.file_system import MISSING
 from learnetcd.stepping.prompt.shell.patterns import Match, Pattern
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, split_lines
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
+from learnetcd.util.shell.syntax import UnsupportedError
 
 if TYPE_CHECKING:
     from learnetcd.stepping.prompt.kubeadm.node import Node

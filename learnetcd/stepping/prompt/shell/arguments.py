@@ -15,7 +15,7 @@ from learnetcd.stepping.prompt.shell import hints
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.file_system import FileError
 from learnetcd.stepping.prompt.shell.streams import Pipe, Reader
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
+from learnetcd.util.shell.syntax import UnsupportedError
 
 OPTIONS = {
     "awk": "F:",

@@ -6,7 +6,7 @@ import ast
 import re
 from collections.abc import Callable
 
-from learnetcd.stepping.prompt.shell.syntax import NAME, ShellError, UnsupportedError
+from learnetcd.util.shell.syntax import NAME, ShellError, UnsupportedError
 
 DECIMAL = r"(?:0|[1-9][0-9]{0,18})(?!\w)"
 """To bash, a number with a leading zero is octal."""

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from learnetcd.stepping.prompt.shell.file_system import HOME, FileSystem, Tree, absolute, world_path
 from learnetcd.stepping.prompt.shell.scheduler import Scheduler, Steps
 from learnetcd.stepping.prompt.shell.streams import Reader, Transcript, Writer
-from learnetcd.stepping.prompt.shell.syntax import Script, ShellError, UnsupportedError
+from learnetcd.util.shell.syntax import Script, ShellError, UnsupportedError
 
 SPECIAL_VARIABLES = re.compile(
     r"0|_|BASH\w*|EPOCH\w+|E?UID|FUNCNAME|HOSTNAME|LINENO|PATH|PIPESTATUS|PPID"

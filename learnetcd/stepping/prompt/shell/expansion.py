@@ -16,7 +16,7 @@ from learnetcd.stepping.prompt.shell import arithmetic
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, check_size
-from learnetcd.stepping.prompt.shell.syntax import (
+from learnetcd.util.shell.syntax import (
     NAME,
     Part,
     Redirection,

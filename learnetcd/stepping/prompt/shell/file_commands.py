@@ -25,7 +25,7 @@ from learnetcd.stepping.prompt.shell.file_system import (
 )
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, join_lines
-from learnetcd.stepping.prompt.shell.syntax import ShellError, UnsupportedError
+from learnetcd.util.shell.syntax import ShellError, UnsupportedError
 
 NOT_EMPTY = "Directory not empty"
 

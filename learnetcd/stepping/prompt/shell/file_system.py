@@ -23,9 +23,9 @@ from typing import NamedTuple
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.stepping.prompt.shell.streams import Pipe
-from learnetcd.stepping.prompt.shell.syntax import ShellError, UnsupportedError
 from learnetcd.stepping.simulator.decisions import CopyFile, MoveData, RemoveFile
 from learnetcd.stepping.simulator.disks import files
+from learnetcd.util.shell.syntax import ShellError, UnsupportedError
 
 HOME = "/root"
 FOLDERS = ("/", HOME, "/etc", "/home", "/mnt", "/opt", "/tmp", "/var", "/var/lib")

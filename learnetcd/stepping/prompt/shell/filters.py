@@ -17,7 +17,7 @@ from learnetcd.stepping.prompt.shell.arguments import (
 from learnetcd.stepping.prompt.shell.context import Builtin, Context
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Reader, join_lines, last_lines, split_lines
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
+from learnetcd.util.shell.syntax import UnsupportedError
 from learnetcd.util.text import bytes_to_text, text_to_bytes
 
 AWK_PROGRAM = re.compile(r" *\{ *print +\$([0-9]{1,3}|NF)(, *\$([0-9]{1,3}|NF))* *\} *")

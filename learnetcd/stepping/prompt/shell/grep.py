@@ -15,7 +15,7 @@ from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.patterns import Pattern
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, Reader, Writer, join_lines, last_lines
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
+from learnetcd.util.shell.syntax import UnsupportedError
 
 
 def run(context: Context, arguments: list[str]) -> Steps[int]:

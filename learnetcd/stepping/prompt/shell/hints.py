@@ -64,16 +64,6 @@ ADVICE = {
     "exit|quit|logout": "Press Esc to leave the prompt.",
 }
 """What to do instead of a command that the prompt lacks, by a pattern for its name."""
-TYPOGRAPHY = {
-    r"(?:^|\s)[–—−]\S": "This line has a long dash, which starts an argument and not a flag. "
-    "Flags start with two hyphens: --prefix.",
-    r"[“”„]|(?:^|[\s=(])[‘’]": "This line has curly quotes, which are ordinary characters. "
-    "Only \" and ' quote.",
-    r"\xa0": "This line has a no-break space. A real shell would not split words there.",
-    r"\\ +$": "A backslash continues a line only if no space follows it.",
-    r"^# *(sudo |ETCDCTL_\S+ )*etcdctl ": "A line that starts with # is a comment.",
-}
-"""What web pages and word processors do to commands."""
 
 
 def is_shell_builtin(words: Sequence[str]) -> bool:
@@ -100,12 +90,6 @@ def missing_file_hint(name: str) -> str:
     if name.startswith(("/etc/", "/var/log")):
         return NO_SYSTEM_FILES
     return ""
-
-
-def typography_notes(line: str) -> list[str]:
-    """Notes on the characters of a typed line that are not what they look like."""
-    unquoted = re.sub(r"'[^']*'|\"[^\"]*\"", "x", line)
-    return [note for pattern, note in TYPOGRAPHY.items() if re.search(pattern, unquoted)]
 
 
 def unfinished_hint(wanted: str) -> str:

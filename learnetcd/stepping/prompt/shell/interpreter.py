@@ -29,10 +29,10 @@ from learnetcd.stepping.prompt.shell.arguments import UsageError
 from learnetcd.stepping.prompt.shell.context import Builtin, Context, run_builtin
 from learnetcd.stepping.prompt.shell.expansion import Expander
 from learnetcd.stepping.prompt.shell.file_system import FileError
-from learnetcd.stepping.prompt.shell.parser import parse
 from learnetcd.stepping.prompt.shell.scheduler import Interrupted, Job, Steps, Task, Wait
 from learnetcd.stepping.prompt.shell.streams import Pipe, Reader, Terminal, Writer
-from learnetcd.stepping.prompt.shell.syntax import (
+from learnetcd.util.shell.parser import parse
+from learnetcd.util.shell.syntax import (
     MAX_DEPTH,
     Command,
     IncompleteInputError,

@@ -13,7 +13,7 @@ from learnetcd.stepping.prompt.cluster import endpoints, processes
 from learnetcd.stepping.prompt.shell.arguments import UsageError, parse_options
 from learnetcd.stepping.prompt.shell.context import Builtin, Context
 from learnetcd.stepping.prompt.shell.scheduler import Job, Scheduler, Steps, Wait
-from learnetcd.stepping.prompt.shell.syntax import ShellError, UnsupportedError
+from learnetcd.util.shell.syntax import ShellError, UnsupportedError
 
 FOREGROUND_MS = 20_000
 """A command that takes longer moves to the background, unless it is a long `sleep`."""

@@ -9,7 +9,7 @@ import re
 from learnetcd.stepping.prompt.shell.arguments import Options, UsageError, open_input, parse_options
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.scheduler import Steps
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
+from learnetcd.util.shell.syntax import UnsupportedError
 
 STEP = r"\.([A-Za-z_]\w*)|\.?\[(\d{0,9})\]"
 """One step of a path: `.name`, `[0]` or `[]`."""

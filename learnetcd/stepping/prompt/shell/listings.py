@@ -16,9 +16,9 @@ from learnetcd.stepping.prompt.shell.context import Builtin, Context
 from learnetcd.stepping.prompt.shell.file_system import MISSING, WAL, FileError, Stored, Tree
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, join_lines
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.prompt.shell.utilities import format_time
 from learnetcd.stepping.simulator.disks.disk_faults import FULL
+from learnetcd.util.shell.syntax import UnsupportedError
 from learnetcd.util.text import text_to_bytes
 
 BLOCK_BYTES = 4096

@@ -19,7 +19,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from learnetcd.stepping.prompt.shell.syntax import MAX_DEPTH, UnsupportedError
+from learnetcd.util.shell.syntax import MAX_DEPTH, UnsupportedError
 
 MAX_INSTRUCTIONS = 10_000
 MAX_STEPS = 2_000_000

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.file_system import Inode
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
+from learnetcd.util.shell.syntax import UnsupportedError
 
 UMASK = 0o022
 USERS = {"u": 0o700, "g": 0o070, "o": 0o007, "a": 0o777}

@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, TypeAlias, TypeVar
 from learnetcd.errors import UserError
 from learnetcd.etcd.tracing import discard
 from learnetcd.stepping.prompt.cluster.monitor import Monitor
-from learnetcd.stepping.prompt.shell.syntax import ShellError
 from learnetcd.stepping.simulator import calls, world_queries
 from learnetcd.stepping.simulator.decisions import Decision, FireTimer, Submit
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell.syntax import ShellError
 
 if TYPE_CHECKING:
     from learnetcd.stepping.prompt.kubeadm.node import Node

@@ -15,14 +15,15 @@ from learnetcd.stepping.prompt.shell import hints, job_control
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.file_system import HOME, FileSystem, Tree
 from learnetcd.stepping.prompt.shell.interpreter import run_script, run_words
-from learnetcd.stepping.prompt.shell.parser import parse
 from learnetcd.stepping.prompt.shell.scheduler import Job, Scheduler, Steps, Wait, is_settled
 from learnetcd.stepping.prompt.shell.streams import Pipe, Reader, Terminal, Transcript
-from learnetcd.stepping.prompt.shell.syntax import IncompleteInputError, Script, ShellError
 from learnetcd.stepping.prompt.terminals import END_OF_INPUT, INTERRUPT, RESUME, SUSPEND, key_for
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Decision, Note, RunLine, TypeLine
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.shell.parser import parse
+from learnetcd.util.shell.pasted import typography_notes
+from learnetcd.util.shell.syntax import IncompleteInputError, Script, ShellError
 
 PS1 = "$ "
 PS2 = "> "
@@ -184,7 +185,7 @@ class Shell:
         self._terminal = terminal
         self.transcript.add("command", typed, self._echoed_ps1(prefix, text))
         self.transcript.unlabeled = terminal
-        for note in hints.typography_notes(text):
+        for note in typography_notes(text):
             self.transcript.add("hint", note)
         self._dispatch(terminal, text)
 

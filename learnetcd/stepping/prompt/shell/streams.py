@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from learnetcd.stepping.prompt.shell.scheduler import Steps, Wait
-from learnetcd.stepping.prompt.shell.syntax import ShellError
+from learnetcd.util.shell.syntax import ShellError
 from learnetcd.util.text import printable
 from learnetcd.view_model.transcript_format import NAME, OWN_TERMINAL
 

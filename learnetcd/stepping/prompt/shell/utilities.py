@@ -18,7 +18,7 @@ from learnetcd.stepping.prompt.shell.context import Builtin, Context
 from learnetcd.stepping.prompt.shell.file_system import Inode
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, last_lines
-from learnetcd.stepping.prompt.shell.syntax import NAME, UnsupportedError
+from learnetcd.util.shell.syntax import NAME, UnsupportedError
 from learnetcd.util.text import bytes_to_text, text_to_bytes
 
 ESCAPES = {"\\n": "\n", "\\t": "\t", "\\r": "\r", "\\\\": "\\"}

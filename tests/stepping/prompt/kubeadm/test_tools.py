@@ -11,9 +11,9 @@ from learnetcd.stepping.prompt import Prompt
 from learnetcd.stepping.prompt.kubeadm import manifest, sed
 from learnetcd.stepping.prompt.kubeadm.editing import OpenFile
 from learnetcd.stepping.prompt.shell.arguments import OPTIONS
-from learnetcd.stepping.prompt.shell.syntax import UnsupportedError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage.incidents.incident import incident_view
+from learnetcd.util.shell.syntax import UnsupportedError
 from tests.stepping.prompt.kubeadm.repairs import (
     BACKUP,
     BUMP,

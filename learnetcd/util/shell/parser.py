@@ -15,7 +15,7 @@ import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from learnetcd.stepping.prompt.shell.syntax import (
+from learnetcd.util.shell.syntax import (
     MAX_DEPTH,
     NAME,
     Command,

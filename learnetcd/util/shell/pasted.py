@@ -12,12 +12,22 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from learnetcd.stepping.prompt.shell.syntax import NAME, UnsupportedError
+from learnetcd.util.shell.syntax import NAME, UnsupportedError
 
 TLS_FLAGS = ("--cacert", "--cert", "--key")
 TLS_SWITCHES = ("--insecure-skip-tls-verify", "--insecure-transport")
 CONTAINER_TOOLS = ("docker", "docker-compose", "podman", "nerdctl", "crictl")
 PROGRAM_PATH = r".*/(etcdctl|etcdutl|kubectl)|(?:/usr)?(?:/local)?/bin/(\w+)"
+TYPOGRAPHY = {
+    r"(?:^|\s)[–—−]\S": "This line has a long dash, which starts an argument and not a flag. "
+    "Flags start with two hyphens: --prefix.",
+    r"[“”„]|(?:^|[\s=(])[‘’]": "This line has curly quotes, which are ordinary characters. "
+    "Only \" and ' quote.",
+    r"\xa0": "This line has a no-break space. A real shell would not split words there.",
+    r"\\ +$": "A backslash continues a line only if no space follows it.",
+    r"^# *(sudo |ETCDCTL_\S+ )*etcdctl ": "A line that starts with # is a comment.",
+}
+"""What web pages and word processors do to commands."""
 
 
 @dataclass(slots=True)
@@ -91,6 +101,12 @@ def _take_options(
 def _assign(command: Unwrapped, assignment: str) -> None:
     name, _, value = assignment.partition("=")
     command.variables[name] = value
+
+
+def typography_notes(line: str) -> list[str]:
+    """Notes on the characters of a typed line that are not what they look like."""
+    unquoted = re.sub(r"'[^']*'|\"[^\"]*\"", "x", line)
+    return [note for pattern, note in TYPOGRAPHY.items() if re.search(pattern, unquoted)]
 
 
 def end_of_flags(arguments: Sequence[str]) -> int:
