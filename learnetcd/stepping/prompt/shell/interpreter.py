@@ -22,7 +22,6 @@ from learnetcd.stepping.prompt.shell import (
     job_control,
     jq,
     listings,
-    pasted,
     utilities,
 )
 from learnetcd.stepping.prompt.shell.arguments import UsageError
@@ -31,6 +30,7 @@ from learnetcd.stepping.prompt.shell.expansion import Expander
 from learnetcd.stepping.prompt.shell.file_system import FileError
 from learnetcd.stepping.prompt.shell.scheduler import Interrupted, Job, Steps, Task, Wait
 from learnetcd.stepping.prompt.shell.streams import Pipe, Reader, Terminal, Writer
+from learnetcd.util.shell import pasted
 from learnetcd.util.shell.parser import parse
 from learnetcd.util.shell.syntax import (
     MAX_DEPTH,
