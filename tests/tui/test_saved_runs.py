@@ -4,6 +4,7 @@ import pytest
 
 from learnetcd.cli import build_parser
 from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
 from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
@@ -82,6 +83,41 @@ def test_the_commands_of_a_scenario_survive_saving(name, tmp_path):
     assert saved.play(open_run(**saved.settings)) == ""
 
 
+def run_with_a_lease(*, is_answered):
+    """A lease is granted and used, and then the leader crashes."""
+
+    def run_until(condition):
+        while not condition(run.moment):
+            run.next()
+
+    run = open_run(v3=True)
+    run_until(lambda moment: moment.has_caught_up)
+    run.etcdctl("S1", "lease grant 60")
+    run_until(lambda moment: moment.states["S1"].keyspace.leases)
+    if not is_answered:
+        run.perform(Command("crash", "S1"))
+    run_until(lambda moment: moment.has_caught_up)
+    (lease,) = run.moment.states["S2"].keyspace.leases
+    run.etcdctl("S2", f"put x 1 --lease={lease:x}")
+    run_until(lambda moment: moment.has_caught_up)
+    if is_answered:
+        run.perform(Command("crash", "S1"))
+        run_until(lambda moment: moment.leader)
+    return run
+
+
+@pytest.mark.parametrize("is_answered", [True, False])
+def test_a_lease_keeps_its_id_even_if_the_code_would_draw_another(is_answered, tmp_path):
+    run = run_with_a_lease(is_answered=is_answered)
+    write_run(run, tmp_path / "a.run")
+    saved = read_run(tmp_path / "a.run")
+    folder = copy_with(tmp_path, "v3/member.py", {"randrange(1, 2**63)": "randrange(1, 99)"})
+    opened = open_run(folder, **saved.settings)
+    assert saved.play(opened) == ""
+    assert opened.moment.responses == run.moment.responses
+    assert opened.moment.responses[-1].text == "revision 2"
+
+
 def test_other_code_gets_the_same_actions_and_a_warning(tmp_path):
     screen_after(tiny_app(), *ELECTION, "Kw", "enter", size=SMALL)
     folder = copy_with(tmp_path, "raft.py", {"self.term + 1": "self.term + 2"})
@@ -103,7 +139,7 @@ def test_a_run_opens_up_to_an_impossible_step(command, tmp_path):
 @pytest.mark.parametrize(
     ("text", "problem"),
     [
-        ("learnetcd tiny run 3\n", "Upgrade"),
+        ("learnetcd tiny run 4\n", "Upgrade"),
         ("learnetcd tiny run 1\n", "damaged"),
         (START + '\n{"verb": "nex', "Line 4 of .* is damaged"),
         (START.replace('"seed": 9', '"size": -1'), "Line 2 of .* is damaged"),

@@ -183,12 +183,12 @@ def test_an_edit_of_v3_leads_to_v3(tmp_path):
     assert watcher.run.moment.states["S1"].versions == {"x": 11}
 
 
-def test_a_saved_v3_run_has_version_2_and_is_checked(tmp_path):
+def test_a_saved_v3_run_has_version_3_and_is_checked(tmp_path):
     run = open_run(v3=True, size=1)
     run.perform(v3_command(api.Put("x", "1"), "S1"))
     path = tmp_path / "a.run"
     write_run(run, path)
-    assert path.read_text().startswith("learnetcd tiny run 2\n")
+    assert path.read_text().startswith("learnetcd tiny run 3\n")
     saved = read_run(path)
     reopened = open_run(**saved.settings)
     assert saved.play(reopened) == ""

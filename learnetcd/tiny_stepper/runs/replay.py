@@ -86,7 +86,7 @@ class Replay:
                 f"Your {verb} after step {run.number} no longer applies: {obstacle}."
             )
         else:
-            run.perform(replace(action, message=_same_message(action, before, run.moment)))
+            run.perform(replace(action, message=same_message(action, before, run.moment)))
 
 
 def first_difference(old: Sequence[Moment], new: Sequence[Moment]) -> int | None:
@@ -179,7 +179,7 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
     """Why an action is impossible now, or ""."""
     name = action.name
     match action.verb:
-        case "deliver" | "drop" if not _same_message(action, before, now):
+        case "deliver" | "drop" if not same_message(action, before, now):
             return "that message is not sent"
         case "restart" if now.states[name].is_up:
             return f"{name} is running"
@@ -196,7 +196,7 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
     return ""
 
 
-def _same_message(action: Command, before: Moment, now: Moment) -> str:
+def same_message(action: Command, before: Moment, now: Moment) -> str:
     """The ID of the message that has the kind and the place on its link of an action's, or ""."""
     for message in before.beat.after.messages:
         if message.id == action.message and (candidates := _alike(message, now)):

@@ -6,7 +6,7 @@ from collections.abc import Generator
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.runs.moment import Command, v3_command
-from learnetcd.tiny_stepper.scenarios.driver import ELECTION_MS, Driver, Script, require
+from learnetcd.tiny_stepper.scenarios.driver import ELECTION_MS, NO_LEADER, Driver, Script, require
 from learnetcd.tiny_stepper.simulation.client import Request
 
 PODS = api.Keys("pods/", "pods0")
@@ -82,11 +82,19 @@ def early_read(driver: Driver) -> Script:
     yield from _call(driver, "Alice", api.Put("image", "v1"))
     yield from _receive(driver, (yield from _send(driver, "Alice", api.Put("image", "v2"))))
     yield from driver.isolate(driver.moment.leader)  # before the others learn of the commit
-    read = yield from _send(driver, "Bob", READ_IMAGE)
-    driver.situation = f"{read.name} is a new leader, and has committed no entry of its own term."
-    yield from driver.run(0, drops_entries=True)
-    driver.situation = ""
-    yield from _receive(driver, read)
+    yield from driver.wait(lambda: driver.moment.lasting_leader, NO_LEADER)
+    leader = driver.moment.leader
+    follower = next(name for name in driver.moment.side_of(leader) if name != leader)
+    driver.delayed_links = frozenset({(follower, leader)})
+    yield from driver.run(0)
+    for acknowledgment in driver.moment.beat.after.messages:
+        yield Command("drop", message=acknowledgment.id)
+    driver.delayed_links = frozenset()
+    driver.situation = f"{leader} had just been elected, and had not committed its no-op."
+    first = yield from _send(driver, "Bob", READ_IMAGE)
+    second = yield from _send(driver, "Alice", READ_IMAGE, follower)
+    yield from _receive(driver, first)
+    yield from _receive(driver, second)
     yield from _spread(driver)
 
 
@@ -186,7 +194,10 @@ def deposed_renewal(driver: Driver) -> Script:
     yield from driver.elect()
     yield from driver.run(500)
     yield Command("heal")
+    driver.delayed_links = frozenset({(driver.moment.leader, old)})
     renewal = yield from _send(driver, "Alice", api.Renew(lease), old)
+    yield from driver.run(100)  # it learns of the new term, but not yet who leads
+    driver.delayed_links = frozenset()
     yield from _await_expiry(driver, renewal)
 
 
@@ -226,7 +237,9 @@ def _lock(driver: Driver) -> Outcome[int]:
 
 def _await_expiry(driver: Driver, renewal: Request) -> Script:
     """A renewal must succeed. Its lease must then last for one more TTL, and end."""
-    yield from _receive(driver, renewal)
+    lease = (yield from _receive(driver, renewal)).lease
+    ttl = lease and lease.ttl
+    require(ttl == TTL_S, f"Alice's renewal gets a TTL of {ttl}, although her lease's is {TTL_S}.")
     yield from driver.run(2000 * TTL_S, lambda: not _has_lease(driver))
     require(not _has_lease(driver), f"Alice's lease still exists {2 * TTL_S} s after its renewal.")
     lasted_s = (driver.now_ms - renewal.sent_ms) / 1000
