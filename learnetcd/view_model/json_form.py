@@ -31,12 +31,12 @@ MIN_BOARD_LABEL_WIDTH = 14
 """A board in the browser wraps its text, so it needs no narrower form of a label."""
 
 _SOURCE_FIELDS: dict[type, tuple[str, ...]] = {
-    Beat: ("occurrences", "named_members", "written_caption", "continues_round"),
+    Beat: ("occurrences", "named_members", "written_caption", "continues_round", "differences"),
     Frame: ("quorum", "keeps_votes", "max_timeout_ms", "voters"),
     Member: ("copies", "is_new", "reports_log", "alarms", "may_be_learner"),
     Tile: ("is_forgotten",),
     Message: ("entry_indexes", "purpose"),
-    Meter: ("voters", "verdict"),
+    Meter: ("voters", "verdict", "coming"),
     Stores: ("key_count",),
     board.BoardRow: ("holds", "shows_image"),
     board.CountdownRing: ("measures",),

@@ -64,6 +64,7 @@ FIELDS = {
     events.StoreCompacted: lambda event: event.revision,
     events.LeaseExpired: lambda event: event.name,
     events.LeaseRevoked: lambda event: event.keys,
+    events.ReadConfirmed: lambda event: event.name,
     events.RequestReceived: lambda event: event.request.name,
     events.RequestCompleted: lambda event: (event.request.name, event.status),
     events.WatchNotified: lambda event: event.request.name,

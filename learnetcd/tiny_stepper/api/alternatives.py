@@ -44,12 +44,13 @@ OPTIONS = {
     "cut": {"one_way": "cut() in both directions, or drop() on each of cluster.messages"},
 }
 TINY_EVENTS = ALL_EVENTS - {
-    events.ReadConfirmed,
     events.MemberPaused,
     events.MemberResumed,
     events.MembershipChanged,
 }
-V3_EVENTS = frozenset({events.StoreCompacted, events.LeaseExpired, events.LeaseRevoked})
+V3_EVENTS = frozenset(
+    {events.ReadConfirmed, events.StoreCompacted, events.LeaseExpired, events.LeaseRevoked}
+)
 
 
 def explains_options[**Arguments, Result](
@@ -87,7 +88,7 @@ def parse_types(given: Iterable[object], *, v3: bool) -> EventTypes:
     if missing := sorted(kind.__name__ for kind in types - TINY_EVENTS):
         raise UserError(
             f"A TinyCluster has no {missing[0]} events, because the tiny edition has no "
-            "ReadIndex, pauses or membership changes. Use learnetcd.Cluster."
+            "pauses or membership changes. Use learnetcd.Cluster."
         )
     if not v3 and (missing := sorted(kind.__name__ for kind in types & V3_EVENTS)):
         raise UserError(f"{missing[0]} events need the v3 API. Use TinyCluster(v3=True).")

@@ -39,4 +39,5 @@ def _explain_step(title: str, beat: Beat) -> WhyResult:
     lines = [(" ", f"At {beat.after.now_ms} ms: {beat.caption}", "")]
     if beat.why:
         lines.append((" ", answer.title, beat.citation))
-    return WhyResult(title, (*lines, *(line for line in answer.lines if line[1])))
+    lines += (line for line in answer.lines if line[1])
+    return WhyResult(title, (*lines, *((" ", text, "") for text in beat.differences)))

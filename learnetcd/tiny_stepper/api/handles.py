@@ -144,7 +144,7 @@ class TinyMessage:
     @property
     def kind(self) -> str:
         """The name of its body's class, such as `AppendEntries`."""
-        return type(self.body).__name__
+        return type(self.body).__name__.removeprefix("v3.")
 
     @property
     def sender(self) -> TinyMember:

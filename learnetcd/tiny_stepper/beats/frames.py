@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from learnetcd.tiny.raft import ELECTION_TICKS
 from learnetcd.tiny_stepper.beats.cards import draw_members
+from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.frames.drawing import (
     MIDWAY,
     Animation,
@@ -25,7 +26,7 @@ from learnetcd.view_model.facts.messages import (
     as_heartbeat_reply,
     client_message,
 )
-from learnetcd.view_model.facts.meters import empty_meter
+from learnetcd.view_model.facts.meters import empty_meter, read_meter
 from learnetcd.view_model.focus.key_messages import at_receiver
 from learnetcd.view_model.model.badges import is_old_reply
 
@@ -81,6 +82,27 @@ def draw(
         marks=tuple(marks),
         max_timeout_ms=_max_timeout_ms(animation, world),
     )
+
+
+def read_meters(step: Step, world: World) -> Iterator[model.Meter]:
+    """The confirmations that each leader has counted for its v3 reads and renewals."""
+    voters = [IDS[name] for name in step.after]
+    for own in step.by_member():
+        count = own.confirmed or own.new.read_round
+        if not (count and count.question and own.new.role == "leader"):
+            continue
+        answered = [IDS[name] for name in count.answered]
+        subject = "renewal" if count.has_renewals and not count.has_reads else "read"
+        meter = read_meter(
+            IDS[own.name],
+            own.name,
+            voters,
+            answered,
+            is_confirmed=bool(own.confirmed),
+            subject=subject,
+        )
+        coming = (IDS[one.message.sender] for one in world.packets if one.answers(count.question))
+        yield replace(meter, term=own.new.term, coming=tuple(sorted({*coming} - {*answered})))
 
 
 def _with_own_copy(leader: model.Member) -> model.Member:

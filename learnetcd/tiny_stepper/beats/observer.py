@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 
 from learnetcd.tiny_stepper.beats.frames import IDS
+from learnetcd.tiny_stepper.frames.v3_labels import is_read, skips_log
 from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.tiny_stepper.simulation.world import Packet, World
@@ -78,7 +79,9 @@ def _encode(text: str) -> bytes:
 def _need(request: Request, world: World, outdated: Collection[str]) -> Need | None:
     if any(gate.request is request for gate in world.gates(request.name, "response")):
         return None
-    if _is_queued(request, world):
+    if skips_log(request.message) and world.states[request.name].leader:
+        return _need_without_log(request, world.states[request.name], outdated)
+    if not skips_log(request.message) and _is_queued(request, world):
         return needs.INBOX.of(request.id, request.name)
     if not request.command:
         has_leader = bool(world.states[request.name].leader)
@@ -91,6 +94,24 @@ def _need(request: Request, world: World, outdated: Collection[str]) -> Need | N
         return None if is_applied else needs.APPLY.of(request.id, request.name)
     template, peer = _locate(request.command, world, outdated)
     return template.of(request.id, request.name, peer)
+
+
+def _need_without_log(request: Request, state: State, outdated: Collection[str]) -> Need | None:
+    """What a v3 read or renewal waits for, at a member that knows a leader."""
+    own = state.round_of(request.id)
+    if own is None:
+        need = needs.NEXT_ROUND
+    elif own.question and state.role == "leader":
+        need = needs.OUTDATED_READ if state.name in outdated else needs.CONFIRMATION
+    elif own.question:
+        need = needs.READ_INDEX if is_read(request.message) else needs.RENEWAL
+    elif own.index is not None:
+        need = replace(needs.CATCH_UP, read_index=own.index)
+    elif own is state.read_round and state.role == "leader":
+        need = needs.FIRST_COMMIT if is_read(request.message) else needs.FIRST_RENEWAL
+    else:
+        return None
+    return need.of(request.id, state.name, state.leader)
 
 
 def _locate(command: str, world: World, outdated: Collection[str]) -> tuple[Need, str]:

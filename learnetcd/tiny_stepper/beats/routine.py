@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.frames.drawing import message_kind_and_label
+from learnetcd.tiny_stepper.frames.v3_labels import question_name
 from learnetcd.tiny_stepper.simulation.world import Packet, World
 
 
@@ -14,7 +15,9 @@ def classify(packet: Packet, step: Step, world: World) -> None:
     """Fill in why a packet was sent in a step."""
     message = packet.message
     kind, _ = message_kind_and_label(message)
-    if packet.is_planned or (kind == "other" and _is_confirming_a_read(world)):
+    if packet.is_planned or question_name(message.body):
+        return
+    if kind == "other" and _is_confirming_a_read(world):
         return
     sender = step.after[message.sender]
     is_unchanged = step.before[message.sender] == sender

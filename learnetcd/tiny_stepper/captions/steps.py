@@ -86,11 +86,11 @@ def describe(step: Step, frame: Frame) -> Words:
         case "wait":
             return Words("Time passes, and no member changes.", "No election timer has run out.")
         case "request" if step.request:
-            return _with_losses(describe_request(step, step.request), step)
+            return with_lost_sends(describe_request(step, step.request), step)
         case "response" if step.request:
             return describe_response(step.request)
         case "fsync":
-            return _with_losses(_fsync(step), step)
+            return with_lost_sends(_fsync(step), step)
         case "crash":
             return _crash(step)
         case "restart":
@@ -116,10 +116,10 @@ def describe(step: Step, frame: Frame) -> Words:
         case "heal":
             return Words(wording.HEAL, "Messages reach every member again.", "heal")
         case _:
-            return _with_losses(_with_earlier_arrival(describe_input(step), step), step)
+            return with_lost_sends(with_earlier_arrival(describe_input(step), step), step)
 
 
-def _with_earlier_arrival(words: Words, step: Step) -> Words:
+def with_earlier_arrival(words: Words, step: Step) -> Words:
     """Say why no message arrives in the picture, if the member takes one from its inbox."""
     if not (step.packet and step.gate):
         return words
@@ -127,7 +127,7 @@ def _with_earlier_arrival(words: Words, step: Step) -> Words:
     return words.given(wait)
 
 
-def _with_losses(words: Words, step: Step) -> Words:
+def with_lost_sends(words: Words, step: Step) -> Words:
     """Add which of the member's messages are lost as soon as they are sent."""
     lost = (packet.message for packet in step.lost)
     receivers = {message.receiver for message in lost if message.sender == step.name}
@@ -282,6 +282,8 @@ def subjects_of(step: Step, caption: str) -> list[str]:
         changed = step.appended or step.saved or step.committed
         if changed and step.effect != "elected":
             subjects += entries_noun(changed, [step.name]).elements
+        if step.is_about_questions:
+            subjects.append(f"meter-read-{IDS[step.name]}")
         if step.effect in ("elected", "commit") and step.new.role == "leader":
             meter = "votes" if step.effect == "elected" else "commit"
             return [*subjects, f"meter-{meter}-{IDS[step.name]}"]

@@ -13,6 +13,7 @@ from learnetcd.tiny_stepper.frames.drawing import (
     command_text,
     message_kind_and_label,
 )
+from learnetcd.tiny_stepper.frames.v3_labels import question_name
 from learnetcd.tiny_stepper.simulation.world import Packet
 from learnetcd.view_model import wording
 from learnetcd.view_model.labels import Label, fit_label, key_label
@@ -27,6 +28,21 @@ from learnetcd.view_model.wording import CaptionSubject
 KNOWN_VERBS = ("get", "delete", "txn", "compact", "grant", "renew", "revoke")
 MAX_PAIR_LENGTH = 20
 """Two entries whose names are longer than this are only counted."""
+
+QUESTION_NOUNS = {
+    "ConfirmLeader": "a question",
+    "ConfirmLeaderReply": "a confirmation",
+    "ForwardRead": "a read request",
+    "ForwardReadReply": "a read index",
+    "ForwardLeases": "a renewal",
+    "ForwardLeasesReply": "a reply",
+}
+"""The messages of `tiny/v3/messages.py`."""
+ASKS = {
+    "ConfirmLeader": "asks {} whether it still leads",
+    "ForwardRead": "asks {} for a read index",
+    "ForwardLeases": "forwards the renewal to {}",
+}
 
 
 class Statement(NamedTuple):
@@ -122,6 +138,15 @@ def sends_text(step: Step) -> str:
     return f"sends {what} to {listed(sorted(receivers))}"
 
 
+def asks_text(step: Step) -> str:
+    """`asks S1 for a read index`, or "" if a v3 member has sent no question."""
+    messages = [packet.message for packet in step.shown]
+    for name, template in ASKS.items():
+        if asked := {one.receiver for one in messages if question_name(one.body) == name}:
+            return template.format(listed(sorted(asked)) if len(asked) < 3 else "the others")
+    return ""
+
+
 def kind_of(packet: Packet) -> str:
     """How a message is drawn."""
     kind, _ = message_kind_and_label(packet.message)
@@ -138,6 +163,8 @@ def noun(packet: Packet) -> str:
     kind, label = message_kind_and_label(packet.message)
     if kind == "ack" and packet.answers_heartbeat:
         return "a heartbeat reply"
+    if question := QUESTION_NOUNS.get(question_name(packet.message.body)):
+        return question
     return label if is_added(packet) else NOUNS.get(kind, "a forwarded request")
 
 

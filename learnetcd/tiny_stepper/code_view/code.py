@@ -15,7 +15,7 @@ from learnetcd.tiny_stepper.edits.changes import Change, with_marks
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.simulation.machine import Machine
-from learnetcd.tiny_stepper.v3.code import main_call
+from learnetcd.tiny_stepper.v3.code import HISTORY_WRITE, decisive_line, main_call
 from learnetcd.view_model.code import Call, CodeView, most_relevant, view_of
 from learnetcd.view_model.code.landmarks import Landmark
 from learnetcd.view_model.code.view import NO_CODE
@@ -26,7 +26,6 @@ DEBUGGED = replace(NO_CODE, summary="A debugger traced this step, so its lines w
 
 GRPC = replace(NO_CODE, summary="gRPC sends the response. It is outside the tiny edition.")
 
-HISTORY_WRITE = Landmark(method="put", calls="append")
 STORE_WRITE = Landmark(method="put", assigns="nodes")
 COMMIT = Landmark(assigns="commit_index")
 NEW_ROLE = Landmark(assigns="role")
@@ -63,7 +62,7 @@ def code_of(step: Step, machine: Machine | None) -> StepCode:
     if step.gate and step.request and step.request.v3 and not step.gate.calls:
         return StepCode(GRPC)
     if not step.failures and (call := main_call(step, calls)):
-        view = view_of(call, machine.name, line=HISTORY_WRITE.line_in(call))
+        view = view_of(call, machine.name, line=decisive_line(step, call))
     else:
         view, call = noted_code(step, calls, machine.world.sources) or _choose_call(step, machine)
     if machine.name not in step.failures:

@@ -11,9 +11,18 @@ from learnetcd.hooks.entry import Change
 from learnetcd.tiny import raft
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.events.entries import decode_entry
-from learnetcd.tiny_stepper.events.recorded import MEMBER, RAFT, STORE, V3_STORE, WAL, at, member
+from learnetcd.tiny_stepper.events.recorded import (
+    MEMBER,
+    RAFT,
+    READS,
+    STORE,
+    V3_STORE,
+    WAL,
+    at,
+    member,
+)
 from learnetcd.tiny_stepper.frames.drawing import added_flags
-from learnetcd.tiny_stepper.frames.v3_labels import text_of
+from learnetcd.tiny_stepper.frames.v3_labels import skips_log, text_of
 from learnetcd.tiny_stepper.simulation.state import Log, State
 
 
@@ -27,6 +36,7 @@ def member_events(step: Step, *, v3: bool) -> Iterator[Event]:
         yield from _sending_events(step)
         yield from _store_events(step, v3=v3)
         yield from _snapshot_events(step)
+        yield from _read_events(step)
     elif step.old.is_up or step.name in step.failures:
         yield events.MemberCrashed(*at(step.name, MEMBER, "{member} goes down."))
     elif step.new.is_up and step.cause == "restart":
@@ -190,6 +200,18 @@ def _differences(old: State, new: State) -> list[Change]:
         if (value, new.versions.get(key)) != (old.store.get(key), old.versions.get(key)):
             changes.append(Change(key, value, version if isinstance(version, int) else 0))
     return sorted(changes, key=attrgetter("revision"))
+
+
+def _read_events(step: Step) -> Iterator[Event]:
+    index = None
+    if step.confirmed:  # for a renewal too, as in `Cluster`
+        index = step.confirmed.index
+    elif len(step.after) == 1:  # a sole member is a majority, and asks nobody
+        reads = [one for one in step.woken if skips_log(one.message) and not one.is_local]
+        index = step.new.commit_index if reads else None
+    if index is not None:
+        place = at(step.name, READS, "{member} confirms that it leads, at index {index}.")
+        yield events.ReadConfirmed(*place, index)
 
 
 def _snapshot_events(step: Step) -> Iterator[Event]:

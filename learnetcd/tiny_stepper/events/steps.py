@@ -32,7 +32,8 @@ def events_of(step: Step, id_of: Callable[[Packet], str], *, v3: bool) -> Iterat
 
     def about(packet: Packet) -> tuple[Kind, events.Member, events.Member, events.Message]:
         envelope = packet.message
-        kind = cast("Kind", type(envelope.body).__name__)  # a copy may add its own
+        name = type(envelope.body).__name__.removeprefix("v3.")
+        kind = cast("Kind", name)  # a copy may add its own
         sent = SentMessage(id_of(packet), envelope, packet in step.lost and packet in step.sent)
         return kind, member(envelope.sender), member(envelope.receiver), message(sent)
 

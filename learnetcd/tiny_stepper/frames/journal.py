@@ -12,7 +12,7 @@ reports a member's status after each input.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import count
 from typing import Any, NamedTuple
 
@@ -36,6 +36,12 @@ from learnetcd.view_model.model.occurrences import (
     Tally,
     Transit,
 )
+
+CONTENTS = {
+    "ForwardProposal": Content("forward"),
+    "v3.ConfirmLeader": Content("read-check"),
+    "v3.ForwardReadReply": Content("read-index"),
+}
 
 
 class Status(NamedTuple):
@@ -85,6 +91,8 @@ class Journal:
         """By member and index: the change that last appended or saved the entry."""
         self._commits: dict[tuple[str, str], str] = {}
         """By member and command."""
+        self._wakers: dict[str, list[str]] = {}
+        """By a v3 read or renewal: what has ended its wait."""
         self._leader_commit: str | None = None
         """The latest change in which a leader has committed."""
         self._faults: dict[object, str] = {}
@@ -114,7 +122,9 @@ class Journal:
         label = arrow_label(kind, drawn.label)
         link = (drawn.sender, drawn.receiver)
         content = _content(kind, body)._replace(
-            indexes=drawn.entry_indexes, is_broadcast=kind in ("vote-request", "entry")
+            indexes=drawn.entry_indexes,
+            is_broadcast=kind in ("vote-request", "entry")
+            or type(body).__name__ == "v3.ConfirmLeader",
         )
         index = self.statuses[message.sender].commit_index
         follows_commit = self._leader_commit in causes
@@ -185,7 +195,7 @@ class Journal:
         """A member sends the response to a request, whose entry may hold `command`."""
         request = self._sent[request_id]
         (name,) = (name for name, id_ in self._ids.items() if id_ == request.receiver)
-        causes = (request_id, self._commits.get((name, command)))
+        causes = (request_id, self._commits.get((name, command)), *self._wakers.pop(request_id, ()))
         which_request = self._finish(request)
         content = Content(result=label, names_request=bool(which_request))
         label = Label(label, option(which_request))
@@ -229,6 +239,15 @@ class Journal:
         """Add a change, on which whatever else the member does with this input depends."""
         causes = self._causes[name]
         causes.append(self._add(kind, self._ids[name], str(subject), range(0), causes))
+
+    def confirm(self, name: str, kind: ChangeKind, repliers: Collection[str]) -> None:
+        """A leader has heard from a majority that it still leads."""
+        self.note(name, kind)
+        self._add_tally(self._ids[replier] for replier in repliers)
+
+    def wake(self, name: str, request_id: str) -> None:
+        """A member's current input ends the wait of a request that has no entry."""
+        self._wakers[request_id] = self._causes[name][-1:]
 
     def stop(self, name: str, kind: ChangeKind = "crashed") -> None:
         """A member loses power, or is stopped by an error."""
@@ -282,7 +301,8 @@ class Journal:
             elif new.role == "leader":
                 self._causes[name] += self._replies[name, new.term]
                 self.note(name, "elected")
-                self._add_tally(self._replies[name, new.term], new.term)
+                voters = (self._sent[id_].sender for id_ in self._replies[name, new.term])
+                self._add_tally(voters, new.term)
             elif old.role != "leader" and new.term != old.term:
                 self.note(name, "entered-term", new.term)
         if new.leader not in ("", name) and (old.leader, old.term) != (new.leader, new.term):
@@ -291,11 +311,11 @@ class Journal:
         if has_voted and new.voted_for not in ("", name):
             self.note(name, "voted", new.voted_for)
 
-    def _add_tally(self, replies: Iterable[str], term: int = 0) -> None:
-        """Give the latest change its count: the senders of some replies, and its own member."""
+    def _add_tally(self, repliers: Iterable[Party], term: int = 0) -> None:
+        """Give the latest change its count: those who have replied, and its own member."""
         change = self._occurrences[-1]
         assert isinstance(change, Change)
-        voters = {change.party, *(self._sent[id_].sender for id_ in replies)}
+        voters = {change.party, *repliers}
         self._occurrences[-1] = change._replace(
             term=term, tallies=(Tally(len(voters), len(self._ids)),)
         )
@@ -322,7 +342,7 @@ class Journal:
                     acknowledgments.setdefault(self._sent[id_].sender, id_)
             counted = [*causes, *acknowledgments.values(), self._writes.get((name, index), "")]
             change = self._note_entries(name, "committed", entries, counted)
-            self._add_tally(acknowledgments.values())
+            self._add_tally(acknowledgments)
             causes.append(change)
             self._leader_commit = change
         else:
@@ -376,7 +396,7 @@ def _content(kind: MessageKind, body: Any) -> Content:  # noqa: ANN401 (a studen
         return Content(entries=_labels(body.entries))
     if kind == "ack":
         return Content(log_index=index_in(body))
-    return Content("forward") if type(body).__name__ == "ForwardProposal" else NO_CONTENT
+    return CONTENTS.get(type(body).__name__, NO_CONTENT)
 
 
 def _is_empty_heartbeat(message: Transit) -> bool:

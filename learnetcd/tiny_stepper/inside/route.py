@@ -1,6 +1,7 @@
 """The route of a request through one member, read from the members' states after each step.
 
     1 receive   2 append   3 fsync (each member's)   4 commit   5 apply   6 respond
+    1 receive   2 ask      3 confirm (each peer)     4 catch up   5 read   6 respond      a v3 read
 
 A box appears when the states show that it has happened, and is numbered in that order. Nothing
 here knows the correct order, so code that commits before its fsync is drawn that way.
@@ -12,8 +13,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.tiny.raft import Entry
+from learnetcd.tiny_stepper.frames.v3_labels import is_answer, is_read, skips_log
 from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.client import CLIENT, Request
+from learnetcd.tiny_stepper.simulation.read_rounds import Round
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.view_model.inside import (
     HTTP,
@@ -65,6 +68,8 @@ class Route:
         """For each box, the step that has added or finished it."""
         self._head = CLIENT
         self._step = 0
+        self._round: Round | None = None
+        """The round of a v3 read or renewal, as it was at the previous moment."""
 
     def follow(self, request: Request, moments: Sequence[Moment]) -> None:
         """Look at each moment since the request was sent, as long as the roles stay the same."""
@@ -78,6 +83,8 @@ class Route:
             if self.entry:
                 self._follow_fsyncs(moment, self.entry)
                 self._follow_commit(moment, self.entry)
+            if skips_log(request.message) and request.response.state == "waiting":
+                self._follow_round(moment, request)
             if is_answered(request):
                 self._respond(request)
 
@@ -117,9 +124,11 @@ class Route:
     def omit_crashed_peers(self, now: Moment) -> None:
         """A box on a crashed peer would seem to be at work. Its card shows what it has saved."""
         down = [name for name in self.peers if not now.states[name].is_up]
-        gone = {id_ for id_, tile in self.tiles.items() if tile.row in down}
+        self._omit([id_ for id_, tile in self.tiles.items() if tile.row in down])
+
+    def _omit(self, gone: Sequence[str]) -> None:
         self.tiles = {id_: tile for id_, tile in self.tiles.items() if id_ not in gone}
-        self.arrows = [arrow for arrow in self.arrows if not gone & {arrow.source, arrow.target}]
+        self.arrows = [one for one in self.arrows if {one.source, one.target}.isdisjoint(gone)]
 
     def keep_only_own_part(self, now: Moment) -> None:
         """Under other roles, show only that the request came in, and what became of its entry."""
@@ -168,6 +177,42 @@ class Route:
         if own.log.snapshot.index >= entry.index:
             self.add(SNAPSHOT, "save", is_done=own.durable.snapshot.index >= entry.index)
 
+    def _follow_round(self, moment: Moment, request: Request) -> None:
+        state = moment.states[self.name]
+        old, new = self._round, state.round_of(request.id)
+        self._round = new
+        asks_anew = old and new and new.question not in (0, old.question)
+        if asks_anew or (new and not state.leader):  # a former leader's answers are void
+            self._omit([id_ for id_, tile in self.tiles.items() if tile.verb != "receive"])
+            self._head = stage_id(HTTP, "receive")
+        if new and new.question:
+            self._follow_question(moment, new.question)
+            return
+        if old is None:
+            return
+        senders = {moment.beat.after.name(one.sender) for one in moment.beat.after.arrived}
+        boxes = (stage_id(peer, "confirm") for peer in sorted(old.answered | senders))
+        counted = [box for box in boxes if box in self.tiles]
+        is_done = new is None and old.has_ended(state.read_round)  # or else it has timed out
+        if not is_read(request.message):
+            self._head = counted[-1] if counted and old.question else self._head
+        elif is_done or (new and new.index is not None):
+            self._head = self.add(RAFT, "catch up", counted, is_done=is_done)
+
+    def _follow_question(self, moment: Moment, question: int) -> None:
+        ask = self._head = self.add(RAFT, "ask", [stage_id(HTTP, "receive")])
+        leader = moment.states[self.name].leader
+        has_arrived = any(
+            (one.kind, one.sender) == ("other", moment.id_of(self.name))
+            for one in moment.beat.after.arrived
+        )
+        theirs = moment.states[leader].read_round if leader in self.peers else None
+        if has_arrived and theirs and theirs.question:
+            self.add(leader, "ask", [ask])
+        for message, _ in moment.wire.values():
+            if is_answer(message.body, question) and message.sender in self.peers:
+                self.add(message.sender, "confirm", [ask])
+
     def _counted_fsyncs(self, leader: State, entry: Entry) -> list[str]:
         matches = {**(leader.match_index or {}), leader.name: entry.index}
         counted = (name for name, index in matches.items() if index >= entry.index)
@@ -175,7 +220,7 @@ class Route:
         return [box.id for box in boxes if box and box.style == "filled"]
 
     def _respond(self, request: Request) -> None:
-        if self.entry is None and request.verb == "get":
+        if self.entry is None and (request.verb == "get" or is_read(request.message)):
             self._head = self.add(STORE, "read")
         if RESULT not in self.tiles:
             respond = self.add(HTTP, "respond")
@@ -221,6 +266,7 @@ class Route:
         if last is None:
             return 0
         is_parallel = verb == last.verb == "fsync" and last.style != "filled"
+        is_parallel |= verb == last.verb == "confirm"
         return last.first if is_parallel or verb == "save" else last.first + 1
 
 

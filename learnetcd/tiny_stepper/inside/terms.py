@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from learnetcd.tiny_stepper.frames.v3_labels import is_read, skips_log
 from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.view_model.model import Beat
 from learnetcd.view_model.model.board import StepVerb
@@ -14,6 +15,11 @@ TERMS: dict[StepVerb, str] = {
     "receive": "The HTTP server has parsed the request. Press → to follow it, box by box.",
 }
 """A step can reach several boxes. The first of these then counts."""
+
+READ_TERMS: dict[StepVerb, str] = {
+    "catch up": "The read index is the last entry that the read must see in the store.",
+    "ask": "A read appends nothing and waits for no disk. It only needs a current leader.",
+}
 
 RECOVERY_TERMS: dict[StepVerb, str] = {
     "load": "The snapshot restores the store. Later entries wait until they are committed.",
@@ -43,7 +49,10 @@ def explain_box(beat: Beat, now: Moment) -> str:
         return next((text for verb, text in RECOVERY_TERMS.items() if verb in verbs), "")
     if not board.request:
         return SNAPSHOT if "save" in verbs else ""
-    if now.requests[board.request - 1].verb != "put":
+    request = now.requests[board.request - 1]
+    if is_read(request.message):
+        return next((text for verb, text in READ_TERMS.items() if verb in verbs), "")
+    if request.verb != "put" or skips_log(request.message):
         return ""
     if beat.topic == "received":
         return APPEND_ENTRIES

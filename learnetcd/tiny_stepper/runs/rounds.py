@@ -23,6 +23,7 @@ from learnetcd.tiny_stepper.captions.inputs import AWAITS_FSYNC, UNSAVED
 from learnetcd.tiny_stepper.captions.statements import OWN_VOTE
 from learnetcd.tiny_stepper.captions.words import Statement
 from learnetcd.tiny_stepper.frames.drawing import with_replaced_entries
+from learnetcd.tiny_stepper.frames.v3_labels import question_name
 from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.view_model import wording
 from learnetcd.view_model.facts.losses import with_losses
@@ -37,7 +38,7 @@ EFFECTS = (
     "elected", "timeout", "overwrite", "deposed", "commit", "snapshot", "stored", "commit-learned",
     "vote", "follow",
 )  # fmt: skip
-RANKS = (*EFFECTS, "acknowledged", "message", "fsync")
+RANKS = (*EFFECTS, "acknowledged", "read-index", "quorum-read", "message", "fsync")
 """The kinds of step, starting with the one that most deserves a round's caption."""
 
 TOGETHER = {
@@ -72,13 +73,16 @@ def with_round(moment: Moment, earlier: Sequence[Moment]) -> Moment:
     # Code that sends before it saves has new messages in line ahead of its fsync.
     is_under_way = (moment.busy or flying & due) and moment.next_message not in flying - due
     is_over = not (is_under_way or _has_only_late_acks(moment)) or number - start >= MAX_STEPS
+    is_over = is_over or _interrupts(moment)
+    if moment.beat.kind == "response" or (start < number and moment.beat.topic == "surplus"):
+        is_over = is_over and not _has_only_late_confirmations(moment)
     beat = replace(moment.beat, continues_round=start < number)
-    return replace(moment, beat=beat, round_start=start, ends_round=is_over or _interrupts(moment))
+    return replace(moment, beat=beat, round_start=start, ends_round=is_over)
 
 
 def round_of(moments: Sequence[Moment]) -> Round:
     """Merge the steps of a round, or of a part of one."""
-    main = moments[-1] if _interrupts(moments[-1]) else min(moments, key=_rank)
+    main = next(filter(_interrupts, reversed(moments)), None) or min(moments, key=_rank)
     return Round(moments[0].beat.last, main, merge(moments, main))
 
 
@@ -159,7 +163,8 @@ def _interrupts(moment: Moment) -> bool:
     has_client = _name(moment) in waiting if _kind(moment) == "commit-learned" else bool(waiting)
     is_commit = beat.kind == "commit" and has_client
     is_news = beat.kind in ("stop", "request", "response") or beat.topic == "lease"
-    return is_news or is_commit or is_violation(moment)
+    is_served = beat.topic == "read-index" and moment.next_gate == "response"
+    return is_news or is_commit or is_served or is_violation(moment)
 
 
 def _has_only_late_acks(moment: Moment) -> bool:
@@ -169,6 +174,16 @@ def _has_only_late_acks(moment: Moment) -> bool:
     return bool(messages) and all(
         message.kind == "ack" and message.match_index <= states[message.receiver - 1].commit_index
         for message in messages
+    )
+
+
+def _has_only_late_confirmations(moment: Moment) -> bool:
+    """Nor do the confirmations that come after a majority's."""
+    asked = {state.read_round.question for state in moment.states.values() if state.read_round}
+    flying = [message.id for message in moment.beat.after.messages]
+    bodies = (moment.wire[id_][0].body for id_ in flying)
+    return moment.next_message in flying and all(
+        question_name(body) == "ConfirmLeaderReply" and body.id not in asked for body in bodies
     )
 
 
@@ -190,6 +205,8 @@ def _kind(moment: Moment) -> str:
     beat = moment.beat
     if beat.kind == "commit" and moment.states[_name(moment)].role != "leader":
         return "commit-learned"
+    if beat.kind == "message" and beat.topic in ("read-index", "quorum-read"):
+        return beat.topic
     changes = {item.kind for item in beat.occurrences if isinstance(item, Change)}
     if beat.kind in ("stored", "snapshot") and "discarded" in changes:
         return "overwrite"
@@ -209,8 +226,10 @@ def merge(moments: Sequence[Moment], lead: Moment) -> Beat:
     if main.kind in ("timeout", "vote", "stored"):  # what the fsync releases belongs to the caption
         shown += (beat for beat in beats if beat.kind == "fsync" and beat.focus[0] in focus)
     after = _with_changes_since(first.before, last.after)
-    if main.kind in ("timeout", "elected", "commit"):  # the count that the caption is about
-        after = replace(after, meters=_latest_meters(main, beats))
+    if main.kind in ("timeout", "elected", "commit") or main.topic == "read-index":
+        after = replace(after, meters=_latest_meters(main, beats))  # what the caption is about
+    elif main.kind == "response":  # a late confirmation must not take the response off its card
+        after = replace(after, clients=main.after.clients, shows_client=main.after.shows_client)
     why = main.why
     later = (moment for moment in moments if moment.beat.last >= main.last)
     if main.focus and not all(_name(lead) in moment.syncing for moment in later):
@@ -223,6 +242,9 @@ def merge(moments: Sequence[Moment], lead: Moment) -> Beat:
         last=last.last,
         caption=caption,
         why=why,
+        differences=tuple(
+            dict.fromkeys(text for beat in (main, *beats) for text in beat.differences)
+        ),
         topic=topic,
         focus=focus,
         continues_round=False,

@@ -21,6 +21,7 @@ from learnetcd.tiny_stepper.outside.hiding import hidden
 from learnetcd.tiny_stepper.outside.log_handlers import LogHandlers
 from learnetcd.tiny_stepper.simulation.activity import Activity
 from learnetcd.tiny_stepper.simulation.inbox import GatedInputs, find_stall
+from learnetcd.tiny_stepper.simulation.read_rounds import rounds_of
 from learnetcd.tiny_stepper.simulation.recovery import Recovery
 from learnetcd.tiny_stepper.simulation.state import State, state_in_memory
 from learnetcd.tiny_stepper.system.disk import DATA_ROOT, Disk, current_disk
@@ -131,6 +132,9 @@ class Machine:
             try:
                 with hidden(), guard.counting():
                     state = state_in_memory(self.name, self.member, saved).sharing(self.state)
+                if hasattr(self.member, "reads") and state.keyspace:
+                    reads, leases = rounds_of(self.member, self.tasks)
+                    state = replace(state, read_round=reads, lease_round=leases)
                 stall = find_stall(self)
                 self.state = replace(state, stall=stall) if stall else state
             except BaseException as error:  # a student's code may raise anything

@@ -16,6 +16,7 @@ import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
 
 from learnetcd.tiny.member import TICK_SECONDS
+from learnetcd.tiny_stepper.frames.v3_labels import is_answer
 from learnetcd.tiny_stepper.loading.guard import Guard, InterfaceError, LoadError
 from learnetcd.tiny_stepper.loading.modules import Modules
 from learnetcd.tiny_stepper.loading.sources import Sources
@@ -69,6 +70,10 @@ class Packet:
     def key(self) -> str:
         """The end of its ID on the stage."""
         return f"{self.number}-0"
+
+    def answers(self, question: int) -> bool:
+        """Whether it answers the v3 question with this ID."""
+        return is_answer(self.message.body, question)
 
 
 def time_to_wakeup_ms(limit_ms: int) -> int:

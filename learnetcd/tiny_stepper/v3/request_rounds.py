@@ -72,12 +72,16 @@ def request_so_far(moments: Sequence[Moment], number: int, since: int = 0) -> Ro
 
 
 def _applying_step(steps: Sequence[Moment], told: Moment) -> Moment:
-    """The store's code runs when a member applies an entry, just before that member responds."""
+    """The store's code runs when a member applies an entry or reads, just before it responds."""
     if _news(told) != "response":
         return told
     earlier = (step for step in reversed(steps) if step.beat.last < told.beat.last)
     own = (step for step in earlier if step.beat.focus == told.beat.focus)
-    return next((step for step in own if step.beat.kind in ("commit", "request")), told)
+    return next(filter(_runs_store, own), told)
+
+
+def _runs_store(moment: Moment) -> bool:
+    return moment.beat.kind in ("commit", "request") or moment.beat.topic == "read-index"
 
 
 def _news(moment: Moment) -> str:

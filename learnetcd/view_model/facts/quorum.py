@@ -76,7 +76,7 @@ def _progress(voter: Member, meter: Meter, frame: Frame) -> tuple[str, ...]:
         return ()
     reasons = {pending.member: pending.reason for pending in badges.pending_in(frame, meter)}
     if reasons.get(voter.id) == "coming":
-        reply = "vote" if meter.kind == "votes" else "ack"
+        reply = {"votes": "vote", "commit": "ack", "read": "reply"}[meter.kind]
         return f"{reply} on the way", f"{reply} coming", f"{reply} sent"
     copy = voter.tile_at(meter.index) if _holds_entry(voter, meter, frame) else None
     is_saving = copy is not None and copy.state == "memory" and voter.up and not voter.paused

@@ -115,7 +115,7 @@ def tag_of(frame: Frame, member: Member) -> Tag | None:
 def pending_in(frame: Frame, meter: Meter) -> list[Pending]:
     """The members that are still saving, those whose reply is in flight, and the silent ones."""
     pending = {id_: Pending(meter.heading, id_, "saving") for id_ in meter.saving}
-    for id_ in _repliers_in_flight(frame, meter):
+    for id_ in (*_repliers_in_flight(frame, meter), *meter.coming):
         pending[id_] = Pending(meter.heading, id_, "coming")
     for id_ in _uncounted_holders(frame, meter):
         pending.setdefault(id_, Pending(meter.heading, id_, "no ack"))

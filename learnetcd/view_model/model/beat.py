@@ -125,6 +125,8 @@ class Beat:
     """The caption if an author wrote it. Code may search these words, but never generated ones."""
     continues_round: bool = False
     """Whether it shares the diagram's rows with the previous beat, once both are past."""
+    differences: tuple[str, ...] = ()
+    """What etcd does differently from the code that ran, the most relevant first."""
 
     @property
     def hops(self) -> list[Hop]:

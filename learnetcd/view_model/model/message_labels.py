@@ -68,12 +68,20 @@ FORMS = {
     "read-check": Forms(
         Label("♥", abbreviation(" leader?", "?")), named=abbreviation("still leader?", "leader?")
     ),
+    # The tiny edition confirms a leader with messages of their own.
+    "confirm": Forms(abbreviation("still leader?", "leader?")),
+    "confirmation": Forms("✓ yes", spelled="yes"),
     # What a follower passes on.
     "forward": Forms(Label(abbreviation("forward ", "fwd "), _TEXT), ring=_TEXT),
     "requests": Forms("{n} requests"),
     "unknown-forward": Forms("forward"),
     "read-request": Forms("read index?"),
     "read-index": Forms("read index {n}", spelled="read index"),
+    "renewal": Forms("renew"),
+    "ttl-request": Forms("TTL?"),
+    "ttl": Forms("TTL {n} s"),
+    "ttls": Forms("{n} TTLs"),
+    "no-lease": Forms("✗ no lease"),
     "other": Forms(_TEXT),
 }
 """By topic. A topic that is also a `MessageKind` or a `Purpose` has the same name."""

@@ -46,6 +46,8 @@ class Meter:
     """The term of the election, or of the leader that counts copies; otherwise 0."""
     saving: tuple[int, ...] = ()
     """The members whose vote or copy cannot count until their fsync returns."""
+    coming: tuple[int, ...] = ()
+    """The members whose confirmation is in flight. Its kind of message does not tell."""
     is_split: bool = False
     """Whether all have voted, and neither its owner nor a rival has a majority."""
     voters: tuple[int, ...] = ()

@@ -115,6 +115,12 @@ RETRY = Need(
     "No leader has {member}'s request for a read index, so {member} will ask again.",
     remark="has no read index, so {member} will ask again",
 )
+NEXT_ROUND = Need(
+    ("for the next round", "next round"),
+    "{member}'s current round began before it arrived, so it cannot share that one.",
+)
+RENEWAL = replace(READ_INDEX, cause="{member} has to hear from the leader, which keeps the clocks.")
+FIRST_RENEWAL = replace(FIRST_COMMIT, cause="A new leader must first commit an entry of its term.")
 INBOX = Need(
     ("for busy {member}", "for {member}"),
     "It is in the inbox of {member}, which handles one input at a time.",

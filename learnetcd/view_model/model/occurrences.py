@@ -65,6 +65,7 @@ ChangeKind = Literal[
     "reconfigured",
     # Requests.
     "confirmed-read",
+    "confirmed-leader",
     "dropped-read",
     "dropped-request",
     "expired",

@@ -66,6 +66,7 @@ WORDINGS: dict[ChangeKind, Wording] = {
     "installed-snapshot": Wording("installs snapshot", "installs", "entry"),
     "reconfigured": Wording("new membership", "membership", "plain"),
     "confirmed-read": Wording("✓ read may proceed", "✓ read", "committed"),
+    "confirmed-leader": Wording("✓ still leads", "✓ leads", "committed"),
     "dropped-read": Wording("no leader for the read", "no leader", "plain"),
     "dropped-request": Wording("drops the request", "drops it", "fault"),
     "expired": Wording("expired:", "expiry", "plain"),

@@ -25,7 +25,7 @@ from learnetcd.tiny_grpc.translation import to_request, to_text
 from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.frames.v3_board import draw_store
 from learnetcd.tiny_stepper.frames.v3_clients import Cursor, Exchange
-from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace, Lease, Version, version_of
+from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace, Version, version_of
 from learnetcd.view_model.code import Call, CodeView, view_of
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards
@@ -184,5 +184,5 @@ def _version(message: Any) -> Version:  # noqa: ANN401
 def _keyspace_of(reference: Reference) -> Keyspace:
     keys = reference.store.keys
     history = tuple(_version(each.kv)._replace(revision=at.main) for at, each in keys.records)
-    leases = {each.id: Lease(TTL_S, 0) for each in reference.store.leases.all()}
+    leases = {each.id: TTL_S for each in reference.store.leases.all()}
     return Keyspace(keys.revision, max(keys.compact_revision, 0), history, leases)
