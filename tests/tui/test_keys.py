@@ -330,6 +330,14 @@ def test_a_second_ctrl_c_quits_and_saves_the_run(tmp_path, monkeypatch):
     assert [path.is_file() for path in app.saver.recovery_files] == [True]
 
 
+def test_a_run_that_may_hold_secrets_is_not_saved_unasked(tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    app = new_app()
+    app.saver.recovers = False
+    screen_after(app, "n", "K", "ctrl+c", "ctrl+c")
+    assert not list(tmp_path.rglob("*.recording"))
+
+
 def test_ctrl_c_copies_text_that_is_selected():
     async def scenario(user):
         user.app.main_screen.caption.text_select_all()

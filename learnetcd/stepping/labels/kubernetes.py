@@ -52,7 +52,8 @@ def summarize(value: bytes) -> Summary:
     # The value is untrusted, so this field may be any text, or an absurdly long number.
     replicas = int(wanted) if wanted.isdecimal() and len(wanted) < TILE_LENGTH else 0
     owner = fields.get("metadata.ownerReferences[0].name", "")
-    return Summary(text and value_label(text), replicas, owner, shows_image)
+    encoded = text.encode(errors="backslashreplace")  # JSON can spell a lone surrogate
+    return Summary(text and value_label(encoded), replicas, owner, shows_image)
 
 
 def short_name(key: bytes) -> str:

@@ -20,6 +20,8 @@ class Saver:
         self.app = app
         self.recovery_files: list[Path] = []
         """A recovery file for each unsaved run, after a signal or a second Ctrl+C."""
+        self.recovers = True
+        """Whether such files may be written, which nobody has asked for."""
         self.farewell = ""
         """What to print after the exit, such as the name of the file that was saved."""
         self.quit_verb = "quit"
@@ -42,7 +44,7 @@ class Saver:
 
     def keep_run(self, write: Callable[[Path], object], suffix: str) -> None:
         """Write a recovery file, and add it to `recovery_files`."""
-        if path := write_recovery_file(write, suffix):
+        if self.recovers and (path := write_recovery_file(write, suffix)):
             self.recovery_files.append(path)
 
     @property

@@ -103,6 +103,14 @@ def test_a_key_under_registry_need_not_be_an_object():
     assert tiles(stage.show("kubernetes").beat.board) == [("Pod a", "2", "1 B", "filled")]
 
 
+def test_text_that_is_not_unicode_is_drawn():
+    stage = stage_after()
+    value = rb'{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {}, "data": {"a": "\ud800"}}'
+    submit(stage, 1, build_transaction(key_of("ConfigMap", "default", "odd"), 0, value))
+    stage.session.act("settle")
+    assert [tile[0] for tile in tiles(stage.show("kubernetes").beat.board)] == ["ConfigMap odd"]
+
+
 def test_a_write_is_outlined_until_it_commits_and_hides_hundreds_of_system_objects():
     stage = stage_after()
     for batch in range(3):
@@ -117,6 +125,17 @@ def test_a_write_is_outlined_until_it_commits_and_hides_hundreds_of_system_objec
     assert tiles(board) == [("ConfigMap hello", "5", "hi", "filled")]
     assert [row.label for row in board.rows] == ["ConfigMap hello", "…", "kubectl"]
     assert board.rows[1].notes[0].text == "300 more keys"
+
+
+def test_a_failed_txn_without_a_note_is_not_said_to_reach_its_program_as_a_conflict():
+    stage = stage_after()
+    key, value = config_map("default", "hello")
+    for request_id, revision in enumerate([0, 7], 1):
+        submit(stage, request_id, build_transaction(key, revision, value))
+        stage.session.act("settle")
+    captions = " ".join(beat.caption for beat in stage.beats())
+    assert "another write came first" in captions
+    assert "409" not in captions
 
 
 def actors(beat: Beat) -> list[str]:

@@ -30,6 +30,8 @@ from learnetcd.view_model.model.board import Tone
 
 KUBECTL = "kubectl"
 """The actor of a kubectl command that has no other name."""
+LOST_RACE = "not written"
+"""A real apiserver may retry a failed transaction, so etcd cannot tell what the program gets."""
 
 MAX_REQUESTS = 100
 MAX_STEPS = 3_000
@@ -191,7 +193,8 @@ class _CallCollector:
             call = open_call
         elif access and access.write:  # without a note, as in a real cluster
             program = _writer_name(access.key, access.write, self._keys)
-            call = ApiCall(program, Intent(program, access.write.verb), step, error=access.error)
+            error = LOST_RACE if access.error == "409 Conflict" else access.error
+            call = ApiCall(program, Intent(program, access.write.verb), step, error=error)
             self.calls.append(call)
         elif name and not (record.client and open_call):
             call = ApiCall(name, DIRECT, step)
