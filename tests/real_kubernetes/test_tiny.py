@@ -9,7 +9,6 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.tiny.member import SNAPSHOT_COUNT
-from learnetcd.tiny_stepper.kubectl.live.command import RECORDING_FILE
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.story import tell
 from learnetcd.util.edits import write_released
@@ -97,6 +96,7 @@ def use(command, folder):
     command.wait_for("replicaset-controller creates Pod web-")
     kubectl("create", "secret", "generic", "db", f"--from-literal=password={SECRET}")
     command.wait_for("kubectl creates Secret db")
+    kubectl("create", "configmap", "db", f"--from-literal=url=postgres://app:{SECRET}@db/shop")
 
     # The members recover from their WALs alone.
     pods = wait_until(command.pods)
@@ -155,7 +155,8 @@ def test_a_deployment_is_scaled_through_failovers_and_restarts(tmp_path, monkeyp
     assert "has failed" not in log.read_text()
     assert "Kubernetes has run on mine." in log.read_text()
     assert not command.kubectl.script.exists()
-    recording = read_recording(tmp_path / "learnetcd" / RECORDING_FILE)
+    (path,) = (tmp_path / "learnetcd").glob("kubectl-*.jsonl.gz")
+    recording = read_recording(path)
     assert SECRET not in repr([recording.snapshot, recording.items])
     story = list(tell(recording))
     assert "kubectl creates Secret db" in story

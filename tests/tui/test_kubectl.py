@@ -8,7 +8,7 @@ from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.util.edits import FOLDER, write_released
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.kubectl_application import AT_END, NEXT_STEP, PASSES, KubectlApplication
-from learnetcd_tui.app.request_application import ONLY_ITS_KEYS, open_request
+from learnetcd_tui.app.request_application import OPENING, open_request
 from tests.tiny_stepper.kubectl.bugs import BUGS, copy_with
 from tests.tui.terminal_user import use
 
@@ -63,9 +63,13 @@ def test_a_crash_needs_raft_and_why_does_not_squeeze_the_picture():
 def test_down_in_raft_a_crash_says_what_kubectl_gets(tmp_path):
     async def scenario(user):
         assert "searching" not in user.screen  # for a scenario, which would replace the request
-        assert ONLY_ITS_KEYS in words(user)
+        assert OPENING in words(user)
+        assert "empty" not in user.screen
         await user.type("K", "right")
         assert "kubectl gets an error" in words(user)
+        await user.type("P", "enter")
+        assert "put x=1" in user.screen
+        assert "kubectl gets an error" not in words(user)
 
     folder = copy_with(tmp_path, BUGS["no-limit"])
     run, build = open_request(str(folder), str(BUNDLED), application().story.step.number)

@@ -22,7 +22,7 @@ from learnetcd.tiny_stepper.kubectl.symptoms import Symptom, symptom_of
 from learnetcd.util.text import join_with_and
 
 WIDTH = 76
-TELL_RESPONSE = ("exists", "conflict", "stale", "read", "missing", "too old", "missed")
+TELL_RESPONSE = ("exists", "conflict", "retried", "stale", "read", "missing", "too old", "missed")
 """The kinds of request whose line in the story depends on the response."""
 
 

@@ -13,27 +13,19 @@ from learnetcd.tiny_stepper.v3.recording import Recording as Excerpt
 
 
 def excerpt(recording: Recording, number: int) -> Excerpt:
-    """The request at a position, with only the keys, the lease and the watcher that concern it."""
+    """The request at a position, with the store before it, and the watcher that it concerns."""
     replay = Replay(recording.snapshot, released())
     for item in recording.items[:number]:
         replay.take(item)
     before = replay.checkpoint()
     step = replay.take(recording.items[number])
     assert step is not None
-    request = step.record.request
-    revision, compacted, history, leases = api.decode(before.snapshot)
-    leases = [lease for lease in leases if str(lease.id) in request]
-    keys = {event.kv.key for event in history if event.kv.lease in (one.id for one in leases)}
     key = key_of(step)
-    named = getattr(step.record.message, "keys", api.only(key))
-    if isinstance(step.record.message, api.Compact):
-        keys = {event.kv.key for event in history if event.previous}
-    history = [event for event in history if event.kv.key in keys or event.kv.key in named]
     watchers = (item.message for item in before.items if isinstance(item, Record))
     watches = [one for one in watchers if isinstance(one, api.Watch) and key in one.keys]
     return Excerpt(
         describe(step).text,
-        api.encode([revision, compacted, history, leases]),
+        before.snapshot,
         tuple(api.encode(replace(watch, wants_progress=False)) for watch in watches[:1]),
-        (request,),
+        (step.record.request,),
     )

@@ -2,24 +2,32 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.kubectl.replay import Step
 from learnetcd.tiny_stepper.kubectl.story import KUBECTL, WRITES, describe, key_of
 from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.simulation.client import Response
 from learnetcd.tiny_stepper.v3.recording import RECORDED_CLIENT
 from learnetcd.util.text import printable
 
-REJECTIONS = {"conflict": "Conflict", "exists": "AlreadyExists"}
+REJECTIONS = {"conflict": "Conflict", "exists": "AlreadyExists", "retried": ""}
 
 
-def describe_fate(step: Step, moment: Moment) -> str:
-    """What the request's sender learns, and what the stores do. Empty if there is no news."""
-    responses = (
-        request.response
-        for request in moment.requests
-        if request.client == RECORDED_CLIENT and request.verb != "watch"
-    )
-    response = next(responses, None)
+def fate_below_caption(step: Step, moments: Sequence[Moment], first: int) -> str:
+    """Once the user has sent a request, say only what has changed since the moment `first`.
+
+    An older fate would seem to be that of the user's request.
+    """
+    fate = describe_fate(step, moments)
+    has_others = any(request.client != RECORDED_CLIENT for request in moments[-1].requests)
+    return "" if has_others and fate == describe_fate(step, moments[: first or 1]) else fate
+
+
+def describe_fate(step: Step, moments: Sequence[Moment]) -> str:
+    """What the request's sender has learned by the last moment, and what the stores have done."""
+    response = _response(moments[-1])
     if response is None:
         return ""
     actor = printable(step.record.actor) or "its client"
@@ -28,26 +36,44 @@ def describe_fate(step: Step, moment: Moment) -> str:
         if isinstance(step.record.message, api.Range):
             return "kube-apiserver gets no response. A read changes nothing, so it can try again."
         if kind in REJECTIONS:
-            return f"No response, so {actor} gets an error. The txn fails even if it is committed."
+            return f"No response, so {actor} gets an error. Its txn fails even if it is committed."
         if kind in WRITES:
-            return f"No response, so {actor} gets an error. {_describe_effect(step, moment)}"
-        return "kube-apiserver gets no response, so it cannot tell whether this has taken effect."
+            return f"No response, so {actor} gets an error. {_describe_effect(step, moments)}"
+        return "kube-apiserver gets no response, so it cannot tell what its request has done."
     if response.v3 and kind in REJECTIONS and not response.v3.succeeded:
-        text = "The txn is committed, but its condition fails, so it writes nothing."
+        text = f"The txn for {actor} is committed, but its condition fails, so it writes nothing."
+        if kind == "retried":
+            return f"{text} kube-apiserver tries again."
         return f"{text} kubectl reports {REJECTIONS[kind]}." if actor == KUBECTL else text
     if response.v3 and kind in WRITES and response.v3.succeeded:
-        return f"The write has taken effect, and {actor} learns that it has."
+        return f"Now {actor} knows that its write has taken effect."
     return ""
 
 
-def _describe_effect(step: Step, moment: Moment) -> str:
+def _response(moment: Moment) -> Response | None:
+    recorded = (request for request in moment.requests if request.client == RECORDED_CLIENT)
+    return next((request.response for request in recorded if request.verb != "watch"), None)
+
+
+def _describe_effect(step: Step, moments: Sequence[Moment]) -> str:
+    """An earlier moment may have settled it: a crash hides a store, but undoes no commit."""
+    if any(_has_taken_effect(step, moment) for moment in moments):
+        return "Yet its write has taken effect: an error does not mean that it failed."
+    for moment in moments:
+        response, leader = _response(moment), moment.states.get(moment.lasting_leader)
+        has_failed = response and response.state == "unknown"
+        # Once a leader has applied its whole log, no entry of an earlier term can be added to it.
+        if has_failed and leader and leader.applied_index == leader.log.last_index:
+            return f"Its write is lost: {leader.name} has led without it. It must be sent again."
+    return "Its write may still take effect, if the next leader has it in its log."
+
+
+def _has_taken_effect(step: Step, moment: Moment) -> bool:
     assert step.outcome.response is not None
+    assert isinstance(step.record.message, api.Txn)
     key, revision = key_of(step), step.outcome.response.revision
+    value = getattr(step.record.message.success[0], "value", None)  # the user may write the key too
     stores = (state.keyspace for state in moment.states.values() if state.keyspace)
-    if any(one.key == key and one.revision >= revision for own in stores for one in own.history):
-        return "Yet the write has taken effect: an error does not mean that it failed."
-    leader = moment.states.get(moment.lasting_leader)
-    # Once a leader has applied its whole log, no entry of an earlier term can be added to it.
-    if leader and leader.applied_index == leader.log.last_index:
-        return f"The write is lost: {leader.name} leads without it. It must be sent again."
-    return "The write may still take effect, if the next leader has it in its log."
+    histories = (store.history for store in stores if store.revision >= revision)
+    since = (one for history in histories for one in history if one.revision >= revision)
+    return any((one.key, one.value) == (key, value) for one in since)

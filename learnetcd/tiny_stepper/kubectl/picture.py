@@ -49,6 +49,7 @@ from learnetcd.view_model.model.board import (
 MAX_ROWS = 5
 MAX_SUBJECTS = 3
 CLIENT, CACHE = "client", "cache"
+OVERWRITES = ("update", "mark", "delete", "conflict", "retried")
 
 
 def draw_boards(recording: Recording, numbers: Sequence[int]) -> Iterator[Board]:
@@ -110,7 +111,7 @@ def _draw(
     kind = describe(step).kind
     drawn = {versions[-1] for versions in rows}.union(subjects)
     for versions in rows:  # what a write has replaced, or a compaction has dropped
-        is_replaced = versions[-1] in subjects and kind in ("update", "mark", "delete", "conflict")
+        is_replaced = versions[-1] in subjects and kind in OVERWRITES
         if is_replaced or (kind in ("compact", "too old") and versions is rows[0]):
             drawn.update(versions[-2:])
     message = step.record.message
@@ -165,7 +166,6 @@ def _summarize(version: Version, previous: Version | None) -> str:
     changed = changes(previous.value, version.value) if previous and previous.value else {}
     paths = [path for path in changed if not path.startswith(("status", "spec.replicas"))]
     paths += ["spec.replicas", "status.phase", "reason"]
-    paths += (path for path in fields if path.startswith("data") and fields[path] != '""')
     for path in filter(fields.__contains__, paths):
         is_count = path == "spec.replicas" and fields[path].isdecimal()
         return count(int(fields[path]), "Pod") if is_count else shorten(fields[path], TILE_LENGTH)

@@ -37,6 +37,10 @@ REASONS: dict[Kind, tuple[str, str]] = {
         "Both writers read the same resourceVersion. The log orders their transactions, and the "
         "first one changes the mod_revision that the second one expects.",
     ),
+    "retried": (
+        "Another write came first, so it starts again from that version, and reports nothing.",
+        "A patch or a delete need not name a resourceVersion, so it fits any version.",
+    ),
     "cached list": (
         "The list comes from the watch cache, once that has reached this revision.",
         "So a list is only as right as the events that `poll` has delivered.",

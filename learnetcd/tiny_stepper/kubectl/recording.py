@@ -14,6 +14,8 @@ from __future__ import annotations
 import gzip
 import json
 import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -22,12 +24,19 @@ from tempfile import NamedTemporaryFile
 from learnetcd.errors import UserError
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
+from learnetcd.tiny_stepper.kubectl.validation import build, check, decode_checked
 from learnetcd.util.input_limits import KUBECTL_RECORDING
 
 FORMAT = "learnetcd kubectl"
 VERSION = 1
 BUNDLED = Path(__file__).with_name("bundled.jsonl.gz")
 """`python -m tests.real_kubernetes.record_kubectl` writes it."""
+SNAPSHOT = {
+    "revision": int,
+    "compacted": int,
+    "history": list[api.Event],
+    "leases": list[api.Lease],
+}
 
 
 @dataclass(frozen=True)
@@ -95,26 +104,48 @@ def read_recording(path: Path = BUNDLED) -> Recording:
         header = json.loads(first)
         if header["format"] != FORMAT:
             raise ValueError(header["format"])
-        if header["version"] > VERSION:
-            raise UserError(f"{path} was recorded by a newer learnetcd. Upgrade to open it.")
-        Store().restore(header["snapshot"])
-        return Recording(header["snapshot"], [_decode_item(line) for line in lines])
     except (FileNotFoundError, IsADirectoryError, PermissionError) as error:
         raise UserError(f"Cannot read {path}: {error.strerror}.") from None
-    except (
-        *(gzip.BadGzipFile, zlib.error, EOFError),
-        *(ValueError, LookupError, TypeError, AttributeError, RecursionError, api.RequestError),
-    ):
+    except gzip.BadGzipFile, zlib.error, EOFError, ValueError, KeyError, TypeError, RecursionError:
         raise UserError(
             f"{path} is corrupt, or is not a recording of `learnetcd kubernetes --tiny`."
         ) from None
+    with _at_line(path, 1):
+        check(header.get("version"), int, "version")
+        if header["version"] > VERSION:
+            raise UserError(f"{path} was recorded by a newer learnetcd. Upgrade to open it.")
+        _check_snapshot(header.get("snapshot"))
+    recording = Recording(header["snapshot"])
+    for number, line in enumerate(lines, 2):
+        if line.strip():
+            with _at_line(path, number):
+                recording.items.append(_decode_item(line))
+    return recording
+
+
+@contextmanager
+def _at_line(path: Path, number: int) -> Iterator[None]:
+    try:
+        yield
+    except (ValueError, RecursionError, api.RequestError) as error:
+        problem = (
+            f"invalid JSON ({error.msg})" if isinstance(error, json.JSONDecodeError) else error
+        )
+        raise UserError(f"{path} is corrupt at line {number}: {problem}.") from None
+
+
+def _check_snapshot(text: object) -> None:
+    parts = decode_checked(text, list, "snapshot")
+    if len(parts) != len(SNAPSHOT):
+        raise ValueError(f"`snapshot` must be a list of {', '.join(SNAPSHOT)}")
+    for part, (name, hint) in zip(parts, SNAPSHOT.items(), strict=True):
+        check(part, hint, f"snapshot.{name}")
 
 
 def _decode_item(line: bytes) -> Command | Record:
     fields = json.loads(line)
-    item = Command(**fields) if "line" in fields else Record(**fields)
-    if not all(isinstance(value, str) for name, value in fields.items() if name != "status"):
-        raise TypeError(fields)
-    if isinstance(item, Record) and type(item.message) not in api.TYPES.values():
-        raise TypeError(item.request)
+    check(fields, dict, "the line")
+    item: Command | Record = build(Command if "line" in fields else Record, fields)
+    if isinstance(item, Record):
+        decode_checked(item.request, api.Request | api.Watch | api.Cancel, "request")
     return item

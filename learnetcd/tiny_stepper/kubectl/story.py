@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import lru_cache
+from http import HTTPStatus
 from typing import Literal
 
 from learnetcd.etcd.kubernetes.keys import parse_key
@@ -32,10 +33,13 @@ MAX_CHANGES = 2
 MAX_NAME_LENGTH = 60
 WRITES = ("create", "update", "mark", "delete")
 DELETION = "metadata.deletionTimestamp"
+UNRECORDED = "fields that are not recorded"
+RENAMED = {"minions": "nodes", "ingress": "ingresses", "controllers": "replicationcontrollers"}
+"""The resources that kubectl calls by another name than their keys have."""
 
 Fold = Literal["", "status update", "Event", "lease", "reread", "retry", "internal request"]
 Kind = Literal[
-    "create", "update", "mark", "delete", "exists", "conflict", "stale",
+    "create", "update", "mark", "delete", "exists", "conflict", "retried", "stale",
     "read", "missing", "list", "cached list", "too old",
     "watch", "missed", "grant", "revoke", "compact", "other",
 ]  # fmt: skip
@@ -148,7 +152,10 @@ def _describe_request(step: Step, actor: str) -> Line:
     response = step.outcome.response
     failure = step.outcome.error.removeprefix("mvcc: ")
     match step.record.message:
-        case api.Txn([api.Compare(key, "mod_revision", "=", int(old))], [write]):
+        case api.Txn(
+            [api.Compare(key, "mod_revision", "=", int(old))],
+            [api.Put(written) | api.Delete(api.Keys(written)) as write],
+        ) if written == key:
             return _describe_write(step, actor, key, old, write)
         case api.Range() as request:
             return _describe_read(step, actor, request)
@@ -188,6 +195,9 @@ def _describe_write(step: Step, actor: str, key: str, old: int, write: api.Opera
         detail = f"txn: mod_revision = {old} fails"
         if found:
             detail += f", because it is {found[0].mod_revision}"
+        if old and step.record.status not in (0, HTTPStatus.CONFLICT):  # its caller never knew
+            text = f"{APISERVER} must retry the {verb} of {name} for {actor}"
+            return Line("retried", text, detail, "retry")
         if old:
             text = f"{actor} cannot {verb} {name}: it has changed since resourceVersion {old}"
             return Line("conflict", text, detail, "retry")
@@ -203,10 +213,12 @@ def _describe_write(step: Step, actor: str, key: str, old: int, write: api.Opera
     changed = changes(found[0].value if found else "", write.value)
     if DELETION in changed:
         return Line("mark", f"{actor} marks {name} as Terminating", detail, fold)
-    if all(path.startswith("status") for path in changed):
+    # A change outside the recorded fields may be a user's, as with `kubectl set env`.
+    is_known = changed or actor.endswith("-controller")
+    if is_known and all(path.startswith("status") for path in changed):
         fold = fold or "status update"
     listed = join_truncated([f"{path} {change}" for path, change in changed.items()], MAX_CHANGES)
-    return Line("update", f"{actor} updates {name}: {listed or 'other fields'}", detail, fold)
+    return Line("update", f"{actor} updates {name}: {listed or UNRECORDED}", detail, fold)
 
 
 def _describe_read(step: Step, actor: str, request: api.Range) -> Line:
@@ -236,7 +248,7 @@ def _describe_read(step: Step, actor: str, request: api.Range) -> Line:
         return Line("missing", text, "range: no such key", "reread")
     version = found.kvs[0].mod_revision
     detail = f"range: mod_revision is {version}"
-    if step.record.status == 409:  # kube-apiserver has made sure that its cache is not stale
+    if step.record.status == HTTPStatus.CONFLICT:  # it has made sure that its cache is not stale
         text = f"{APISERVER} reads {name_of(key)}, and rejects the write of {actor}"
         return Line("stale", text, detail, "retry")
     return Line("read", f"{text}: resourceVersion {version}", detail, "reread")
@@ -277,8 +289,9 @@ def resource_of(key: str) -> str:
     if not key.startswith("/registry/"):
         return name_of(key)
     parts = key.split("/")[2:]
-    resource = parts[1] if "." in parts[0] and parts[1:] else parts[0]  # after an API group
-    return shorten(printable("nodes" if resource == "minions" else resource), MAX_NAME_LENGTH)
+    has_group = "." in parts[0] or parts[:2] == ["services", "endpoints"]
+    resource = parts[1] if has_group and parts[1:] else parts[0]
+    return shorten(printable(RENAMED.get(resource, resource)), MAX_NAME_LENGTH)
 
 
 def is_event(key: str) -> bool:

@@ -13,7 +13,9 @@ from learnetcd.etcd.server.local.tiny_kubernetes import find_leader
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
-from learnetcd.tiny_stepper.kubectl.live.recorder import Recorder
+from learnetcd.tiny_stepper.kubectl.live.recorder import Note, Recorder
+from learnetcd.tiny_stepper.kubectl.recording import Recording
+from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.util.edits import FOLDER
 from tests.etcd.etcdctl.running import run_program
 from tests.support.waiting import wait_until
@@ -42,6 +44,37 @@ def test_an_actor_is_named_only_if_no_other_could_be_the_cause(tmp_path):
         log.read(since=0)
         actors = [log.cause_of(UPDATE, time)[0] for time in (15, 25, 35, 45)]
     assert actors == ["kubectl", "", "deployment-controller", "kube-apiserver"]
+
+
+@pytest.mark.parametrize(
+    ("resource", "key", "actor"),
+    [
+        ("replicationcontrollers", "controllers/default/web", "kubectl"),
+        ("endpoints", "services/endpoints/default/web", "kubectl"),
+        ("services", "services/endpoints/default/web", "kube-apiserver"),
+        ("pods", "deployments/pods/web", "kube-apiserver"),
+    ],
+)
+def test_a_call_causes_only_requests_for_its_own_resource(tmp_path, resource, key, actor):
+    with closing(AuditLog(tmp_path)) as log:
+        (tmp_path / "audit.log").write_text(call("kubectl/v1", 10, 20, "get", resource=resource))
+        log.read(since=0)
+        assert log.cause_of(api.Range(api.only(f"/registry/{key}")), 15)[0] == actor
+
+
+@pytest.mark.outside
+def test_a_request_waits_for_the_status_of_its_call(monkeypatch):
+    monkeypatch.setattr("learnetcd.tiny_stepper.kubectl.live.recorder.time.time", lambda: 16)
+    finished = call("kubectl/v1", 10, 16, "patch")
+    begun = json.loads(finished) | {"stage": "RequestReceived", "responseStatus": {}}
+    with TemporaryDirectory() as folder, closing(Recorder(Path(folder))) as recorder:
+        recorder._arrived.put(Note(1, False, 0, 15, "", api.encode(UPDATE)))
+        with Path(folder, "audit.log").open("a") as log:
+            print(json.dumps(begun), file=log, flush=True)
+            assert not list(recorder.take())
+            assert not recorder.is_quiet_for(1)
+            print(finished, end="", file=log, flush=True)
+            assert [(one.actor, one.status) for one in recorder.take()] == [("kubectl", 200)]
 
 
 def test_no_call_is_lost_in_a_partial_line_or_a_rotation(tmp_path):
@@ -85,5 +118,20 @@ def test_each_write_is_recorded_once_through_a_failover_and_a_restart():
         members.start()  # it executes its log again
         put("c")
         wait_until(lambda: "c" in keys())
-        assert keys() == ["a", "kubectl get pods --token=…", "b", "c"]
+        assert keys() == ["a", "kubectl get pods …", "b", "c"]
         assert not list((folder / "commands").iterdir())
+
+        # Without the values, a condition on one must still choose the branch that it really did.
+        endpoints = f"--endpoints={members.urls[put('d')]}"
+        for condition in '= "1"', '= "hunter2"', '< "hunter2"':
+            text = f'value("d") {condition}\n\nput yes hunter2\n\nput no hunter2\n\n'
+            subprocess.run(["etcdctl", endpoints, "txn"], input=text.encode(), check=True)
+
+        def transactions():
+            items.extend(recorder.take(delay_s=0))
+            steps = play(Recording(items=items))
+            return [step for step in steps if isinstance(step.record.message, api.Txn)]
+
+        wait_until(lambda: len(transactions()) == 3)
+        assert [step.outcome.response.succeeded for step in transactions()] == [True, False, True]
+        assert "hunter2" not in repr(items)

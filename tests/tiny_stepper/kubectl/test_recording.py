@@ -5,6 +5,7 @@ import json
 import shlex
 import stat
 from base64 import b64encode
+from dataclasses import replace
 
 import pytest
 
@@ -17,18 +18,22 @@ from learnetcd.tiny_stepper.kubectl.live import session
 from learnetcd.tiny_stepper.kubectl.live.privacy import abridge, censor
 from learnetcd.tiny_stepper.kubectl.recording import (
     FORMAT,
+    Command,
+    Record,
     Recording,
     read_recording,
     write_recording,
 )
 from learnetcd.tiny_stepper.kubectl.replay import play
-from learnetcd.tiny_stepper.kubectl.story import fields_of
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.kubectl.story import tell
 from learnetcd.util.input_limits import KUBECTL_RECORDING
 
 SECRET = "hunter2"
 ENCODED = b64encode(SECRET.encode()).decode()
 APPLIED = {"kubectl.kubernetes.io/last-applied-configuration": f"{SECRET} {ENCODED}"}
 METADATA = {"name": "db", "annotations": APPLIED}
+CONFIG_MAP = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {}}
 HEADER = {"format": FORMAT, "version": 1, "snapshot": Store().snapshot()}
 
 
@@ -74,6 +79,45 @@ def test_a_wrong_file_is_refused(tmp_path, data, problem):
         read_recording(tmp_path / "file")
 
 
+def edited(request, **changes):
+    return {"request": json.dumps(json.loads(api.encode(request)) | changes)}
+
+
+BAD_EVENT = api.Event(api.KeyValue("a", mod_revision="2"))
+
+
+@pytest.mark.parametrize(
+    ("lines", "problem"),
+    [
+        ([HEADER | {"version": "1"}], "line 1: `version`"),
+        ([HEADER | {"snapshot": 7}], "line 1: `snapshot`"),
+        ([HEADER | {"snapshot": "[1]"}], "line 1: `snapshot`"),
+        ([HEADER | {"snapshot": '["7", 0, [], []]'}], "`snapshot.revision`"),
+        ([HEADER | {"snapshot": "[7, 0, [7], []]"}], "`snapshot.history`"),
+        ([HEADER | {"snapshot": api.encode([7, 0, [BAD_EVENT], []])}], "`KeyValue.mod_revision`"),
+        ([HEADER, {"line": ""}, {"line": None}], "line 3: `Command.line`"),
+        ([HEADER, edited(api.Compact(1)) | {"status": "200"}], "`Record.status`"),
+        ([HEADER, edited(api.Put("a", ""), key=7)], "`Put.key` is 7, but must be str"),
+        ([HEADER, edited(api.Put("a", ""), type="Pot")], "`type` is 'Pot'"),
+        ([HEADER, edited(api.Put("a", ""), color=1)], "no field 'color'"),
+        ([HEADER, edited(api.Txn(), success=["put"])], "`Txn.success`"),
+        ([HEADER, edited(api.Txn([api.Compare("a", "age", "=", 0)]))], "`Compare.target`"),
+        ([HEADER, edited(api.Lease(1, 2))], "`request`"),
+        ([HEADER, {"actor": ""}], "'request'"),
+        ([HEADER, []], "line 2"),
+    ],
+)
+def test_a_wrong_field_is_named(tmp_path, lines, problem):
+    (tmp_path / "file").write_bytes(packed(*lines))
+    with pytest.raises(UserError, match=problem):
+        read_recording(tmp_path / "file")
+
+
+def test_empty_lines_are_skipped(tmp_path):
+    (tmp_path / "file").write_bytes(packed(HEADER) + gzip.compress(b"\n\n"))
+    assert read_recording(tmp_path / "file") == Recording()
+
+
 def test_a_full_tape_keeps_the_latest_requests_with_the_same_outcomes(monkeypatch):
     monkeypatch.setattr(session, "MAX_ITEM_BYTES", 5_000)
     whole = read_recording()
@@ -106,21 +150,49 @@ def test_a_full_tape_keeps_the_latest_requests_with_the_same_outcomes(monkeypatc
             {"apiVersion": "v1", "kind": "Secret", "metadata": {}, "data": {"a": ENCODED}}
         ).encode(),
         f"k8s\0 damaged {SECRET}".encode(),
+        SECRET.encode(),
+        encode(CONFIG_MAP | {"data": {SECRET: SECRET}, "binaryData": {"a": ENCODED}}),
+        encode({"apiVersion": "v1", "kind": "Event", "metadata": {}, "message": SECRET}),
+        encode({"apiVersion": "a.test/v1", "kind": "Login", "metadata": {}, "reason": SECRET}),
+        json.dumps(CONFIG_MAP | {"metadata": {"labels": {"a": [SECRET]}}}).encode(),
     ],
-    ids=range(6),
+    ids=range(11),
 )
-def test_no_stored_value_keeps_a_secret(value):
-    put = api.Put("/registry/secrets/default/db", value.decode("latin-1"))
+@pytest.mark.parametrize("key", ["/registry/secrets/default/db", "password"])
+def test_no_stored_value_keeps_a_secret(key, value):
+    put = api.Put(key, value.decode("latin-1"))
     compare = api.Compare(put.key, "value", "=", put.value)
     text = api.encode(abridge(api.Txn([compare], [put], [put])))
     assert SECRET not in text
     assert ENCODED.rstrip("=") not in text
 
 
-def test_a_secret_keeps_the_names_of_its_fields():
-    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": METADATA, "data": {"a": ENCODED}}
-    put = abridge(api.Put("/registry/secrets/default/db", encode(secret).decode("latin-1")))
-    assert fields_of(put.value) == {"metadata.name": "db", "data.a": '""'}
+def test_the_listed_fields_are_enough_for_the_story_and_its_pictures():
+    whole = read_recording()
+    items = [
+        replace(item, request=api.encode(abridge(item.message)))
+        if isinstance(item, Record)
+        else item
+        for item in whole.items
+    ]
+    abridged = Recording(whole.snapshot, items)
+    assert abridged != whole
+    assert list(tell(abridged)) == list(tell(whole))
+    assert KubectlRun(abridged, released()).beats() == KubectlRun(whole, released()).beats()
+
+
+@pytest.mark.parametrize("odd", [None, 7, 1.5, "x", "\ud800", [], [1], [[{}]], {"a": {}}])
+def test_no_odd_value_stops_the_story(odd):
+    fields = "name", "namespace", "labels", "deletionTimestamp"
+    objects = [CONFIG_MAP | {"metadata": {name: odd}} for name in fields]
+    objects += [CONFIG_MAP | {name: odd} for name in (*CONFIG_MAP, "data", "spec")]
+    key = "/registry/configmaps/default/odd"
+    items = [Command("kubectl")]
+    for revision, obj in zip([0, *range(2, 20)], objects, strict=False):
+        compare = api.Compare(key, "mod_revision", "=", revision)
+        txn = abridge(api.Txn([compare], [api.Put(key, json.dumps(obj))]))
+        items.append(Record(api.encode(txn), actor="kubectl"))
+    assert len(KubectlRun(Recording(items=items), released()).beats()) == len(objects)
 
 
 @pytest.mark.parametrize(
@@ -141,6 +213,22 @@ def test_a_secret_keeps_the_names_of_its_fields():
         "config set users.me.password hunter2",
         "apply -f https://me:hunter2@example.test/db.yaml",
         "--token hunter2 get pods",
+        "create secret generic db --from-literal password hunter2",
+        "create secret generic --from-literal password hunter2 db",
+        "create secret generic db --from-literal=password= --hunter2",
+        "create secret generic db hunter2",
+        "create secret db hunter2",
+        "create configmap db --from-literal=password hunter2",
+        "create configmap db hunter2",
+        "set env deployment/web hunter2",
+        "annotate pod web note hunter2",
+        "label pod web url=postgres://app:hunter2@db",
+        "exec db login hunter2",
+        "run db --image=me:hunter2@example.test/db",
+        "get --raw /api?token=hunter2",
+        "wait secret/db --for=jsonpath=.data.a=hunter2",
+        "some-plugin hunter2",
+        "hunter2",
     ],
 )
 def test_no_command_line_keeps_a_secret(line):
@@ -156,6 +244,10 @@ def test_no_command_line_keeps_a_secret(line):
         "set image deployment/web nginx=nginx:2",
         "delete pods --all",
         "create configmap config",
+        "create secret generic db",
+        "-n shop get pods,services -l app=web -owide",
+        "rollout undo deployment/web",
+        "apply -f ../Web.yaml",
     ],
 )
 def test_an_ordinary_command_line_stays_whole(line):

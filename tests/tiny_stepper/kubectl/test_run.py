@@ -7,12 +7,13 @@ import pytest
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.code_view.folds import FOLDS_FILE
 from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
-from learnetcd.tiny_stepper.kubectl.fate import describe_fate
+from learnetcd.tiny_stepper.kubectl.fate import describe_fate, fate_below_caption
 from learnetcd.tiny_stepper.kubectl.implementation import load, released
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.kubectl.story import describe
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.moment import Command, v3_command
 from learnetcd.tiny_stepper.runs.run import open_run
 from tests.tiny_stepper.kubectl.bugs import copy_with
 
@@ -85,9 +86,13 @@ def test_the_next_leader_commits_a_write_that_only_its_predecessor_had_sent():
     moment = until(run, is_everywhere)
     assert revisions(moment) == {step.outcome.response.revision - 1}
     run.perform(Command("crash", moment.leader))
-    assert "kubectl gets an error. The write may still" in describe_fate(step, run.moment)
-    until(run, lambda now: "may still" not in describe_fate(step, now))
-    assert "Yet the write has taken effect" in describe_fate(step, run.moment)
+    assert "kubectl gets an error. Its write may still" in describe_fate(step, run.moments)
+    until(run, lambda now: "may still" not in describe_fate(step, run.moments))
+    assert "Yet its write has taken effect" in describe_fate(step, run.moments)
+    committed = run.bookmark()
+    run.perform(Command("crash", run.moment.leader))
+    assert "Yet its write has taken effect" in describe_fate(step, run.moments)
+    run.return_to(committed)
     until(run, lambda now: revisions(now) == {step.outcome.response.revision})
 
 
@@ -95,16 +100,33 @@ def test_a_write_that_no_follower_has_is_reported_as_lost():
     step = first("create")
     run = open_run(v3=True, recording=excerpt(RECORDING, step.number))
     run.perform(Command("crash", until(run, lambda now: len(now.requests) == 2).leader))
-    moment = until(run, lambda now: "may still" not in describe_fate(step, now))
-    assert "The write is lost" in describe_fate(step, moment)
-    assert not moment.states[moment.leader].keyspace.current
+    moment = until(run, lambda now: "may still" not in describe_fate(step, run.moments))
+    assert "Its write is lost" in describe_fate(step, run.moments)
+    key = step.record.message.success[0].key
+    assert key not in moment.states[moment.leader].keyspace.current
+
+    run.perform(v3_command(api.Put(key, "the user's own"), moment.leader))
+    moment = until(run, lambda now: now.responses[-1].v3)
+    assert "Its write is lost" in describe_fate(step, run.moments)
+    assert fate_below_caption(step, run.moments, run.number) == ""
+
+
+def test_the_members_start_with_the_whole_store():
+    step = KubectlRun(RECORDING, released()).steps[3]
+    states = open_run(v3=True, recording=excerpt(RECORDING, step.number)).moment.states
+    earlier = (one for one in play(RECORDING) if one.number < step.number)
+    written = {e.kv.key for one in earlier for sent in one.outcome.events.values() for e in sent}
+    assert written
+    for state in states.values():
+        assert state.keyspace.revision == step.outcome.response.revision - 1
+        assert written <= state.keyspace.current.keys()
 
 
 def test_a_rejected_write_is_committed_as_a_txn_and_not_as_an_update():
     step = first("conflict")
     run = open_run(v3=True, recording=excerpt(RECORDING, step.number))
-    moment = until(run, lambda now: describe_fate(step, now))
-    assert describe_fate(step, moment).endswith("writes nothing. kubectl reports Conflict.")
+    until(run, lambda now: describe_fate(step, run.moments))
+    assert describe_fate(step, run.moments).endswith("writes nothing. kubectl reports Conflict.")
     assert any("commits txn on Deployment web" in beat.caption for beat in run.beats())
 
 

@@ -60,6 +60,9 @@ def test_text_from_a_user_cannot_control_the_terminal():
         ("/registry/pods/default/web\0", "pods"),
         ("/registry/minions/", "nodes"),
         ("/registry/services/specs/", "services"),
+        ("/registry/services/endpoints", "endpoints"),
+        ("/registry/controllers/", "replicationcontrollers"),
+        ("/registry/ingress/", "ingresses"),
         ("/registry/networkpolicies/", "networkpolicies"),
         ("/registry/storageclasses/", "storageclasses"),
         ("/registry/example.test/teapots/", "teapots"),
@@ -81,6 +84,34 @@ def test_a_write_that_outlives_its_caller_is_not_taken_for_housekeeping(namespac
     create = api.Txn([api.Compare(key, "mod_revision", "=", 0)], [api.Put(key, "")])
     (step,) = play(Recording(items=[Record(api.encode(create), actor="kube-apiserver")]))
     assert bool(describe(step).fold) == is_folded
+
+
+def race(status, actor):
+    """The controller wins. The next two transactions change a field that is not recorded."""
+    key = "/registry/deployments/default/web"
+
+    def write(old, *cause):
+        txn = api.Txn([api.Compare(key, "mod_revision", "=", old)], [api.Put(key, "")])
+        return Record(api.encode(txn), "", *cause)
+
+    items = [write(0, "kubectl", 201), write(2, "deployment-controller", 200)]
+    items += [write(2, "kubectl", status), write(3, actor, 200)]
+    return [describe(step) for step in play(Recording(items=items))][1:]
+
+
+@pytest.mark.parametrize("actor", ["", "kubectl", "helm"])
+def test_a_patch_that_loses_a_race_is_retried_and_then_shown(actor):
+    winner, loser, retry = race(200, actor)
+    assert winner.fold == "status update"
+    assert (loser.kind, loser.fold) == ("retried", "")
+    assert (retry.kind, retry.fold) == ("update", "")
+    assert race(409, actor)[1].kind == "conflict"
+
+
+def test_a_txn_that_only_reads_is_no_deletion():
+    txn = api.Txn([api.Compare("a", "mod_revision", "=", 0)], [api.Range(api.only("a"))])
+    (step,) = play(Recording(items=[Record(api.encode(txn))]))
+    assert describe(step).kind == "other"
 
 
 def test_an_ignored_condition_is_not_said_to_hold():

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
-from learnetcd.tiny_stepper.kubectl.fate import describe_fate
+from learnetcd.tiny_stepper.kubectl.fate import fate_below_caption
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.replay import Step, play
 from learnetcd.view_model.run import Run
@@ -22,7 +22,7 @@ from learnetcd_tui.painters.state import KeyHint, StageState
 from learnetcd_tui.tiny import LATENCY_MS, MAX_OPENING_STEPS, SEEDS
 
 RETURN = KeyHint("escape", "Esc", "back to kubectl")
-ONLY_ITS_KEYS = "These simulated members hold only the keys that this request concerns, if any."
+OPENING = "These members are simulated. They start with the recorded store."
 NOT_SAVED = "A recorded request cannot be saved. Press Esc to return to kubectl."
 
 
@@ -64,7 +64,8 @@ class RequestApplication(TinyApplication):
         state = super().screen_state()
         run = self.folder.watcher.run
         is_opening = run is self.own_run and run.number == self._opening
-        aside = describe_fate(self._step, run.moment) or (ONLY_ITS_KEYS if is_opening else "")
+        fate = fate_below_caption(self._step, run.moments[: run.number + 1], state.view.beat.first)
+        aside = fate or (OPENING if is_opening else "")
         if aside and self.pane.tab != "code":
             state = replace(state, aside=aside, hint="")
         if not self._can_leave:

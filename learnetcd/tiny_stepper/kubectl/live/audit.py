@@ -16,9 +16,8 @@ from math import inf
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from learnetcd.etcd.kubernetes.keys import RESOURCES
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.kubectl.story import APISERVER, is_event
+from learnetcd.tiny_stepper.kubectl.story import APISERVER, is_event, resource_of
 
 POLICY = {
     "apiVersion": "audit.k8s.io/v1",
@@ -27,8 +26,6 @@ POLICY = {
 }
 """The level `Metadata` leaves out the objects themselves."""
 WRITES = ("create", "update", "patch", "delete", "deletecollection")
-KEY_PARTS = {"nodes": RESOURCES["Node"], "ingresses": RESOURCES["Ingress"]}
-"""The resources whose keys have another name."""
 WATCH_START_S = 1
 """A watch lasts for minutes, but creates a watcher only at its start."""
 
@@ -80,6 +77,11 @@ class AuditLog:
                 self._calls[entry["auditID"]] = _parse_call(entry)
         self._calls = {id_: call for id_, call in self._calls.items() if call.end >= since}
 
+    def is_unfinished(self, time: float) -> bool:
+        """Whether a write that was in progress at some time still has no status."""
+        calls = self._calls.values()
+        return any(call.verb in WRITES and call.start <= time and call.end == inf for call in calls)
+
     def cause_of(self, request: object, time: float) -> tuple[str, int]:
         """Return the actor and its HTTP status. Each is empty unless all possible causes agree."""
         during = (call for call in self._calls.values() if call.start <= time <= call.end)
@@ -119,7 +121,5 @@ def _could_cause(call: Call, request: object) -> bool:
             fits = call.verb == "watch" and is_event(key)  # any other is the watch cache's
         case _:
             return False
-    parts = key.split("/")
-    resource = target.get("resource", "")
-    is_same_name = target.get("name") in (None, parts[-1])
-    return fits and KEY_PARTS.get(resource, resource) in parts and is_same_name
+    is_same_name = target.get("name") in (None, key.rpartition("/")[2])
+    return fits and target.get("resource") == resource_of(key) and is_same_name

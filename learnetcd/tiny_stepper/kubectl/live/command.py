@@ -11,8 +11,10 @@ import sys
 import termios
 import time
 import tty
+from collections import deque
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
+from datetime import datetime
 from pathlib import Path
 from select import select
 from textwrap import indent
@@ -32,7 +34,9 @@ from learnetcd.tiny_stepper.kubectl.story import Narrator
 from learnetcd.util.edits import FOLDER
 from learnetcd.util.platforms import shell_command
 
-RECORDING_FILE = "kubectl.jsonl.gz"
+RECORDING_FILE = "kubectl-{:%Y%m%d-%H%M%S-%f}.jsonl.gz"
+MAX_HELD_LINES = 200
+"""How much of the story is told late, after the TUI has closed."""
 QUIET_S = 1
 """After this long without a request, a command's story is over."""
 OPEN_KEY = b"t"
@@ -121,7 +125,7 @@ class Console:
         self.name = self._source.name
         self.ending = ""
         self._narrator = Narrator()
-        self._path = user_state_path("learnetcd") / RECORDING_FILE
+        self._path = user_state_path("learnetcd") / RECORDING_FILE.format(datetime.now())
         self._has_story = False
         self._has_news = False
         """Whether a line has been printed since the recording was last saved."""
@@ -144,8 +148,8 @@ class Console:
         inputs = [sys.stdin]
         while True:
             self._session.plane.check()
-            self._tell()
-            if self._has_news and time.time() - self._session.recorder.last_time > QUIET_S:
+            self._print(self._follow())
+            if self._has_news and self._session.recorder.is_quiet_for(QUIET_S):
                 self._print(self._narrator.count_folded())
                 if self._save() and sys.stdin.isatty():
                     print(f"  {OPEN_HINT}\n", flush=True)
@@ -168,10 +172,10 @@ class Console:
             command = shell_command("learnetcd", *self._tui("--replay", str(self._path)))
             print(f"To step through your commands again: {command}", flush=True)
 
-    def _tell(self) -> None:
+    def _follow(self) -> Iterator[str]:
         for step in self._session.follow():
             if step.command:
-                self._print(self._narrator.tell(step))
+                yield from self._narrator.tell(step)
 
     def _print(self, lines: Iterable[str]) -> None:
         for line in lines:
@@ -179,7 +183,7 @@ class Console:
             self._has_news = self._has_story = True
 
     def _save(self) -> bool:
-        """A run without a command leaves the previous run's recording in place."""
+        """Each run has a file of its own, unless it has had no command."""
         self._has_news = False
         if not self._has_story:
             return False
@@ -197,8 +201,21 @@ class Console:
         elif self._save():
             print("Opening the TUI ...", flush=True)
             command = [sys.executable, "-P", "-m", "learnetcd"]
-            subprocess.run([*command, *self._tui("--replay", str(self._path))], check=False)
+            held = self._follow_during([*command, *self._tui("--replay", str(self._path))])
             print("Kubernetes is still running.\n", flush=True)
+            if len(held) == MAX_HELD_LINES:
+                print("Only the latest requests follow. Press t to see the others.", flush=True)
+            self._print(held)
+
+    def _follow_during(self, command: list[str]) -> deque[str]:
+        """Keep recording while a program has the terminal. It reads the file, so do not save."""
+        held: deque[str] = deque(maxlen=MAX_HELD_LINES)
+        with subprocess.Popen(command) as program, ExitStack() as stack:
+            stack.callback(program.terminate)  # if a signal ends this command
+            while program.poll() is None:
+                held.extend(self._follow())
+                time.sleep(POLL_S)
+        return held
 
     def _tui(self, *options: str) -> list[str]:
         copy = [] if self._source == FOLDER.resolve() else ["--tiny", str(self._source)]

@@ -1,29 +1,57 @@
 """What a recording may keep of a request and of a command line.
 
-Each function lists what it keeps, because a Secret's value can be anywhere else: in an annotation,
-an environment variable, a custom resource, a patch or a flag.
+Only what is listed here is kept, because a secret can be anywhere else: in a ConfigMap, an
+annotation, an Event's message, a custom resource, a flag or a mistyped argument.
 
-    >>> censor(["create", "secret", "generic", "db", "--from-literal=key=hunter2", "-n", "shop"])
-    'kubectl create secret generic db --from-literal=… -n shop'
+    >>> censor(["create", "secret", "generic", "db", "-n", "shop", "--from-literal=key=hunter2"])
+    'kubectl create secret generic db -n shop …'
 """
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from math import inf
 
-from learnetcd.etcd.kubernetes.objects import is_secret
-from learnetcd.etcd.kubernetes.values import MAGIC, Json, decode, encode
+from learnetcd.etcd.kubernetes.values import MAGIC, Object, decode, encode
 from learnetcd.tiny.v3 import api
 from learnetcd.util.text import shorten
 
 HIDDEN = "…"
-METADATA = ("name", "namespace", "labels", "deletionTimestamp")
 MAX_TEXT_LENGTH = 60
-"""A multiple of 4, so that base64 stays valid."""
 MAX_LINE_LENGTH = 200
 
+ANY_NAME = "*"
+IDENTITY = {
+    "apiVersion": str,
+    "kind": str,
+    "metadata": {
+        "name": str,
+        "namespace": str,
+        "labels": {ANY_NAME: str},
+        "deletionTimestamp": str,
+    },
+}
+POD = {"containers": {"image": str}}
+FIELDS = IDENTITY | {
+    "spec": POD | {"replicas": int, "template": {"spec": POD}},
+    "status": {"phase": str, "replicas": int, "updatedReplicas": int, "unavailableReplicas": int},
+    "reason": str,
+}
+"""What the story and the picture show of a built-in object. A list has the fields of its items."""
+
+COMMANDS = {
+    **dict.fromkeys(["get", "describe", "delete", "scale", "wait", "rollout", "explain"], inf),
+    **dict.fromkeys(["create", "label", "annotate", "patch", "edit", "expose", "autoscale"], 2),
+    **dict.fromkeys(["set image", "set env", "set resources", "create service"], 2),
+    **dict.fromkeys(["create secret generic", "create secret tls"], 1),
+    **dict.fromkeys(["create secret docker-registry", "run", "exec", "logs"], 1),
+    **dict.fromkeys(["create secret", "set", "apply", "replace", "diff", "events"], 0),
+    **dict.fromkeys(["config", "version", "api-resources", "cluster-info"], 0),
+}
+"""How many kinds and names may follow each command. Any further word may be a value."""
 PUBLIC_FLAGS = {
     "-f",
     "--filename",
@@ -44,7 +72,6 @@ PUBLIC_FLAGS = {
     "--chunk-size",
     "--cascade",
     "--timeout",
-    "--wait",
     "--for",
 }
 SWITCHES = {
@@ -57,10 +84,13 @@ SWITCHES = {
     "--overwrite",
     "--now",
     "--no-headers",
+    "--wait",
+    "--wait=false",
 }
-NAME = re.compile(r"[\w./,:-]+")
-FLAG_ALONE = re.compile(r"--[\w-]+|-\w")
-FLAG = re.compile(r"(--[\w-]+|-\w)(=?)(.*)", re.DOTALL)
+NAME = re.compile(r"[a-z0-9][a-z0-9./,:-]*")
+VALUE = re.compile(r"(?!.*://)[\w./,:-]+(=[\w./:-]+)?")
+"""A word, a path or a pair such as `app=web`, but no URL."""
+FLAG = re.compile(r"(--[\w-]+|-\w)=?(.*)", re.DOTALL)
 
 
 def abridge[Message](request: Message) -> Message:
@@ -69,66 +99,69 @@ def abridge[Message](request: Message) -> Message:
         case api.Txn(compares, success, failure):
             parts = ([abridge(part) for part in group] for group in (compares, success, failure))
             return api.Txn(*parts)  # type: ignore[return-value, arg-type]
-        case api.Put(key, value):
-            return replace(request, value=_abridge_value(key, value))
-        case api.Compare(key, "value", _, str(value)):
-            return replace(request, operand=_abridge_value(key, value))
+        case api.Put(_, value):
+            return replace(request, value=_abridge_value(value))
+        case api.Compare(_, "value"):
+            return replace(request, operand="")
     return request
 
 
-def _abridge_value(key: str, value: str) -> str:
+def _abridge_value(value: str) -> str:
     data = value.encode("latin-1")
     obj = decode(data)
     if not isinstance(obj, dict):
-        return "" if key.startswith("/registry/") else value[:MAX_TEXT_LENGTH]
-    if not data.startswith(MAGIC):  # JSON is decoded whole, and protobuf only by our schema
-        obj = {name: obj[name] for name in ("apiVersion", "kind", "metadata")}
-    elif is_secret(obj):
-        obj["data"] = dict.fromkeys(obj.get("data", ()), "")
-    try:
-        return encode(_prune(obj)).decode("latin-1")
-    except ValueError, TypeError, RecursionError:  # not written by Kubernetes
         return ""
+    if data.startswith(MAGIC):
+        return encode(_select(obj, FIELDS)).decode("latin-1")
+    return json.dumps(_select(obj, IDENTITY))  # a custom resource's fields may mean anything
 
 
-def _prune(value: Json, name: str = "") -> Json:
-    match value:
-        case dict():
-            kept = [each for each in value if name != "metadata" or each in METADATA]
-            return {each: _prune(value[each], each) for each in kept}
-        case list():
-            return [_prune(item) for item in value]
-        case str():
-            return value[:MAX_TEXT_LENGTH]
-    return value
+def _select(obj: Object, allowed: Object) -> Object:
+    """Keep the fields that are listed, if they have the listed type."""
+    kept: Object = {}
+    for name, value in obj.items():
+        match value, allowed.get(name, allowed.get(ANY_NAME)):
+            case dict(), dict(fields):
+                kept[name] = _select(value, fields)
+            case list(), dict(fields):
+                kept[name] = [_select(item, fields) for item in value if isinstance(item, dict)]
+            case _, kind if type(value) is kind:
+                kept[name] = value[:MAX_TEXT_LENGTH] if kind is str else value
+    return kept
 
 
 def censor(arguments: Sequence[str]) -> str:
-    """A command line with its names and its harmless flags, and nothing else."""
-    return shorten(" ".join(["kubectl", *_censored_words(arguments)]), MAX_LINE_LENGTH)
+    """A command line, up to its first word that may be a secret."""
+    kept = list(_public_words(arguments))
+    if len(kept) < len(arguments):
+        kept.append(HIDDEN)
+    return shorten(" ".join(["kubectl", *kept]), MAX_LINE_LENGTH)
 
 
-def _censored_words(words: Sequence[str]) -> Iterator[str]:
-    """Any flag that is not listed may take a value, so the word after it is hidden too."""
+def _public_words(words: Sequence[str]) -> Iterator[str]:
+    """Stop at a word that is not listed, since nothing tells how many more belong to it."""
     names: list[str] = []
-    previous = ""
-    for word in words:
-        flag = FLAG.fullmatch(word)
+    for previous, word in zip(["", *words], words, strict=False):
         if previous in PUBLIC_FLAGS:
-            yield HIDDEN if "://" in word else word
-        elif FLAG_ALONE.fullmatch(previous) and previous not in SWITCHES:
-            yield HIDDEN
-        elif word == "--" or [*names, word] == ["config"]:  # arguments or credentials follow
-            yield from (word, HIDDEN)
-            return
-        elif flag:
-            name, equals, value = flag.groups()
-            is_public = not value or (name in PUBLIC_FLAGS and "://" not in value)
-            yield word if is_public else f"{name}{equals}{HIDDEN}"
-        elif NAME.fullmatch(word) or names[:1] == ["label"] or names[:2] == ["set", "image"]:
-            names.append(word)
-            yield word
+            is_public = bool(VALUE.fullmatch(word))
+        elif word in SWITCHES or word in PUBLIC_FLAGS:
+            is_public = True
+        elif flag := FLAG.fullmatch(word):
+            is_public = flag[1] in PUBLIC_FLAGS and bool(VALUE.fullmatch(flag[2]))
+        elif "=" in word:
+            is_shown = names[:1] == ["label"] or names[:2] == ["set", "image"]
+            is_public = is_shown and bool(VALUE.fullmatch(word))
         else:
-            name, equals, _ = word.partition("=")
-            yield f"{name}={HIDDEN}" if equals and NAME.fullmatch(name) else HIDDEN
-        previous = word
+            names += word.split("/")  # `deployment/web` is a kind and a name
+            is_public = bool(NAME.fullmatch(word)) and _is_command(names)
+        if not is_public:
+            return
+        yield word
+
+
+def _is_command(words: Sequence[str]) -> bool:
+    """Whether these are a listed command, and no more names than it takes."""
+    for length in range(len(words), 0, -1):
+        if (command := " ".join(words[:length])) in COMMANDS:
+            return len(words) - length <= COMMANDS[command]
+    return False

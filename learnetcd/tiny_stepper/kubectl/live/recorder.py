@@ -9,9 +9,9 @@ from __future__ import annotations
 import os
 import shlex
 import time
-from collections import deque
 from collections.abc import Iterator
 from pathlib import Path
+from queue import Queue
 from socketserver import StreamRequestHandler, ThreadingUnixStreamServer
 from threading import Thread
 from typing import NamedTuple
@@ -24,6 +24,10 @@ from learnetcd.tiny_stepper.kubectl.recording import Command, Record
 
 DELAY_S = 0.3
 """How long a request waits for those that precede it at other members, and for its audit entry."""
+EXTRA_DELAYS = 15
+"""How many more such delays it waits for a slow write's audit entry."""
+MAX_NOTES = 20_000
+"""Far more than a start takes. Beyond it the members wait, since a gap would falsify the story."""
 CANCEL = api.encode(api.Cancel(0))
 
 
@@ -48,7 +52,7 @@ class Recorder:
         self._commands = folder / "commands"
         self._commands.mkdir(0o700)
         self._typed: list[tuple[float, Command]] = []
-        self._arrived: deque[Note] = deque()
+        self._arrived: Queue[Note] = Queue(MAX_NOTES)
         self._held: list[Note] = []
         self._last_write = 0, False, 0
         self.last_time = 0.0
@@ -58,7 +62,7 @@ class Recorder:
         class Handler(StreamRequestHandler):
             def handle(self) -> None:
                 for note in _read_notes(iter(self.rfile)):
-                    arrived.append(note)
+                    arrived.put(note)
 
         self.socket = folder / "tap"
         self._server = ThreadingUnixStreamServer(str(self.socket), Handler)
@@ -80,10 +84,10 @@ class Recorder:
         """Yield the new items that are at least so old, in their order."""
         until = time.time() - delay_s
         self._read_commands(until)
-        self._held += [self._arrived.popleft() for _ in range(len(self._arrived))]
+        self._held += [self._arrived.get() for _ in range(self._arrived.qsize())]
         self._held.sort(reverse=True)
         self._audit.read(since=self.last_time - 1)
-        while self._held and self._is_due(self._held[-1], until):
+        while self._held and self._is_due(self._held[-1], until, delay_s):
             note = self._held.pop()
             if not note.is_read:
                 if note[:3] <= self._last_write:
@@ -97,7 +101,13 @@ class Recorder:
         if not self._held:
             yield from self._commands_until(until)
 
-    def _is_due(self, note: Note, until: float) -> bool:
+    def is_quiet_for(self, seconds: float) -> bool:
+        """Whether nothing has happened for so long, and no request is being held back."""
+        return not self._held and time.time() - self.last_time > seconds
+
+    def _is_due(self, note: Note, until: float, delay_s: float) -> bool:
+        if self._audit.is_unfinished(note.time):  # only its status tells a retry from a Conflict
+            until -= EXTRA_DELAYS * delay_s
         return note.time <= until or (not note.is_read and note[:3] <= self._last_write)
 
     def _read_commands(self, until: float) -> None:

@@ -1,0 +1,44 @@
+"""What `learnetcd kubernetes --tiny` does with its recording. The bundled one supplies requests."""
+
+import sys
+from types import SimpleNamespace
+
+import pytest
+
+from learnetcd.tiny_stepper.kubectl.implementation import released
+from learnetcd.tiny_stepper.kubectl.live import command
+from learnetcd.tiny_stepper.kubectl.live.session import Tape
+from learnetcd.tiny_stepper.kubectl.recording import Recording, read_recording
+from learnetcd.tiny_stepper.kubectl.story import tell
+from learnetcd.util.edits import FOLDER
+
+
+def console_for(items, when_drained=lambda: None):
+    tape = Tape(released(), Recording(read_recording().snapshot))
+    waiting = iter(items)
+
+    def follow(delay_s=0):
+        yield from filter(None, map(tape.add, waiting))
+        when_drained()
+
+    members = SimpleNamespace(source=FOLDER)
+    return command.Console(SimpleNamespace(members=members, tape=tape, follow=follow))
+
+
+def test_each_run_keeps_its_own_recording(tmp_path, monkeypatch):
+    monkeypatch.setattr(command, "user_state_path", lambda _: tmp_path)
+    items = read_recording().items
+    for own in items, items[:-1]:
+        console_for(own).finish()
+    first, second = map(read_recording, sorted(tmp_path.iterdir()))
+    assert first.items[:-1] == second.items
+
+
+@pytest.mark.outside
+def test_requests_are_recorded_while_the_tui_is_open(tmp_path, monkeypatch):
+    monkeypatch.setattr(command, "MAX_HELD_LINES", 4)
+    drained = tmp_path / "drained"
+    console = console_for(read_recording().items, drained.touch)
+    program = f"import os, time\nwhile not os.path.exists({str(drained)!r}): time.sleep(0.01)"
+    held = console._follow_during([sys.executable, "-c", program])
+    assert list(held) == list(tell(read_recording()))[-4:]
