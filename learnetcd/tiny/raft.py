@@ -190,7 +190,11 @@ class Raft:
     # Inputs
 
     def tick(self) -> None:
-        """Advance the clock by one heartbeat interval."""
+        """Advance the clock by one heartbeat interval.
+
+        Differs: etcd's leader steps down after an election timeout without a majority
+        (check-quorum). Ours does so only with the v3 API, and after three seconds.
+        """
         if self.role == "leader":
             self.broadcast_append()
             return
@@ -248,7 +252,11 @@ class Raft:
         self.election_timeout = self.random.randrange(ELECTION_TICKS, 2 * ELECTION_TICKS)
 
     def start_election(self) -> None:
-        """Enter the next term, vote for ourselves and ask the peers for their votes."""
+        """Enter the next term, vote for ourselves and ask the peers for their votes.
+
+        Differs: since 3.5, etcd first asks whether it could win (pre-vote), so a member that was
+        cut off does not depose the leader when it returns.
+        """
         self.save(HardState(self.term + 1, voted_for=self.name))
         self.role, self.leader, self.votes = "candidate", "", set()
         self.reset_election_timer()
@@ -292,7 +300,10 @@ class Raft:
             self.send_append(peer)
 
     def send_append(self, peer: str) -> None:
-        """Send a peer its next entries, or the snapshot if it has replaced them."""
+        """Send a peer its next entries, or the snapshot if it has replaced them.
+
+        Differs: etcd sends each entry once, unless it is lost, and its heartbeats carry none.
+        """
         index, snapshot = self.next_index[peer] - 1, self.log.snapshot
         if index < snapshot.index:
             self.send(peer, InstallSnapshot(snapshot))

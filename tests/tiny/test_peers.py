@@ -3,11 +3,16 @@
 import trio
 from trio.testing import MockClock, memory_stream_pair
 
-from learnetcd.tiny import server
-from learnetcd.tiny.__main__ import MAX_BACKLOG, OUTBOX_SIZE, enqueue
+from learnetcd.tiny import outboxes, server
 from learnetcd.tiny.codec import decode
 from learnetcd.tiny.member import TICK_SECONDS
-from learnetcd.tiny.raft import ELECTION_TICKS, AppendEntries, ForwardProposal, Message
+from learnetcd.tiny.raft import (
+    ELECTION_TICKS,
+    AppendEntries,
+    AppendEntriesReply,
+    ForwardProposal,
+    Message,
+)
 
 
 class Peer:
@@ -80,12 +85,27 @@ def test_connecting_to_a_silent_peer_times_out(monkeypatch):
     assert play(scenario, monkeypatch).commands == ["b"]
 
 
-def test_repeated_entries_do_not_fill_the_queue_of_a_slow_peer():
-    outbox, _ = trio.open_memory_channel(OUTBOX_SIZE)
-    for body, queued in (
-        (AppendEntries(0, 0, [], 0), MAX_BACKLOG),
-        (ForwardProposal("a"), OUTBOX_SIZE),
-    ):
-        for _ in range(OUTBOX_SIZE):
-            enqueue(outbox, Message("m1", "m2", 1, body))
-        assert outbox.statistics().current_buffer_used == queued
+def test_a_slow_peer_gets_every_proposal_but_few_copies_of_the_entries(monkeypatch):
+    queues = []
+
+    async def never_send(_address, outbox):
+        queues.append(outbox)
+
+    async def flood():
+        async with trio.open_nursery() as nursery:
+            network = outboxes.Outboxes(nursery, {"m2": ("127.0.0.1", 0)})
+            for _ in range(500):
+                for body in (
+                    AppendEntries(0, 0, [], 0),
+                    AppendEntriesReply(True, 0),
+                    ForwardProposal("a"),
+                ):
+                    network.send(Message("m1", "m2", 1, body))
+
+    monkeypatch.setattr(outboxes, "send_to_peer", never_send)
+    trio.run(flood)
+    sizes = {
+        queue.statistics().current_buffer_used: queue.receive_nowait().body for queue in queues
+    }
+    assert sizes[500] == ForwardProposal("a")
+    assert isinstance(sizes[min(sizes)], AppendEntries)

@@ -26,7 +26,11 @@ type Observer = Callable[[Cluster], Awaitable[str | None]]
 GROUPS: list[tuple[set[str], str, Mapping[str, Observer]]] = [
     ({"server.py", "codec.py", "member.py"}, "member", connections.EXCHANGES),
     ({"wal.py"}, "member", damage.EXCHANGES),
-    ({"v3/member.py", "v3/watch.py", "v3/api.py"}, "v3.member", v3_exchanges.EXCHANGES),
+    (
+        {"v3/member.py", "v3/writes.py", "v3/streams.py", "v3/watch.py", "v3/api.py"},
+        "v3.member",
+        v3_exchanges.EXCHANGES,
+    ),
 ]
 """The files whose edits a group can show, the module of its members, and its exchanges."""
 _expected: dict[str, str | None] = {}
