@@ -1,6 +1,7 @@
 """A lecture edits the tiny edition, and the run of that code answers the class's question."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -74,26 +75,69 @@ def test_the_class_can_vote_on_the_card_before_any_step():
     ("old", "new", "message"),
     [
         ("violates leader completeness", "correct", "line 10: the run decides this answer"),
-        ("violates election safety", "the end", "are both correct"),
         ("violates election safety", "violates election safetyy", "violates election safety"),
-        ("show: the end\n! violated: leader completeness\n", "", "line 10: no step shows"),
-        ("! safe", "! violated: election safety", "line 17: expected ! violated: election"),
         ("! safe", "> S1 L t1 v1 c0 []", "only check"),
-        ("VoteGranted S2", "2 VoteGranted", "It still has: .*VoteGranted, "),
         ("card: The end", "show: BecameLeader", "cannot go past `the end`"),
-        ("delete: `and up_to_date`", "replace: `and up_to_date` with `and oops`", "exception"),
-        ("`and up_to_date`", "`up_to_date`", "line 6: .* more than once"),
-        ("`and up_to_date`", "`and up_to_dat e`", "has no `and up_to_dat e`"),
-        ("`and up_to_date`", "`can_vote and up_to_date`", "not valid Python"),
         ("`and up_to_date`", "and up_to_date", "expected a line such as"),
-        ("raft.py", "rafts.py", "Did you mean 'raft.py'"),
-        ("and up_to_date", "can_vote and", "does not fail .* Try `scenario: two-candidates`"),
         ("card: No comparison\n", "", "needs a card"),
     ],
 )
 def test_a_mistake_is_reported_before_the_class(old, new, message):
     with pytest.raises(InvalidLectureError, match=message):
         rehearsed(old, new)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("violates election safety", "the end", "are both correct"),
+        ("show: the end\n! violated: leader completeness\n", "", "line 10: no step shows"),
+        ("! safe", "! violated: election safety", "line 17: expected ! violated: election"),
+        ("VoteGranted S2", "2 VoteGranted", "line 14: .* It still has: .*VoteGranted, "),
+        ("delete: `and up_to_date`", "replace: `and up_to_date` with `and oops`", "exception"),
+        ("`and up_to_date`", "`up_to_date`", "line 6: .* more than once"),
+        ("`and up_to_date`", "`and up_to_dat e`", "has no `and up_to_dat e`"),
+        ("`and up_to_date`", "`can_vote and up_to_date`", "not valid Python"),
+        ("up_to_date` in raft.py", "gone` in rafts.py", "Did you mean 'raft.py'"),
+        ("and up_to_date", "can_vote and", "does not fail .* Try `scenario: two-candidates`"),
+    ],
+)
+def test_a_run_that_no_longer_fits_is_a_warning_and_claims_no_answer(old, new, message):
+    lecture = rehearsed(old, new)
+    (warning,) = lecture.warnings
+    assert re.search(message, warning)
+    assert not any(isinstance(part, FilmPart) for part in lecture.parts)
+    assert [part.right for part in lecture.parts if isinstance(part, AnswerPart)] == [None]
+
+
+def test_an_edit_follows_its_code_into_another_file():
+    lecture = rehearsed("in raft.py", "in member.py")
+    assert lecture.parts[ANSWER].right == 2
+    (warning,) = lecture.warnings
+    assert warning.startswith("line 6: `and up_to_date` is in raft.py")
+
+
+def test_a_lecture_plays_to_its_end_without_the_line_that_it_quotes():
+    removed = (
+        "card: No expiry\ndelete: `self.removed_since()` in v3/member.py\nscenario: lease-expiry\n"
+        'show: RequestCompleted\n" The lease is granted.\nask: And now?\n- it stays\n'
+        "- it ends: KeyChanged\nshow: the end\ncard: No comparison"
+    )
+    lecture = rehearsed("card: No comparison", removed)
+    record = ClassRecord.new("mine", lecture.lecture.text, Path())
+    presenter = Presenter(Presentation(lecture, record, Room(), Controller(Session.open())))
+    room = presenter.presentation.room
+    points, notes = [], []
+    while not record.is_over:
+        presenter.act("next")
+        points += room.screen.get("points", ())
+        notes.append(room.speaker_notes["say"])
+        if presenter.presentation.is_voting:
+            assert room.vote("ann", room.number, 1) == ""
+    assert "The lease is granted." in points
+    assert any("line 6: v3/member.py has no `self.removed_since()`" in note for note in notes)
+    assert [(sum(one.counts), one.right) for one in record.votes.values()] == [(1, None), (1, 2)]
+    assert any("The lease is granted." in slide.svg for slide in draw_slides(lecture, Path()))
 
 
 def test_a_wrong_response_is_a_violation_and_v3_is_shown_in_data():

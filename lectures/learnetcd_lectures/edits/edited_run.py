@@ -45,6 +45,10 @@ COUNTED = re.compile(r"(?P<count>[1-9]\d{0,3}) (?P<condition>.+)")
 ALL_SCENARIOS = (*SCENARIOS, *STORIES, *V3_SCENARIOS)
 
 
+class InvalidEditError(UserError):
+    """A mistake in an edit's lines that no change of the tiny edition can have caused."""
+
+
 class EditedRun:
     """A run that is shown piece by piece."""
 
@@ -98,7 +102,7 @@ class EditedRun:
         general = [one for one in found if " " not in one or one.startswith((VIOLATES, END))]
         counts = Counter(general).items()
         names = (name if count == 1 else f"{count} {name}" for name, count in counts)
-        return f"It still has: {', '.join(names)}."
+        return f"It still has: {', '.join(names) or 'nothing'}."
 
     @property
     def violated(self) -> list[str]:
@@ -127,7 +131,7 @@ def _validate(condition: str) -> str:
     if condition not in known:
         expected = "an event such as `BecameLeader`, `violates` and an invariant, or `the end`"
         hint = did_you_mean(condition, known)
-        raise UserError(f"expected {expected}, but found {condition!r}. {hint}".rstrip())
+        raise InvalidEditError(f"expected {expected}, but found {condition!r}. {hint}".rstrip())
     return condition
 
 
@@ -149,10 +153,11 @@ def _record(edit: Edit) -> Trial:
         problem = f"{edit.file} has no scenario {edit.scenario!r}."
     else:
         problem = "an edit needs a `scenario:` line below it."
+    error = UserError if edit.scenario else InvalidEditError
     for name, scenario in scenarios.items():
         if _shows_fault(_play(scenario, edit.file, text, BareRecorder)):
-            raise UserError(f"{problem} Try `scenario: {name}`, which it fails.")
-    raise UserError(f"{problem} No scenario shows a violation for this edit, so choose another.")
+            raise error(f"{problem} Try `scenario: {name}`, which it fails.")
+    raise error(f"{problem} No scenario shows a violation for this edit, so choose another.")
 
 
 def _play(scenario: Scenario, file: str, text: str, recorder: type[Recorder]) -> Trial:
