@@ -476,10 +476,7 @@ def test_stepping_back_keeps_a_phones_vote_and_removes_its_question(
     page.keyboard.press("ArrowLeft")
     expect(phone.locator("#card")).to_be_hidden()
     save_screenshot(phone, "class before the question")
-    for _ in range(2):
-        lecture.call_later(lecture.act, "next")
-    expect(phone.locator("#card")).to_contain_text("Voting has closed")
-    page.keyboard.press("ArrowLeft")
+    lecture.call_later(lecture.act, "next")
     expect(phone.get_by_role("button", name="S3")).to_have_attribute("aria-pressed", "true")
     other.get_by_role("button", name="S2").click()
     expect(page.locator("#answers")).to_have_text("2 answers")
@@ -491,13 +488,11 @@ def test_stepping_back_keeps_a_phones_vote_and_removes_its_question(
     lecture.call_later(lecture.execute, PageCommand("counts", words="0 0 0"))
     other.get_by_role("button", name="S1").click()
     wait_for_counts(other, lecture.presentation.room, (1, 0, 1))
-    for _ in range(2):
-        lecture.call_later(lecture.act, "next")
-    expect(phone.locator("#card")).to_contain_text("your answer")
-    for _ in range(2):
-        lecture.call_later(lecture.act, "back")
+    lecture.call_later(lecture.act, "next")
+    expect(page.locator(".candidate .name")).to_have_text("S2")
+    lecture.call_later(lecture.act, "back")
     wait_until(lambda: lecture.presentation.is_voting)
-    expect(phone.locator("#card")).to_contain_text("Voting has closed")  # its answer was shown
+    expect(phone.locator("#card")).to_contain_text("Voting has closed")  # its outcome was shown
     expect(phone.locator("#card button")).to_have_count(0)
 
 

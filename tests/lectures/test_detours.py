@@ -232,7 +232,7 @@ def test_play_ends_when_no_member_is_running():
 
 def test_a_vote_keeps_its_counts_through_a_detour():
     lecture = present(QUESTION, PageCommand("counts", words="4 19 2"), CRASH, "next", "return")
-    assert (lecture.room.is_open, lecture.room.counts()) == (True, (4, 19, 2))
+    assert (lecture.room.is_open, lecture.room.counts()) == (False, (4, 19, 2))
 
 
 def test_only_next_reveals_an_answer():

@@ -33,9 +33,9 @@ def test_a_class_resumes_at_its_position_with_its_counts():
     assert [vote.counts for vote in record.votes.values()] == [[4, 19, 2]]
 
 
-def test_a_question_that_is_asked_again_gets_new_counts():
+def test_a_question_that_is_asked_again_before_its_answer_gets_new_counts():
     presenter = after_a_show_of_hands()
-    for action in ("next", "next", "back", "back"):
+    for action in ("back", "next"):
         presenter.act(action)
     presenter.enter_counts("1, 23, 1")
     lecture = presenter.presentation

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.views.controller.controller import Controller
@@ -14,7 +15,8 @@ from learnetcd_lectures.command import open_room, save_class
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.lecturer import presenter as presenter_module
 from learnetcd_lectures.lecturer.presenter import Presenter
-from learnetcd_lectures.lecturer.resuming import class_to_resume
+from learnetcd_lectures.lecturer.resuming import class_to_resume, resume_notice
+from learnetcd_lectures.page_commands import PageCommand
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import rehearse
 
@@ -196,6 +198,72 @@ def test_nobody_can_vote_after_the_answer(is_restarted):
         assert recorded(presenter)[1] == [1, 1]
 
 
+@pytest.mark.parametrize("is_restarted", [False, True])
+@pytest.mark.parametrize("way", ["step", "jump", "detour", "earlier detour"])
+def test_votes_are_final_once_the_class_may_have_seen_the_outcome(way, is_restarted):
+    presenter = give()
+    next_question(presenter)
+    next_question(presenter)
+    question = presenter.presentation.position
+    vote(presenter, ann=1, ben=1)
+    if way == "step":
+        presenter.act("next")
+    elif way == "jump":
+        presenter.execute(PageCommand("go_to", str(len(presenter.presentation.parts))))
+    else:
+        if way == "earlier detour":
+            presenter.act("back")
+        presenter.execute(PageCommand("crash", "member 3"))
+    assert presenter.presentation.room.vote("ann", 2, 0)
+    presenter.execute(PageCommand("go_to", str(question + 1)))
+    presenter = give() if is_restarted else presenter
+    assert presenter.presentation.is_voting
+    assert presenter.presentation.room.vote("ann", 2, 0)
+    with pytest.raises(UserError, match="final"):
+        presenter.enter_counts("2 0")
+    presenter.act("why")
+    assert "final" in presenter.controller.notice
+    assert recorded(presenter)[1] == [0, 2]
+
+
+def test_hands_can_be_typed_late_but_only_once():
+    presenter = give()
+    next_question(presenter)
+    next_question(presenter)
+    presenter.act("next")
+    presenter.enter_counts("4 19")
+    with pytest.raises(UserError, match="final"):
+        presenter.enter_counts("23 0")
+    assert recorded(presenter)[1] == [4, 19]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "steps_back"),
+    [("with all votes", "unanimously", 0), ("S1's", "S3's", 1), ("When does S2 lead", "So", 0)],
+)
+def test_a_killed_class_votes_again_on_a_rewritten_question(old, new, steps_back):
+    before = answered_prediction()
+    for _ in range(steps_back):
+        before.act("back")
+    after = give(TEXT.replace(old, new))
+    lecture = after.presentation
+    assert new in " ".join([lecture.part.text, *lecture.part.question.options])
+    assert "--results" in resume_notice(lecture.record)
+    vote(after, ann=0)
+    assert sorted(recorded(after)) == [[0, 0], [1, 0], [1, 1]]
+
+
+@pytest.mark.parametrize("presses", [0, 1])
+def test_a_rewritten_quiz_is_asked_again(presses):
+    before = give()
+    next_question(before)
+    vote(before, ann=0)
+    for _ in range(presses):
+        before.act("next")
+    before.poll()
+    assert give(TEXT.replace("- no", "- not yet", 1)).presentation.is_voting
+
+
 def test_nobody_can_vote_on_an_outcome_that_the_lecturer_jumped_to():
     lecture = give().presentation
     lecture.go_to(6)
@@ -203,7 +271,7 @@ def test_nobody_can_vote_on_an_outcome_that_the_lecturer_jumped_to():
     lecture.go_back()
     assert lecture.open_question
     assert lecture.room.vote("ann", lecture.room.number, 0)
-    lecture.go_back()  # nobody has voted, so nobody has been marked
+    lecture.go_back()  # nobody has voted, so there is nothing to overwrite
     assert lecture.room.vote("ann", lecture.room.number, 0) == ""
 
 

@@ -7,11 +7,13 @@ crashed                                     resumes, and says so
 was quit at its end, or is old              starts over
 
 If the file has been edited, the class continues with the new text, and keeps its votes. Only a
-question that has changed by more than a typo is asked again.
+question that has changed by more than a typo gets a new vote, and a class that had stopped between
+it and its answer goes back for that.
 """
 
 from __future__ import annotations
 
+import re
 import sys
 import time
 from difflib import SequenceMatcher
@@ -32,6 +34,8 @@ RESUME_WITHIN_S = 2 * 60 * 60
 CHARACTERS_PER_TYPO = 10
 """A correction changes one character of a text, and one more for each so many."""
 
+NUMBER = re.compile(r"\d+")
+
 
 def class_to_resume(rehearsed: RehearsedLecture, folder: Path) -> ClassRecord | None:
     """Return the class to resume, or None to start over. The lecture's file is in `folder`."""
@@ -40,17 +44,16 @@ def class_to_resume(rehearsed: RehearsedLecture, folder: Path) -> ClassRecord | 
     record = find_unfinished(lecture.name)
     if record is None:
         return None
-    changed: list[ClassVote] = []
     if record.text != lecture.text:
         if record.folder != str(folder.resolve()):  # another lecture with the same name
             return None
         old_lines = _old_lines(record.text, lecture.text)
-        changed = _move_votes(record, rehearsed, old_lines)
+        _move_votes(record, rehearsed, old_lines)
         _move_place(record, rehearsed, old_lines)
         record.text = lecture.text
     if record.place == 0 and not record.votes:  # nothing to lose, and its pages may still be open
         return record
-    if record.is_open or _wants_to_resume(record, len(rehearsed.parts), changed):
+    if record.is_open or _wants_to_resume(record, len(rehearsed.parts)):
         return record
     return None
 
@@ -84,8 +87,8 @@ def _is_same_but_for_typos(old: str, new: str) -> bool:
 
 def _move_votes(
     record: ClassRecord, rehearsed: RehearsedLecture, old_lines: dict[int, int]
-) -> list[ClassVote]:
-    """Give each question its votes. Return those of the others, which remain for `--results`."""
+) -> None:
+    """Give each question its votes. Those of the others remain for `--results`."""
     unplaced = record.votes
     numbers = record.question_numbers
     record.votes = {}
@@ -108,10 +111,8 @@ def _move_votes(
             vote.why = part.explanation
             vote.answered_at = step
     record.votes |= {f"removed {number}": old for number, old in enumerate(unplaced.values(), 1)}
-    changed = [old for key, old in unplaced.items() if key.isdecimal() and any(old.counts)]
-    if changed:
+    if any(key.isdecimal() and any(old.counts) for key, old in unplaced.items()):
         record.version += 1
-    return changed
 
 
 def _earlier_keys(
@@ -139,7 +140,8 @@ def _is_vote_on(vote: ClassVote, part: QuestionPart) -> bool:
         return False
     for old, new in zip(vote.options, part.question.options, strict=True):
         has_moved = new != old and new in vote.options and old in part.question.options
-        if has_moved or not _is_same_but_for_typos(old, new):
+        has_other_number = NUMBER.findall(old) != NUMBER.findall(new)  # S3 is no correction of S2
+        if has_moved or has_other_number or not _is_same_but_for_typos(old, new):
             return False
     return _is_same_but_for_typos(vote.question, part.text)
 
@@ -150,21 +152,30 @@ def _move_place(
     """Go to the same part of the new text or, if that was rewritten, to the part before it."""
     line = max((new for new, old in old_lines.items() if old <= record.line), default=0)
     record.place = 0
-    was_asked = False
+    unasked = None  # a new question comes before its steps and its answer
     for place, part in enumerate(rehearsed.parts):
-        if isinstance(part, QuestionPart):
-            was_asked = str(part.number) in record.votes
-        is_unseen = isinstance(part, AnswerPart) and not was_asked
+        if isinstance(part, QuestionPart) and str(part.number) not in record.votes:
+            unasked = place
         is_ahead = isinstance(part, AnswerPart) and not record.is_at_answer
-        if part.number <= line and not (is_unseen or is_ahead):
-            record.place = place
+        if part.number <= line and not is_ahead:
+            record.place = place if unasked is None else unasked
+        if isinstance(part, AnswerPart):
+            unasked = None
 
 
 def resume_notice(record: ClassRecord) -> str:
-    """Tell the lecturer that a class does not begin at the start; empty if it does."""
+    """Tell the lecturer that a class lacks some votes, or does not begin at the start."""
+    if changed := _changed_votes(record):
+        questions = count(len(changed), "question")
+        return f"Resumed. You changed {questions}, whose earlier votes are only in --results."
     if record.place == 0:
         return ""
     return "Resumed where this class stopped. To start over, quit and add --restart."
+
+
+def _changed_votes(record: ClassRecord) -> list[ClassVote]:
+    """The votes on questions that have since been rewritten or removed."""
+    return [vote for key, vote in record.votes.items() if not key.isdecimal() and any(vote.counts)]
 
 
 def _check_not_running(lecture: str) -> None:
@@ -177,12 +188,13 @@ def _check_not_running(lecture: str) -> None:
         )
 
 
-def _wants_to_resume(record: ClassRecord, length: int, changed: list[ClassVote]) -> bool:
+def _wants_to_resume(record: ClassRecord, length: int) -> bool:
     if not sys.stdin.isatty():  # as under textual-serve, where nobody could answer
         return False
     minutes = int(time.time() - record.written) // 60
     when = f"{count(minutes, 'minute')} ago" if minutes > 0 else "just now"
     print(f"You left {printable(record.lecture)} at step {record.place + 1} of {length}, {when}.")
+    changed = _changed_votes(record)
     for vote in changed:
         print(f'You changed "{vote.question}", so only --results has its earlier votes.')
     votes = "its other votes" if changed else "its votes"

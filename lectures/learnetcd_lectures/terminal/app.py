@@ -18,9 +18,10 @@ from learnetcd.views.controller.keys import Key
 from learnetcd_lectures.lecturer import keys
 from learnetcd_lectures.lecturer.cues import hands_example
 from learnetcd_lectures.lecturer.notes_mode import NotesMode
-from learnetcd_lectures.lecturer.presenter import FILM_NOTICE, VOTING_NOTICE, Presenter
+from learnetcd_lectures.lecturer.presenter import FILM_NOTICE, Presenter
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
 from learnetcd_lectures.page_commands import Action, PageCommand
+from learnetcd_lectures.presentation import FINAL_NOTICE
 from learnetcd_lectures.terminal.view import LectureView
 from learnetcd_tui.app.application import Application
 from learnetcd_tui.app.layout import Parts
@@ -93,7 +94,7 @@ class LectureApp(Application):
         """Let the presenter follow what the TUI has done, and then draw."""
         if self.pane.tab in ("why", "code") and self.presentation.is_voting:
             self.pane.close()
-            self.controller.notice = VOTING_NOTICE
+            self.controller.notice = self.presentation.voting_notice
         shows_why = self.presenter.shows_why if self.presentation.film else self.pane.tab == "why"
         if self._observe(shows_why) != self._seen:
             self.presenter.follow_terminal(shows_why=shows_why)
@@ -176,11 +177,15 @@ class LectureApp(Application):
             self.act(meaning)
         elif self.view.is_covered:
             self.act("close")
+        elif meaning == "counts" and self.presentation.room.number in self.presentation.room.final:
+            self.controller.notice = FINAL_NOTICE
         elif meaning == "counts":
             self._is_after_digit = False
             self._ask_for_counts(name)
+        elif self.presentation.is_voting:
+            self.controller.notice = self.presentation.voting_notice
         else:
-            self.controller.notice = VOTING_NOTICE if self.presentation.is_voting else STRAY_NOTICE
+            self.controller.notice = STRAY_NOTICE
 
     @property
     def _escape_moves_slide(self) -> bool:

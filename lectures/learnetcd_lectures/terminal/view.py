@@ -13,7 +13,7 @@ from learnetcd_lectures.lecturer.keys import Shown
 from learnetcd_lectures.lecturer.notes_mode import NotesMode
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
-from learnetcd_lectures.presentation import LEFT_LECTURE_NOTICE
+from learnetcd_lectures.presentation import FINAL_NOTICE, LEFT_LECTURE_NOTICE
 from learnetcd_lectures.terminal import notes, slides
 from learnetcd_lectures.terminal.page import Page, Wrap, no_lines
 from learnetcd_tui.canvas import Line, prose
@@ -121,7 +121,8 @@ class LectureView:
     def _mark(self) -> str:
         if self._presentation.record.is_away:
             return "left the lecture"
-        return "vote open" if self._presentation.is_voting and self.is_slide_aside else ""
+        is_open = self._presentation.is_voting and self._presentation.room.is_open
+        return "vote open" if is_open and self.is_slide_aside else ""
 
     def _notice(self) -> str:
         return self._presenter.controller.notice or self._presentation.room.server_failure
@@ -133,7 +134,7 @@ class LectureView:
         if not isinstance(presentation.part, QuestionPart):
             return ""
         if not presentation.room.is_open:
-            return "The class has seen the answer, so its votes are final."
+            return FINAL_NOTICE
         if answers := sum(presentation.room.counts()):
             return f"The vote is open, with {count(answers, 'answer')}. Press → to close it."
         example = hands_example(len(presentation.part.options))
