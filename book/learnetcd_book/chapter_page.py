@@ -60,7 +60,7 @@ HANDOVER = """\
 [install learnetcd](manual/installing.md), export your work, and run:
 
 ```console
-$ unzip raft.zip && learnetcd lesson start lessons && cd lessons
+$ learnetcd lesson start raft --import raft.zip && cd raft
 $ {}
 ```"""
 

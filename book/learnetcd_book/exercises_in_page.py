@@ -11,21 +11,18 @@
     {"folder": "UEsDB..."}                  put the files of such a zip file here
 
 The browser preserves the folder between visits (`theme/worker.js`). The folder is portable: it can
-be exported and unpacked for use with `learnetcd lesson` in a terminal, and vice versa.
+be exported for `learnetcd lesson start --import` in a terminal, and vice versa.
 """
 
 from __future__ import annotations
 
 import base64
-import binascii
 import io
 import zipfile
-import zlib
 from contextlib import suppress
 from itertools import groupby
 from operator import itemgetter
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
@@ -244,18 +241,10 @@ def export_folder() -> str:
 
 def import_folder(encoded_zip: str) -> str:
     """Merge a zipped learner's folder into this one, and return a report."""
-    with TemporaryDirectory() as name:
-        try:
-            with zipfile.ZipFile(io.BytesIO(base64.b64decode(encoded_zip))) as files:
-                files.extractall(name)
-        except (zipfile.BadZipFile, zlib.error, binascii.Error, RuntimeError) as error:
-            raise UserError(f"This is not a zip file that can be read: {error}.") from None
-        roots = [path.parent for path in Path(name).rglob(folder.PROGRESS_FILE)]
-        if len(roots) != 1:
-            raise UserError(f"Expected one lessons folder in the file, but found {len(roots)}.")
-        written, copies = folder_merge.merge(roots[0], progress())
+    with folder_merge.unpacked(io.BytesIO(base64.b64decode(encoded_zip))) as source:
+        written, copies = folder_merge.merge(source, progress())
     report = f"Imported {count(written, 'file')}."
     if copies:
         names = ", ".join(str(copy.relative_to(LESSONS_FOLDER)) for copy in copies)
-        report += f" The versions from this browser are kept, and an export includes them: {names}."
+        report += f" The other versions are kept, and an export includes them: {names}."
     return report

@@ -220,6 +220,8 @@ def test_no_order_of_actions_loses_work(
                 bases[tab], report = reply["text"], reply["said"]
         if action in ("cell", "rerun") and "passes" in before and "passes" not in cell:
             assert path.read_text() == before, (step, action)
+        elif action == "import" and Progress.read(current_folder).for_exercise("3.3").done:
+            versions[text] = action  # the imported folder has not solved it, so this may be a copy
         elif action in ("cell", "editor", "import", *bases):
             versions[text] = action
             assert text in path.read_text(), (step, action)

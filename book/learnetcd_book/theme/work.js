@@ -204,7 +204,7 @@ function exportButton(reply) {
     try {
       const { folder } = await askForFolder("");
       element("a", { href: `data:application/zip;base64,${folder}`, download: "raft.zip" }).click();
-      reply.textContent = "To continue in a terminal: unzip raft.zip && learnetcd lesson start lessons && cd lessons";
+      reply.textContent = "To continue in a terminal: learnetcd lesson start raft --import raft.zip && cd raft";
     } catch ({ message }) {
       reply.textContent = message;
     }

@@ -5,7 +5,7 @@
     $ learnetcd lesson check --watch            check the next exercise whenever its file is saved
 
 Modules, in reading order: `parser` (all commands and their arguments); `reading`, `search`,
-`exercises`, `film`, `store_lab`, `attack`, `plant`, `finish`, `belief_test`, `certificate` (for
-learners); `assignments` (for teachers); `authoring` (for authors);
+`exercises`, `handover`, `film`, `store_lab`, `attack`, `plant`, `finish`, `belief_test`,
+`certificate` (for learners); `assignments` (for teachers); `authoring` (for authors);
 `lab` (the command `learnetcd lab`).
 """

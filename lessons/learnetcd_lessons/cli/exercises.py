@@ -18,6 +18,7 @@ from learnetcd_lessons.assignments.student_check import (
     watch_assignment,
 )
 from learnetcd_lessons.checks.exercise import Method, OwnMember
+from learnetcd_lessons.cli.handover import describe_drafts, import_work
 from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import (
     MEMBER_FILE,
@@ -51,15 +52,17 @@ def run_start(args: argparse.Namespace) -> int:
     is_here = args.folder.resolve() == Path.cwd().resolve()
     place = "this folder" if is_here else args.folder
     had_program = (args.folder / OWN_FOLDER).exists()
+    if args.export:
+        import_work(args.export, args.folder)
     if written := folder.start(args.folder):
         print(f"Created {count(len(written), 'file')} in {place}.")
     elif not had_program:
         print(f"Created {OWN_FOLDER} in {place}.")
     my_etcd.update(args.folder)
     fixes.complete_lab(args.folder)
-    if missing := fixes.describe_missing(args.folder):
+    if missing := [*fixes.describe_missing(args.folder), *describe_drafts(args.folder)]:
         print(wrap_feedback("\n".join(missing)))
-    elif not written and had_program:
+    elif not written and had_program and not args.export:
         print(f"Everything in {place} is up to date.")
     next_id = Progress.read(args.folder).next_id()
     number = chapter_by_id(next_id).number if next_id else 1

@@ -124,6 +124,13 @@ def build_parser() -> argparse.ArgumentParser:
 def _add_exercise_commands(command: _AddCommand) -> None:
     add = command("start", "create a folder with a file for each exercise", exercises.run_start)
     add("folder", metavar="DIR", type=Path)
+    add(
+        "--import",
+        dest="export",
+        metavar="FILE",
+        type=Path,
+        help="merge the work that you exported from the site",
+    )
 
     add = command(
         "check", "check an exercise, a chapter, or the next exercise", exercises.run_check

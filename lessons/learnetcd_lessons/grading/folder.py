@@ -290,13 +290,15 @@ def stub_versions(text: str) -> tuple[str, str]:
     return text, text.replace("; engine 2", "")
 
 
-def back_up(path: Path, extension: str = "") -> Path:
+def back_up(path: Path, extension: str = "", *, data: bytes | None = None) -> Path:
     """Copy a file to `NAME.before`, or `NAME.before-2` and so on. No earlier copy is replaced.
 
-    `extension` stays at the end of the name, for a file that opens only with it.
+    `extension` stays at the end of the name, for a file that opens only with it. `data` is another
+    version of the file, to keep in place of its contents.
     """
     stem = path.name.removesuffix(extension)
-    data = path.read_bytes()
+    if data is None:
+        data = path.read_bytes()
     copy = path.with_name(f"{stem}.before{extension}")
     number = 1
     while copy.exists() and copy.read_bytes() != data:

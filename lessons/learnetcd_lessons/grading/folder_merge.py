@@ -1,17 +1,51 @@
-"""Merge one learner's folder into another, as the site's import does.
+"""Merge one learner's folder into another, for the site's import and for `lesson start --import`.
 
-An imported file replaces the existing one, which is copied first. An exercise that was never begun
-in the imported folder replaces nothing, and an exercise that is done in either folder stays done.
+Of two versions of a file, the one that was saved last is used, unless only the other folder has
+solved that exercise. The other version is kept as `NAME.before`. An exercise that was never begun
+replaces nothing, and an exercise that is done in either folder stays done.
 """
 
 from __future__ import annotations
 
+import os
+import zipfile
+import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
+from math import inf
 from pathlib import Path
+from tempfile import TemporaryDirectory
+from time import mktime
+from typing import IO
 
 from learnetcd.errors import UserError
 from learnetcd_lessons.content.chapter import all_ids, chapters
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
+
+ZIP_ROUNDING_S = 2
+"""A zip file rounds the time of each file down, by less than this."""
+
+
+@contextmanager
+def unpacked(export: Path | IO[bytes]) -> Iterator[Path]:
+    """Yield the lessons folder in a zip file, or in a folder: Safari unpacks its downloads."""
+    if isinstance(export, Path) and export.is_dir():
+        yield folder.validate(export)
+        return
+    with TemporaryDirectory() as name:
+        try:
+            with zipfile.ZipFile(export) as files:
+                for entry in files.infolist():
+                    saved = mktime((*entry.date_time, 0, 0, -1))
+                    os.utime(files.extract(entry, name), (saved, saved))
+        except (zipfile.BadZipFile, zlib.error, EOFError, RuntimeError) as error:
+            raise UserError(f"This is not a zip file that can be read: {error}.") from None
+        roots = [path.parent for path in Path(name).rglob(folder.PROGRESS_FILE)]
+        if len(roots) != 1:
+            raise UserError(f"Expected one lessons folder in the file, but found {len(roots)}.")
+        yield roots[0]
 
 
 def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
@@ -22,27 +56,41 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
         raise UserError(
             f"Nothing was imported, because {folder.PROGRESS_FILE} is corrupt."
         ) from None
-    written, copies = merge_files(source, progress.folder)
+    written, copies = merge_files(imported, progress)
     merge_progress(imported, progress)
     return written, copies
 
 
-def merge_files(source: Path, lessons_dir: Path) -> tuple[int, list[Path]]:
-    """Copy the imported files. Return their number, and the backups of those they replaced."""
+def merge_files(imported: Progress, progress: Progress) -> tuple[int, list[Path]]:
+    """Copy the imported files. Return how many are now in use, and the versions that are not."""
+    source, lessons_dir = imported.folder, progress.folder
+    # Its modules and its record of answers belong together. Passing answers enter it later.
+    own_program = lessons_dir / OWN_FOLDER if (lessons_dir / OWN_FOLDER).exists() else None
     ids = {folder.path_of(lessons_dir, id_): id_ for id_ in all_ids()}
     written = 0
     copies = []
     for file, target in _target_paths(source, lessons_dir, ids).items():
         data = file.read_bytes()
+        saved = file.stat().st_mtime
         id_ = ids.get(target)
         if target.is_file():
             if target.read_bytes() == data or _is_stub(source, id_):
                 continue
             if not _is_stub(lessons_dir, id_):
+                ours = (_is_done(progress, id_), target.stat().st_mtime - ZIP_ROUNDING_S)
+                theirs = (_is_done(imported, id_), saved)
+                if ours > theirs or own_program in target.parents:
+                    copies.append(folder.back_up(target, data=data))
+                    continue
                 copies.append(folder.back_up(target))
         folder.write(target, data)
+        os.utime(target, (saved, saved))  # the next import compares with this time
         written += 1
     return written, copies
+
+
+def _is_done(progress: Progress, id_: str | None) -> bool:
+    return id_ in progress.by_id and progress.by_id[id_].done
 
 
 def _is_stub(lessons_dir: Path, id_: str | None) -> bool:
@@ -93,6 +141,6 @@ def merge_progress(imported: Progress, progress: Progress) -> None:
         progress.later |= imported.later
 
 
-def progress_sort_key(state: ExerciseProgress) -> tuple[bool, int, int]:
+def progress_sort_key(state: ExerciseProgress) -> tuple[bool, float, int, int, bool]:
     """A sort key that puts the further progress in an exercise last."""
-    return state.done, state.tries, state.hints
+    return state.done, -(state.acts or inf), state.tries, state.hints, state.skipped
