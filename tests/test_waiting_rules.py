@@ -28,6 +28,7 @@ VIRTUAL_TIME_FILES = (
     "recipes/",
     "tiny/test_v3_member.py",
     "tiny/test_v3_promises.py",
+    "tiny/test_v3_without_log.py",
 )
 
 MAY_MEASURE_TIME = {

@@ -19,6 +19,8 @@ def parse_options(arguments: list[str], program: str) -> argparse.Namespace:
     add("--data-dir", type=Path, metavar="DIR", help="default: tiny.etcd/NAME")
     add("--listen-client-urls", type=parse_url, metavar="URL", help="default: the peer port - 1")
     add("--initial-cluster", type=parse_cluster, default=CLUSTER, help="default: %(default)s")
+    add("--initial-cluster-state", choices=("new", "existing"), help="existing: after `member add`")
+    add("--restore", type=Path, metavar="FILE", help="fill new data directories from a backup")
     add("--trace", action="store_true", help="print every step")
     add("--v3", action="store_true", help="also serve the v3 API, with its data in tiny-v3.etcd")
     options = parser.parse_args(arguments, argparse.Namespace(arguments=arguments))
@@ -26,6 +28,8 @@ def parse_options(arguments: list[str], program: str) -> argparse.Namespace:
         parser.error(f"--name must be one of {', '.join(options.initial_cluster)}")
     if options.listen_client_urls and not options.name:
         parser.error("--listen-client-urls applies to one member, so it needs --name")
+    if options.initial_cluster_state == "existing" and not options.name:
+        parser.error("only one member can join at a time, so `existing` needs --name")
     if not options.data_dir:  # --v3 has its own, so that tiny.etcd stays usable without it
         options.data_dir = Path("tiny-v3.etcd" if options.v3 else "tiny.etcd", options.name or "")
     if options.name and not options.listen_client_urls:

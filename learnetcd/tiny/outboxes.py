@@ -8,6 +8,7 @@ Each peer has a queue and a connection for each kind of message. A heartbeat the
 behind a large snapshot, and a flood of acknowledgments can't crowd out a client's write.
 """
 
+from collections.abc import Callable
 from contextlib import suppress
 
 import trio
@@ -26,16 +27,18 @@ SIZES = {
 class Outboxes:
     """One member's queues. Each has a task in the given nursery."""
 
-    def __init__(self, nursery: trio.Nursery, addresses: dict[str, Address]) -> None:
-        self.nursery, self.addresses = nursery, addresses
-        self.queues: dict[tuple[str, str], trio.MemorySendChannel[Message]] = {}
+    def __init__(self, nursery: trio.Nursery, address_of: Callable[[str], Address | None]) -> None:
+        self.nursery, self.address_of = nursery, address_of
+        self.queues: dict[tuple[Address, str], trio.MemorySendChannel[Message]] = {}
 
     def send(self, message: Message) -> None:
         """Queue a message, or drop it if its receiver is not keeping up."""
-        peer, kind = message.receiver, type(message.body).__name__
-        if (peer, kind) not in self.queues:
+        address, kind = self.address_of(message.receiver), type(message.body).__name__
+        if not address:  # it has been removed from the cluster
+            return
+        if (address, kind) not in self.queues:
             size = SIZES.get(kind, DEFAULT_SIZE)
-            self.queues[peer, kind], outbox = trio.open_memory_channel[Message](size)
-            self.nursery.start_soon(send_to_peer, self.addresses[peer], outbox)
+            self.queues[address, kind], outbox = trio.open_memory_channel[Message](size)
+            self.nursery.start_soon(send_to_peer, address, outbox)
         with suppress(trio.WouldBlock):
-            self.queues[peer, kind].send_nowait(message)
+            self.queues[address, kind].send_nowait(message)

@@ -5,12 +5,13 @@ import shlex
 import signal
 import sys
 import traceback
-from collections.abc import Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
 from pathlib import Path
 
 import trio
 
 from . import guards
+from .layers import backup
 from .member import Member
 from .raft import Message
 from .wal import WalError
@@ -45,9 +46,23 @@ async def run_until_signal(task: Task, options: argparse.Namespace) -> None:
     """Stop on Ctrl+C or SIGTERM. There is nothing to flush: a member can crash at any time."""
     with trio.open_signal_receiver(signal.SIGINT, signal.SIGTERM) as signals:
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(task, options)
-            await anext(signals)
+            nursery.start_soon(cancel_on_signal, signals, nursery.cancel_scope)
+            await task(options)
             nursery.cancel_scope.cancel()
+
+
+async def cancel_on_signal(signals: AsyncIterator[int], scope: trio.CancelScope) -> None:
+    """Wait for the first signal."""
+    await anext(signals)
+    scope.cancel()
+
+
+async def restore(options: argparse.Namespace) -> None:
+    """Restore a backup for one member, or for all."""
+    root = options.data_dir
+    directories = [root] if options.name else [root / name for name in options.initial_cluster]
+    await backup.restore(options.restore, directories, options.v3)
+    log(f"Restored to {root}. To start, repeat the command without --restore.")
 
 
 async def run_cluster(options: argparse.Namespace) -> None:
