@@ -31,7 +31,7 @@ class HardState:
     """The current term and the vote in it. A member that forgot them could vote twice."""
 
     term: int
-    voted_for: str  # a member's name, or "" for no vote; the WAL does not accept None
+    voted_for: str  # a member's name, or "" for no vote
 
 
 @dataclass(frozen=True)
@@ -79,7 +79,7 @@ class RequestVoteReply(Body):
 
 @dataclass(frozen=True)
 class AppendEntries(Body):
-    """The leader sends the entries that follow `previous_index`. A heartbeat has none."""
+    """The leader sends any entries that follow `previous_index`. This is its heartbeat too."""
 
     previous_index: int
     previous_term: int
@@ -89,10 +89,10 @@ class AppendEntries(Body):
 
 @dataclass(frozen=True)
 class AppendEntriesReply(Body):
-    """The follower's log matches the leader's up to `index`; after a rejection, it may match."""
+    """The follower accepts or rejects them. Unlike in Figure 2, it says how far it has come."""
 
     success: bool
-    index: int
+    index: int  # the last entry known to match; after a rejection, the `previous_index` to try
 
 
 @dataclass(frozen=True)
@@ -288,7 +288,7 @@ class Raft:
             self.propose("")  # §8: committing this no-op also commits all earlier entries
 
     def follow(self, leader: str) -> None:
-        """Accept the leader of this term, and postpone the next election."""
+        """Accept the leader of this term, or "" for none, and postpone the next election."""
         self.role, self.leader = "follower", leader
         self.reset_election_timer()
 

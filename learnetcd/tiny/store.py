@@ -19,7 +19,7 @@ HISTORY_SIZE = 1000  # how many changes a watch can look back
 
 @dataclass(frozen=True)
 class Request:
-    """A GET, PUT or DELETE. It fails unless the key meets all the conditions that are given."""
+    """A GET, PUT or DELETE. A write can have conditions on the previous version of its key."""
 
     method: str
     key: str

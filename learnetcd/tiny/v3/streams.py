@@ -13,6 +13,7 @@ from .store import Store
 from .watch import Stream
 
 PROGRESS_SECONDS = 5
+MAX_SAVED = 1000  # notices for one stream; a frozen client must not fill our memory
 
 Requests = AsyncIterable[Watch | Cancel | Progress]
 Send = Callable[[list[Notice]], Awaitable[None]]
@@ -61,7 +62,7 @@ class Streams:
     def save_events(self) -> None:
         """Poll before a compaction, which may drop a change that no task has had time to see."""
         for stream, saved in self.saved.items():
-            if not saved:  # otherwise its client is slow, and must not fill our memory
+            if len(saved) < MAX_SAVED:
                 saved.extend(stream.poll())
 
     def take_saved(self, stream: Stream) -> list[Notice]:

@@ -37,8 +37,7 @@ class Writes:
         request_id = f"{self.member.random.getrandbits(64):016x}"
         self.clients[request_id], results = trio.open_memory_channel[Response | RequestError](1)
         try:
-            while not self.member.raft.leader:
-                await self.member.stepped.wait()
+            await self.wait_for_leader()
             await self.queue.send((request_id, line_of(request_id, request)))
             result = await results.receive()
         finally:
@@ -61,6 +60,12 @@ class Writes:
             with trio.move_on_after(BATCH_SECONDS):
                 while self.in_flight and raft.leader == leader:
                     await self.member.stepped.wait()
+            await self.wait_for_leader()  # for the requests that are already in the queue
+
+    async def wait_for_leader(self) -> None:
+        """Outlast an election, during which Raft would drop a proposal."""
+        while not self.member.raft.leader:
+            await self.member.stepped.wait()
 
     def fill_batch(self, room: int) -> None:
         """Add the other requests that are waiting, until the batch is full."""
