@@ -82,7 +82,7 @@ class RequestVoteReply(Body):
 
 @dataclass(frozen=True)
 class AppendEntries(Body):
-    """The leader sends the entries that follow `previous_index`. A heartbeat has none."""
+    """The leader sends any entries that follow `previous_index`. This is its heartbeat too."""
 
     previous_index: int
     previous_term: int
