@@ -87,7 +87,8 @@ READ_STORIES = (
 LEASE_STORIES = (
     Scenario("forwarded-renewal", "renew at a follower", stories.forwarded_renewal, v3=True),
     Scenario("deposed-renewal", "renew at a replaced leader", stories.deposed_renewal, v3=True),
-    Scenario("late-renewal", "renew just in time, then too late", stories.late_renewal, v3=True),
+    Scenario("late-renewal", "renew at the last moment", stories.late_renewal, v3=True),
+    Scenario("overdue-renewal", "renew during a revocation", stories.overdue_renewal, v3=True),
     Scenario("outliving-lease", "crash a leader during a lease", stories.outliving_lease, v3=True),
 )
 STORIES = (

@@ -22,7 +22,7 @@ from typing import Literal, NamedTuple
 from learnetcd.tiny_stepper.edits.changes import Change
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
-from learnetcd.tiny_stepper.scenarios.purposes import describe_line
+from learnetcd.tiny_stepper.scenarios.purposes import describe_line, functions
 
 Kind = Literal["harmless", "out of reach", "unknown"]
 
@@ -105,11 +105,8 @@ def statements(text: str) -> Counter[str]:
     """The first line of each statement, in a form that ignores its layout."""
     module = ast.parse(text)
     found: list[tuple[str, ast.AST]] = [("module", node) for node in module.body]
-    classes = [node for node in module.body if isinstance(node, ast.ClassDef)]
-    for class_ in classes:
-        for method in class_.body:
-            if isinstance(method, ast.FunctionDef | ast.AsyncFunctionDef):
-                found += [(f"{class_.name}.{method.name}", node) for node in ast.walk(method)]
+    for place, function in functions(module):
+        found += [(place, node) for node in ast.walk(function)]
     return Counter(
         f"{place}: {ast.unparse(node).splitlines()[0]}"
         for place, node in found

@@ -202,20 +202,30 @@ def deposed_renewal(driver: Driver) -> Script:
 
 
 def late_renewal(driver: Driver) -> Script:
-    """A renewal at the last moment saves a lease. One that follows its revocation cannot."""
+    """A renewal at the last moment saves a lease, even if the leader's confirmation is slow."""
     yield from driver.elect()
     lease = yield from _lock(driver)
-    yield from driver.run(1000 * TTL_S - 200)
     leader = driver.moment.leader
-    driver.delayed_links = frozenset((peer, leader) for peer in driver.followers)
-    renewal = yield from _send(driver, "Alice", api.Renew(lease))
-    yield from driver.run(400)
-    driver.delayed_links = frozenset()
-    yield from driver.serve(renewal)
-    require(
-        driver.response(renewal).text != api.LEASE_NOT_FOUND,
-        f"Alice's renewal reached {leader} in time, but her lease ended while it waited there.",
-    )
+    for name in leader, driver.followers[0]:
+        yield from driver.run(1000 * TTL_S - 200)
+        driver.delayed_links = frozenset((leader, peer) for peer in driver.followers)
+        renewal = yield from _send(driver, "Alice", api.Renew(lease), name)
+        yield from driver.run(400)
+        driver.delayed_links = frozenset()
+        yield from driver.serve(renewal)
+        require(
+            driver.response(renewal).text != api.LEASE_NOT_FOUND,
+            f"Alice's renewal reached {leader} in time, but her lease ended while it waited there.",
+        )
+        yield from _receive_ttl(driver, renewal)
+        yield from _spread(driver)
+
+
+def overdue_renewal(driver: Driver) -> Script:
+    """A renewal fails once the lease's revocation is in the log, even before that is committed."""
+    yield from driver.elect()
+    lease = yield from _lock(driver)
+    leader = driver.moment.leader
     last = driver.moment.states[leader].log.last_index
     yield from driver.run(2000 * TTL_S, lambda: driver.moment.states[leader].log.last_index > last)
     renewal = yield from _send(driver, "Alice", api.Renew(lease))
@@ -235,11 +245,15 @@ def _lock(driver: Driver) -> Outcome[int]:
     return lease.id
 
 
-def _await_expiry(driver: Driver, renewal: Request) -> Script:
-    """A renewal must succeed. Its lease must then last for one more TTL, and end."""
+def _receive_ttl(driver: Driver, renewal: Request) -> Script:
     lease = (yield from _receive(driver, renewal)).lease
     ttl = lease and lease.ttl
     require(ttl == TTL_S, f"Alice's renewal gets a TTL of {ttl}, although her lease's is {TTL_S}.")
+
+
+def _await_expiry(driver: Driver, renewal: Request) -> Script:
+    """A renewal must succeed. Its lease must then last for one more TTL, and end."""
+    yield from _receive_ttl(driver, renewal)
     yield from driver.run(2000 * TTL_S, lambda: not _has_lease(driver))
     require(not _has_lease(driver), f"Alice's lease still exists {2 * TTL_S} s after its renewal.")
     lasted_s = (driver.now_ms - renewal.sent_ms) / 1000
