@@ -34,7 +34,8 @@ class HardState:
     """The current term and the vote in it. A member that forgot them could vote twice."""
 
     term: int
-    voted_for: str  # a member's name, or "" for no vote; the WAL does not accept None
+    voted_for: str  # a member's name, or "" for no vote
+    # The WAL checks these types, so it does not accept None.
 
 
 @dataclass(frozen=True)
@@ -92,10 +93,10 @@ class AppendEntries(Body):
 
 @dataclass(frozen=True)
 class AppendEntriesReply(Body):
-    """The follower's log matches the leader's up to `index`; after a rejection, it may match."""
+    """The follower accepts or rejects them. Unlike in Figure 2, it says how far it has come."""
 
     success: bool
-    index: int
+    index: int  # the last entry known to match; after a rejection, the `previous_index` to try
 
 
 @dataclass(frozen=True)
