@@ -184,5 +184,5 @@ def _version(message: Any) -> Version:  # noqa: ANN401
 def _keyspace_of(reference: Reference) -> Keyspace:
     keys = reference.store.keys
     history = tuple(_version(each.kv)._replace(revision=at.main) for at, each in keys.records)
-    leases = {each.id: TTL_S for each in reference.store.leases.all()}
+    leases = {each.ID: TTL_S for each in reference.store.leases.all()}
     return Keyspace(keys.revision, max(keys.compact_revision, 0), history, leases)
