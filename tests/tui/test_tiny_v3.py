@@ -49,13 +49,13 @@ def test_a_command_has_the_syntax_of_etcdctl(text, expected):
 @pytest.mark.parametrize(
     ("text", "problem"),
     [
-        ("set x 1", "Expected put, get"),
+        ("store x 1", "Expected put, get"),
         ("member list", "full edition"),
         ("put x", "a key and a value"),
         ("txn\n\nput x", "a key and a value"),
         ("watch", "watch pods/ --prefix"),
         ("help", "Examples: put x 1"),
-        ("put 'x", "quotation"),
+        ("put 'x", "a closing '"),
         ("put '' 1", "key is not provided"),
         ("get x --revision=2", "unknown flag"),
         ("get x --sort-by=VALUE", "does not support"),
@@ -85,6 +85,9 @@ def test_a_mistake_is_explained(text, problem):
         "lease grant 5",
         "lease keep-alive 0a24",
         "lease revoke 0a24",
+        "lease timetolive 0a24",
+        "get a --from-key --limit=2",
+        "put '#1' 'a;b$c'",
     ],
 )
 def test_data_shows_a_request_as_it_is_typed(text):
@@ -127,9 +130,13 @@ def test_each_example_of_the_menu_succeeds():
     condition, success, failure = example_txn(Keyspace.of(store))
     assert store.apply(parse_command(f"txn\n{condition}\n\n{success}\n\n{failure}")).succeeded
     requests = [parse_command(line, [LEASE]) for _, line in example_commands(Keyspace.of(store))]
-    assert {type(request) for request in requests} == {*api.Request.__args__, api.Watch}
+    assert {type(request) for request in requests} == {
+        *api.Request.__args__,
+        api.Watch,
+        api.TimeLeft,
+    }
     for request in requests:
-        if not isinstance(request, api.Watch):
+        if not isinstance(request, api.Watch | api.TimeLeft):
             assert store.apply(request).succeeded
 
 

@@ -147,6 +147,21 @@ def test_a_command_runs_as_it_was_typed_pasted_or_recalled():
     use(Application(controller), scenario)
 
 
+def test_a_transaction_pasted_with_its_headings_runs_only_one_branch():
+    controller = Controller(Session.open())
+
+    async def scenario(user):
+        await user.type("$")
+        await user.paste(
+            'txn -i\r\rcompares:\rversion("tea") = "0"\r\rsuccess requests (get, put, del):\r'
+            "put tea new\r\rfailure requests (get, put, del):\rput tea old\r\rget tea\r"
+        )
+
+    use(Application(controller), scenario)
+    printed = [line.text for line in controller.prompt.lines() if line.kind == "output"]
+    assert printed[-5:] == ["SUCCESS", "", "OK", "tea", "new"]
+
+
 def test_a_pasted_value_keeps_its_full_width_space():
     controller = Controller(Session.open())
 

@@ -153,19 +153,20 @@ class Narrator:
     def _send_command(self, command: str) -> None:
         """`txn` takes its three parts from the following lines, as in `etcdctl txn -i`."""
         from learnetcd.tiny_stepper.v3 import prompt  # lazy: it loads the parser
+        from learnetcd_tui.app.etcdctl_prompt import send_input
 
         if not command:
             raise UserError("Expected an etcdctl command after $, as in: $ put x 1")
-        lines = [command]
-        for part in prompt.TXN_PARTS if prompt.is_txn(command) else ():
+        typed = prompt.parse_input(command)
+        for part in prompt.TXN_PARTS if typed.open_txn is not None else ():
             self._say(f"Type the {part}, one on each line, and then an empty line.")
-            lines += [*iter(lambda: next(self._lines, ""), ""), ""]
-        text = "\n".join(lines)
-        prompt.parse_command(text)  # a mistake must not start v3
+            command = "\n".join([command, *iter(lambda: next(self._lines, ""), ""), ""])
+        typed = prompt.parse_input(command)  # a mistake must not start v3
         player = self._tiny.player
         name = player.controller.frame.name(player.controller.target_member)
-        self._tiny.use_v3()
-        self._perform(player.controller.run.command_action("", name, text), "")
+        self._tiny.use_api(is_v2=typed.is_v2)
+        perform = partial(self._perform, answer="")
+        self._say(send_input(player.controller, name, typed, perform))
 
     def _search(self, words: str) -> None:
         """List what is possible, or do what the menu would offer first for some words."""

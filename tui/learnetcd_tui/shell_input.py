@@ -12,7 +12,7 @@ from textual.widgets import Input
 from textual.widgets.input import Selection
 
 from learnetcd.util.graphemes import graphemes
-from learnetcd.util.text import is_displayable
+from learnetcd.util.text import is_displayable, normalize_newlines
 from learnetcd_tui.key_events import invisible_text
 
 
@@ -40,6 +40,8 @@ class ShellInput(Input):
             placeholder=placeholder, classes=classes, compact=True, select_on_focus=False
         )
         self.cursor_blink = False
+        self.keeps_lines = False
+        """Whether a paste keeps its line breaks, each drawn as ⏎."""
 
     def set_text(self, text: str) -> None:
         """Replace the line, and put the cursor at its end."""
@@ -47,7 +49,10 @@ class ShellInput(Input):
         self.cursor_position = len(text)
 
     def on_paste(self, event: events.Paste) -> None:
-        """Join the lines, of which `Input` would insert only the first."""
+        """Keep or join the lines, of which `Input` would insert only the first."""
+        if self.keeps_lines:
+            event.prevent_default().stop()
+            self.replace(normalize_newlines(event.text).removesuffix("\n"), *self.selection)
         event.text = re.sub(r"[\r\n]+", " ", event.text.strip("\r\n"))
 
     def on_key(self, event: events.Key) -> None:
@@ -59,9 +64,8 @@ class ShellInput(Input):
     @property
     def _value(self) -> Text:
         """What `Input` draws. The value itself stays as it was typed."""
-        return Text(
-            mask_controls(self.value.replace("\t", " ")), no_wrap=True, overflow="ignore", end=""
-        )
+        text = self.value.replace("\t", " ").replace("\n", "⏎")
+        return Text(mask_controls(text), no_wrap=True, overflow="ignore", end="")
 
     def _position_to_cell(self, position: int) -> int:
         return cell_len(self._value.plain[:position])

@@ -159,7 +159,7 @@ def _client(row: str, exchange: Exchange, store: Keyspace) -> Iterator[Part]:
     request, response = exchange.request, exchange.response
     status = Text("waiting…", "active")
     if response:
-        status = Text(outcome_label(request, response))
+        status = Text(outcome_label(request, response, exchange.options))
         if not response.succeeded:
             status = Text(status.text, style="refusal")
     elif exchange.error:
@@ -177,7 +177,7 @@ def _client(row: str, exchange: Exchange, store: Keyspace) -> Iterator[Part]:
                 evidence.append(_tile_id(condition.met.key, condition.met.revision))
         if not conditions:
             notes += (Text(Label("if ", compare_label(compare))) for compare in request.compares)
-    lines = Text(command_label(request), style="code"), status
+    lines = Text(command_label(request, exchange.options), style="code"), status
     card = Card(lines, status.tone)
     yield BoardRow(
         row, exchange.client, card, notes=tuple(notes[:MAX_NOTES]), evidence=tuple(evidence)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection
 from typing import Any, NamedTuple
 
 from learnetcd.tiny.v3 import api
@@ -25,6 +26,8 @@ class Exchange(NamedTuple):
     error: str = ""
     remark: str = ""
     """What the client cannot know, such as that its read is stale."""
+    options: tuple[str, ...] = ()
+    """The flags that select a part of the response, such as `keys-only`."""
 
 
 class Cursor(NamedTuple):
@@ -120,13 +123,16 @@ def change_label(version: Version) -> Label:
     return pair(version.key, version.value)
 
 
-def outcome_label(request: object, response: api.Response) -> Label:
+def outcome_label(request: object, response: api.Response, options: Collection[str] = ()) -> Label:
     """What a client has learned, in a few words."""
     match request:
         case api.Range(keys) if response.results:
             result = response.results[0]
-            if keys != api.only(keys.start):
-                return Label(f"{count(result.count, 'key')} at revision {response.revision}")
+            if keys != api.only(keys.start) or options:
+                found = count(result.count, "key")
+                if len(result.kvs) < result.count and "count-only" not in options:
+                    found = f"{len(result.kvs)} of {found}"
+                return Label(f"{found} at revision {request.revision or response.revision}")
             if not result.kvs:
                 return Label("not found")
             kv = result.kvs[0]
@@ -137,6 +143,8 @@ def outcome_label(request: object, response: api.Response) -> Label:
             return Label("nothing to delete")
         case api.Grant() | api.Renew() if response.lease:
             return Label(lease_name(response.lease.id))
+        case api.TimeLeft() if response.lease:
+            return Label(f"{response.lease.ttl} s left")
         case api.Compact():
             return Label("OK")
     return Label(f"OK, revision {response.revision}")

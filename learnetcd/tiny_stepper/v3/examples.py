@@ -27,6 +27,7 @@ def example_commands(store: Keyspace | None) -> Iterator[tuple[str, str]]:
         id_ = lease_name(lease).removeprefix("lease ")
         yield "Put a key with a lease", f"put y 1 --lease={id_}"
         yield "Renew a lease (keep-alive)", f"lease keep-alive {id_}"
+        yield "Ask for a lease's time (timetolive)", f"lease timetolive {id_}"
         yield "Revoke a lease", f"lease revoke {id_}"
 
 

@@ -1,4 +1,4 @@
-r"""What the user types after `$`. etcdctl's own parser reads it, and `tiny_grpc` translates that.
+r"""What the user types after `$`. `shell` and etcdctl read it, and `tiny_grpc` translates that.
 
     >>> parse_command("get x --rev=2").revision
     2
@@ -13,11 +13,11 @@ This loads a part of the full edition, so import it only when a command has been
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import replace
-from typing import Any
+from dataclasses import dataclass, field, replace
+from textwrap import shorten
+from typing import Any, NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.etcdctl.call import Call
@@ -30,38 +30,105 @@ from learnetcd.etcd.etcdctl.v3.flags import parse
 from learnetcd.etcd.etcdctl.v3.lookup import split_verb
 from learnetcd.etcd.etcdctl.v3.numbers import InvalidNumberError, parse_int64, parse_lease_id
 from learnetcd.etcd.etcdctl.v3.programs import ETCDCTL
-from learnetcd.etcd.etcdctl.v3.settings import settings
+from learnetcd.etcd.etcdctl.v3.settings import fill_flags_from_environment, settings
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_grpc.translation import to_request
 from learnetcd.tiny_stepper.frames.v3_labels import lease_name
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.tree_prompt import parse_tree_command
+from learnetcd.tiny_stepper.v3.shell import Shell, only_full_edition
+from learnetcd.util.shell.pasted import Unwrapped
+from learnetcd.util.shell.syntax import ShellError
+from learnetcd.util.text import join_with_and
 
 VERBS = (
     "put", "get", "del", "txn", "watch", "compaction",
-    "lease grant", "lease keep-alive", "lease revoke",
+    "lease grant", "lease keep-alive", "lease revoke", "lease timetolive",
 )  # fmt: skip
-EXPECTED = "Expected put, get, del, txn, watch, compact, or lease grant, keep-alive or revoke"
+EXPECTED = (
+    "Expected put, get, del, txn, watch, compact, or lease grant, keep-alive, timetolive or revoke"
+)
 HELP = (
     "Examples: put x 1, get x --rev=2, get pods/ --prefix, del x, txn, watch x,\n"
     "compact 3, lease grant 5, put y 1 --lease=ID, lease keep-alive ID"
 )
 TXN_PARTS = ("compares", "success requests", "failure requests")
+OPTIONS = ("keys-only", "count-only", "keys")
+"""The flags that select a part of a response. The tiny store always returns all of it."""
+OUTPUT_FLAGS = ("write-out", "hex", "print-value-only", "decode", "prev-kv", "debug", "explain")
+MAX_QUOTED_LENGTH = 100
+NO_ACCOUNTS = "The tiny edition has no users, roles or authentication. `learnetcd cluster` does."
+RENEWS_ONCE = "Here, keep-alive renews only once."
+
+
+class Parsed(NamedTuple):
+    """One etcdctl command."""
+
+    request: Any
+    """A v3 request, or the `Command` of a v2 request."""
+    options: dict[str, str]
+
+
+@dataclass
+class Input:
+    """All that has been typed or pasted."""
+
+    commands: list[Parsed] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    """Which parts have no effect."""
+    open_txn: list[str] | None = None
+    """The lines so far of a final `txn`, if it lacks a part."""
+
+    @property
+    def is_v2(self) -> bool:
+        """Whether it has v2's commands, such as `mkdir`."""
+        return isinstance(self.commands[0].request, Command)
+
+
+def parse_input(text: str) -> Input:
+    """Parse any number of commands, or raise `UserError` if one of them cannot run."""
+    shell = Shell(text)
+    result = Input(notes=shell.notes)
+    try:
+        with _as_user_errors():
+            for command in shell.commands():
+                name, rest = _split_verb(command.words)
+                if tree_command := parse_tree_command(name, rest):
+                    shell.check_set(rest)
+                    result.commands.append(Parsed(tree_command, {}))
+                    continue
+                call = _parse_call(name, rest, command, shell)
+                lines = _txn_lines(shell) if name == "txn" else []
+                options = {flag: "true" for flag in OPTIONS if call.flags.get(flag)}
+                result.commands.append(Parsed(_request(name, call, lines), options))
+                if name == "txn" and lines.count("") < len(TXN_PARTS):
+                    result.open_txn = lines
+    except UserError as error:
+        if text.startswith(shell.line):
+            raise
+        line = shorten(shell.line, MAX_QUOTED_LENGTH, placeholder=" …")
+        raise UserError(f"{error}\nNothing was sent, because of: {line}") from None
+    if any(isinstance(one.request, Command) != result.is_v2 for one in result.commands):
+        raise UserError("Expected commands of one API, but got both v2's and v3's.")
+    if not result.commands:
+        raise UserError("There is no command to send. A variable lasts only for its own input.")
+    return result
+
+
+def parse_one(text: str) -> Parsed:
+    """Parse one command, for a caller that cannot show notes."""
+    result = parse_input(text)
+    if len(result.commands) > 1 or set(result.notes) - {RENEWS_ONCE}:
+        raise UserError("Expected one command, with no output and no flag such as --endpoints.")
+    return result.commands[0]
 
 
 def parse_command(text: str, leases: Collection[int] = ()) -> Any:  # noqa: ANN401 (a request or a watch)
-    """Parse a command, or raise `UserError`. The start of an ID is enough for one of `leases`."""
-    line, *lines = text.split("\n")
-    with _as_user_errors():
-        name, call = _parse_call(line)
-        request = to_request(api, _message(name, call, lines))
-        return _with_whole_ids(request, leases)
-
-
-def is_txn(line: str) -> bool:
-    """Whether a valid command needs further lines."""
-    return isinstance(parse_command(line), api.Txn)
+    """The request of one command. The start of an ID is enough for one of `leases`."""
+    return with_whole_ids(parse_one(text).request, leases)
 
 
 class _WithoutInput(RealHost):
@@ -78,35 +145,85 @@ def _as_user_errors() -> Iterator[None]:
         yield
     except CommandEnded as error:
         raise UserError(error.text.strip().partition("\n")[0]) from None
-    except (UsageError, InvalidNumberError, RpcError, api.RequestError) as error:
+    except (ShellError, UsageError, InvalidNumberError, RpcError, api.RequestError) as error:
         raise UserError(f"Error: {error}") from None
     finally:
         CURRENT_HOST.reset(token)
 
 
-def _parse_call(line: str) -> tuple[str, Call]:
-    try:
-        words = shlex.split(line)
-    except ValueError as error:
-        raise UserError(f"{error} in {line!r}.") from None
-    words = words[1:] if words[:1] == ["etcdctl"] else words
+def _split_verb(words: list[str]) -> tuple[str, list[str]]:
+    for program in ("learnetcd", "etcdctl"):
+        if words[:1] == [program]:
+            words = words[1:]
     if words[:1] in (["help"], ["?"], ["-h"]) or "--help" in words:
         raise UserError(HELP)
-    name, rest = split_verb(ETCDCTL, words)
+    return split_verb(ETCDCTL, words)
+
+
+def _parse_call(name: str, rest: list[str], command: Unwrapped, shell: Shell) -> Call:
     verb = ETCDCTL.find(name)
+    if name.partition(" ")[0] in ("user", "role", "auth"):
+        raise UserError(NO_ACCOUNTS)
     if verb and name not in VERBS:
-        raise UserError(f"Only the full edition, which * opens, has `{name}`. {EXPECTED}.")
+        raise only_full_edition(f"`{name}`")
     if verb is None:
-        raise UserError(f"{EXPECTED}, but got {name or line.strip()!r}.")
-    flags, arguments = parse(verb.flags, rest)
+        raise UserError(f"{EXPECTED}, but got {name or shell.line.strip()!r}.")
+    if (version := command.variables.get("ETCDCTL_API") or "3") != "3":
+        raise UserError(f"Here, `{name}` has only the v3 API, but ETCDCTL_API is {version}.")
+    flags, arguments = parse((*ETCDCTL.flags, *verb.flags), rest)
+    flags = fill_flags_from_environment(flags, command.variables, ETCDCTL.flags)
     if verb.argument_count not in (None, len(arguments)):
         raise UserError(f"Expected: {name} {verb.arguments}")
+    if name == "watch" and (flags.get("interactive") or "--" in rest):
+        raise UserError(
+            "A watch takes neither -i nor a command here. Type `watch KEY` for each key."
+        )
     if name in ("get", "del", "watch") and not arguments:
         raise UserError(f"Expected a key, as in `{name} x` or `{name} pods/ --prefix`.")
+    _check_count(name, arguments)
     if "snapshot" in flags:
-        raise UserError("Only the full edition, which * opens, has --snapshot.")
+        raise only_full_edition("--snapshot")
+    if "user" in flags or "password" in flags:
+        raise UserError(NO_ACCOUNTS)
+    shell.check_set(arguments)
+    shell.notes += _notes(name, flags, command.container_tool)
     defaults = settings({})
-    return name, Call(defaults, flags, arguments, host().connect(defaults), flags, ETCDCTL.name)
+    return Call(defaults, flags, arguments, host().connect(defaults), flags, ETCDCTL.name)
+
+
+def _check_count(name: str, arguments: Sequence[str]) -> None:
+    """Differs: etcdctl ignores further words, so `put x a b` stores only `a`."""
+    if len(arguments) > 2:
+        extra = " ".join(arguments[2:])
+        raise UserError(f"`{name}` has no use for {extra!r}. Put quotes around words with spaces.")
+
+
+def _notes(name: str, flags: Collection[str], container_tool: str) -> Iterator[str]:
+    connection = {flag.name for flag in ETCDCTL.flags} - set(OUTPUT_FLAGS)
+    reasons = {
+        "the selected member gets each request": connection,
+        "the picture shows the result": OUTPUT_FLAGS,
+    }
+    for reason, names in reasons.items():
+        if ignored := [f"--{flag}" for flag in flags if flag in names]:
+            yield f"Ignored {join_with_and(ignored)}: {reason}."
+    if container_tool:
+        yield f"Ignored `{container_tool} exec`: there are no containers here."
+    if name == "lease keep-alive" and "once" not in flags:
+        yield RENEWS_ONCE
+
+
+def _txn_lines(shell: Shell) -> list[str]:
+    lines: list[str] = []
+    while lines.count("") < len(TXN_PARTS) and (line := next(shell.lines, None)) is not None:
+        lines.append(line.strip())
+    return lines
+
+
+def _request(name: str, call: Call, lines: Sequence[str]) -> Any:  # noqa: ANN401
+    if name == "lease timetolive":  # gRPC's layer answers it without a translation
+        return api.TimeLeft(parse_lease_id(call.arguments[0]))
+    return to_request(api, _message(name, call, lines))
 
 
 def _message(name: str, call: Call, lines: Sequence[str]) -> Message:
@@ -133,13 +250,26 @@ def _message(name: str, call: Call, lines: Sequence[str]) -> Message:
 def _transaction(call: Call, lines: Sequence[str]) -> kv.TxnRequest:
     if call.arguments:
         raise UserError("Expected just txn, which then asks for its three parts.")
-    rest = iter(line.strip() for line in lines)
+    rest = iter(lines)
     compares, success, failure = (list(iter(lambda: next(rest, ""), "")) for _ in TXN_PARTS)
     return kv.TxnRequest(
         tuple(map(_condition, compares)),
-        tuple(txn.parse_operation(call, line) for line in success),
-        tuple(txn.parse_operation(call, line) for line in failure),
+        tuple(_operation(call, line) for line in success),
+        tuple(_operation(call, line) for line in failure),
     )
+
+
+def _operation(call: Call, line: str) -> kv.RequestOp:
+    """No shell reads these lines, so etcdctl would take a comment for the end of a range."""
+    operation = txn.parse_operation(call, line)
+    words = list(txn.WORD.finditer(line))
+    if any(word[0].startswith("#") for word in words):
+        raise UserError(f"A transaction's lines take no comments, but got {line}")
+    name, *rest = map(txn.unquote_word, words)
+    verb = ETCDCTL.find(name)
+    assert verb
+    _check_count(name, parse(verb.flags, rest)[1])
+    return operation
 
 
 def _condition(line: str) -> kv.Compare:
@@ -148,7 +278,7 @@ def _condition(line: str) -> kv.Compare:
     return txn.parse_condition(line)
 
 
-def _with_whole_ids(request: Any, leases: Collection[int]) -> Any:  # noqa: ANN401
+def with_whole_ids(request: Any, leases: Collection[int]) -> Any:  # noqa: ANN401
     """The picture shows only the start of a lease's ID."""
 
     def whole(id_: int) -> int:
@@ -158,11 +288,11 @@ def _with_whole_ids(request: Any, leases: Collection[int]) -> Any:  # noqa: ANN4
     match request:
         case api.Put():
             return replace(request, lease=whole(request.lease))
-        case api.Renew() | api.Revoke():
+        case api.Renew() | api.Revoke() | api.TimeLeft():
             return replace(request, id=whole(request.id))
         case api.Compare(target="lease", operand=int(id_)):
             return replace(request, operand=whole(id_))
         case api.Txn():
             parts = request.compares, request.success, request.failure
-            return api.Txn(*([_with_whole_ids(item, leases) for item in part] for part in parts))
+            return api.Txn(*([with_whole_ids(item, leases) for item in part] for part in parts))
     return request

@@ -20,6 +20,7 @@ from learnetcd.view_model.model.kinds import Topic
 from learnetcd.view_model.model.sentence import READER, compose
 
 MAX_NAMED_EVENTS = 2
+MAX_NAMED_KEYS = 4
 
 
 def describe_response(
@@ -43,10 +44,23 @@ def describe_response(
             return _transaction(request, conditions, requests)
         case api.Put():
             return _words("write", f"{whose} {what} becomes revision {response.revision}.")
+        case api.Delete(keys) if response.results and keys != api.only(keys.start):
+            deleted = count(response.results[0].count, "key")
+            return _words("write", f"{whose} {what} removes {deleted}.")
         case api.Delete() if response.results and response.results[0].count:
             return _words("write", f"{whose} {what} becomes revision {response.revision}.")
         case api.Range(keys) if response.results:
-            return _words("read", f"{whose} {what} finds {_found(keys, response)}.")
+            return _words("read", f"{whose} {what} finds {_found(request, keys)}.")
+        case api.TimeLeft() if lease := response.lease:
+            caption = f"{lease_name(lease.id).capitalize()} has {lease.ttl} s left."
+            if "keys" in request.options:
+                names = [
+                    short(key_name(key))
+                    for key, one in store.current.items()
+                    if one.lease == lease.id
+                ]
+                caption += f" {request.name}'s store attaches {_listed(names)} to it."
+            return _words("read", caption)
         case api.Compact(revision):
             return _words(
                 "write", f"{whose} compaction drops the history before revision {revision}."
@@ -76,14 +90,24 @@ def _possessive(request: Request) -> str:
     return f"{request.client}'s" if request.client.istitle() else "The client's"
 
 
-def _found(keys: api.Keys, response: api.Response) -> str:
-    result = response.results[0]
-    if len(result.kvs) == 1:
-        kv = result.kvs[0]
-        return f"{short(pair(kv.key, kv.value))}, last changed at revision {kv.mod_revision}"
-    if keys == api.only(keys.start):
+def _found(request: Request, keys: api.Keys) -> str:
+    result = request.response.v3.results[0]
+    if "count-only" in request.options:
+        return count(result.count, "key")
+    if not result.kvs and keys == api.only(keys.start):
         return "no such key"
-    return count(len(result.kvs), "key")
+    if "keys-only" in request.options:
+        return _listed([short(key_name(kv.key)) for kv in result.kvs])
+    pairs = [short(pair(kv.key, kv.value)) for kv in result.kvs]
+    if len(pairs) == 1:
+        return f"{pairs[0]}, last changed at revision {result.kvs[0].mod_revision}"
+    return _listed(pairs) if request.client == READER else count(len(pairs), "key")
+
+
+def _listed(keys: Sequence[str]) -> str:
+    """`2 keys (a and b)`, or only their number if there are many."""
+    number = count(len(keys), "key")
+    return f"{number} ({join_with_and(keys)})" if 0 < len(keys) <= MAX_NAMED_KEYS else number
 
 
 def _transaction(

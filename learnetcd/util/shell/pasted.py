@@ -18,6 +18,11 @@ TLS_FLAGS = ("--cacert", "--cert", "--key")
 TLS_SWITCHES = ("--insecure-skip-tls-verify", "--insecure-transport")
 CONTAINER_TOOLS = ("docker", "docker-compose", "podman", "nerdctl", "crictl")
 PROGRAM_PATH = r".*/(etcdctl|etcdutl|kubectl)|(?:/usr)?(?:/local)?/bin/(\w+)"
+TXN_TRANSCRIPT = re.compile(
+    r"(\btxn\b[^\n]*\n)\s*compares: *\n(.*?)"
+    r"^ *success requests \([^\n]*\n(.*?)^ *failure requests \([^\n]*\n?",
+    re.DOTALL | re.MULTILINE,
+)
 TYPOGRAPHY = {
     r"(?:^|\s)[–—−]\S": "This line has a long dash, which starts an argument and not a flag. "
     "Flags start with two hyphens: --prefix.",
@@ -101,6 +106,11 @@ def _take_options(
 def _assign(command: Unwrapped, assignment: str) -> None:
     name, _, value = assignment.partition("=")
     command.variables[name] = value
+
+
+def without_txn_headings(text: str) -> str:
+    """Remove the three headings that `txn -i` prints, which guides show between its parts."""
+    return TXN_TRANSCRIPT.sub(r"\1\2\3", text)
 
 
 def typography_notes(line: str) -> list[str]:

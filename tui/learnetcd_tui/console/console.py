@@ -8,7 +8,6 @@ $ comp▏action
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
@@ -22,7 +21,8 @@ from learnetcd.stepping.prompt import PromptLine
 from learnetcd.stepping.prompt.shell.shell import PS1
 from learnetcd.stepping.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
 from learnetcd.util.progress import checkpoint
-from learnetcd.util.text import printable
+from learnetcd.util.shell.pasted import without_txn_headings
+from learnetcd.util.text import normalize_newlines, printable
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.console.command_line import CommandLine
 from learnetcd_tui.console.transcript import TranscriptView
@@ -187,8 +187,9 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
         """Type each line, and press Enter for each line break."""
         event.stop()
         assert isinstance(self.app, TerminalApp)
+        text = without_txn_headings(normalize_newlines(event.text))
         with self.app.working():
-            self._type_lines(re.split(r"\r\n?|\n", event.text), self.app.long_work)
+            self._type_lines(text.split("\n"), self.app.long_work)
         self.has_more_lines = False
         self.post_message(self.Pasted())
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Sequence
+from contextlib import suppress
 
 from learnetcd.errors import did_you_mean
 from learnetcd.etcd.etcdctl.flags import UsageError
@@ -177,7 +178,12 @@ def address_hint(world: World, address: str) -> str:
 
 def output_hint(world: World, arguments: Sequence[str]) -> str:
     """Explain what may surprise a reader in a command's output, or in its effect on the log."""
-    name, _ = split_verb(ETCDCTL, arguments)
+    name, rest = split_verb(ETCDCTL, arguments)
+    if name in ("put", "get") and (verb := ETCDCTL.find(name)):
+        with suppress(UsageError):  # etcdctl has reported it
+            _, words = parse((*ETCDCTL.flags, *verb.flags), rest)
+            if extra := " ".join(words[2:]):
+                return f"etcdctl has no use for {extra!r}. Put quotes around words with spaces."
     if name == "endpoint health" and world_queries.has_leader(world):
         return HEALTH_CHECK
     if name in ("version", "endpoint status"):

@@ -21,6 +21,9 @@ const INVITATION = "Type a command, such as etcdctl put x 1";
 const EXERCISE_INVITATION = "help, hint, undo, start over";
 /** In an exercise, these print a text that is read from its top. */
 const REQUESTS_FOR_TEXT = ["$ help", "$ hint"];
+/** A transaction with the headings that `txn -i` prints, as in `util/shell/pasted.py`. */
+const TXN_TRANSCRIPT =
+  /(\btxn\b[^\n]*\n)\s*compares: *\n(.*?)^ *success requests \([^\n]*\n(.*?)^ *failure requests \([^\n]*\n?/gms;
 const EXIT = /^\s*(exit|quit|logout)\s*$/;
 const EMPTY_LINE = "(an empty line)";
 /** The start of a line that is typed in a named terminal, such as `Ann$ `. */
@@ -269,7 +272,8 @@ export class Prompt {
     this.#heldFrom = Infinity;
     this.#setText("");
     if (EXIT.test(text) && !isScripted && this.#canDismiss) return this.#dismiss?.();
-    for (const line of text.replace(/\n$/, "").split("\n")) this.#sendLine(line);
+    const typed = text.replace(TXN_TRANSCRIPT, "$1$2$3");
+    for (const line of typed.replace(/\n$/, "").split("\n")) this.#sendLine(line);
     for (let at = this.#position; isScripted && inputs?.includes(at); at++) this.#sendLine(commands[at]);
   }
 

@@ -201,3 +201,8 @@ def test_a_narrowed_table_shows_the_sizes_that_raised_an_alarm():
     assert [row.count("500 kB") for row in rows] == [3, 3, 3]
     assert alarm == "ERRORS (every row): memberID:1 alarm:NOSPACE"
     assert '"DBSizeQuota" : 500000' in texts(prompt.run("endpoint status -w fields | grep Size"))
+
+
+def test_words_that_etcdctl_ignores_are_named(prompt):
+    lines = prompt.run("put tea green and hot --endpoints S1")
+    assert any("'and hot'" in hint for hint in texts(lines, "hint"))

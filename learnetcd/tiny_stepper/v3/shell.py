@@ -1,0 +1,119 @@
+"""What a shell does before etcdctl starts, with the parser of the full edition's prompt.
+
+    >>> [command.words for command in Shell("$ K=x; sudo etcdctl get $K  # a comment").commands()]
+    [['etcdctl', 'get', 'x']]
+
+Left out, and refused by name: pipes, redirections, jobs, loops and `$(...)`.
+"""
+
+import re
+import shlex
+from collections.abc import Iterator
+
+from learnetcd.errors import UserError
+from learnetcd.util.shell import pasted
+from learnetcd.util.shell.parser import parse
+from learnetcd.util.shell.syntax import Command, IncompleteInputError, Part, Script, Statement, Word
+
+PROMPT = re.compile(r"\s*\$( |$)")
+
+
+def only_full_edition(feature: str) -> UserError:
+    """The error for something that this prompt lacks."""
+    return UserError(f"Only the full edition, which * opens, has {feature}.")
+
+
+class Shell:
+    """One input, which may have many lines. Its variables end with it."""
+
+    def __init__(self, text: str) -> None:
+        self.lines = iter(pasted.without_txn_headings(text).split("\n"))
+        """The unread lines, from which `txn` takes its parts."""
+        self.line = ""
+        self.notes: list[str] = []
+        self.variables: dict[str, str] = {}
+        self.unset: list[str] = []
+        """An unset variable stays as `${NAME}`, which is harmless in a flag without effect."""
+
+    def commands(self) -> Iterator[pasted.Unwrapped]:
+        """Each command's words, with the variables that it sees."""
+        is_transcript = False
+        for line in self.lines:
+            self.line = line
+            if PROMPT.match(self.line):
+                is_transcript = True
+            elif is_transcript and self.line.partition("#")[0].strip():
+                self.notes.append("The lines without $ were skipped, as the guide's output.")
+                continue
+            self.notes += pasted.typography_notes(self.line)
+            for statement in self._parse_line():
+                for command in _simple_commands(statement):
+                    yield from self._run(command)
+
+    def check_set(self, words: list[str]) -> None:
+        """Raise `UserError` if one of these words has a variable that is not set."""
+        for variable in self.unset:
+            if any(variable in word for word in words):
+                raise UserError(f"{variable} is not set. Set it in the same input: KEY=x; get $KEY")
+
+    def _parse_line(self) -> Script:
+        while True:
+            try:
+                return () if self.line.strip() == "$" else parse(f"{self.line}\n")
+            except IncompleteInputError as error:
+                if (more := next(self.lines, None)) is None:
+                    raise UserError(f"The command is unfinished. Expected {error}.") from None
+                self.line += f"\n{more}"
+
+    def _run(self, command: Command) -> Iterator[pasted.Unwrapped]:
+        assigned = {name: self._text(value) for name, value in command.assignments}
+        words = [text for word in command.words for text in self._split(word)]
+        if words[:1] == ["export"]:
+            texts = map(self._text, command.words)
+            self.variables |= dict(text.split("=", 1) for text in texts if "=" in text)
+        elif words:
+            unwrapped = pasted.unwrap(words)
+            unwrapped.variables = self.variables | assigned | unwrapped.variables
+            yield unwrapped
+        else:
+            self.variables |= assigned
+
+    def _text(self, word: Word) -> str:
+        return "".join(map(self._substitute, word))
+
+    def _split(self, word: Word) -> list[str]:
+        """As in `sh`, a variable's value is split at spaces, unless it is in quotes."""
+        quoted = ""
+        for part in word:
+            text = self._substitute(part)
+            pieces = [text] if part.is_quoted else text.split()
+            quoted += shlex.join(pieces)
+        return shlex.split(quoted)
+
+    def _substitute(self, part: Part) -> str:
+        if part.kind == "text":
+            return part.text
+        if part.kind != "variable":
+            raise only_full_edition("`$(...)`")
+        if part.text in self.variables:
+            return self.variables[part.text]
+        self.unset.append(f"${{{part.text}}}")
+        return self.unset[-1]
+
+
+def _simple_commands(statement: Statement) -> Iterator[Command]:
+    """`&&` means the same as `;`, because nothing is sent after a request has failed."""
+    for pipeline in statement.pipelines:
+        command, *piped = pipeline.commands
+        features = {
+            "`&`": statement.is_background,
+            "`||`": pipeline.operator == "||",
+            "`!`": pipeline.is_negated,
+            "pipes": piped,
+            "redirections and here-documents": command.redirections,
+            f"`{command.keyword}`": command.keyword,
+        }
+        for feature, is_used in features.items():
+            if is_used:
+                raise only_full_edition(feature)
+        yield command

@@ -1,0 +1,193 @@
+"""What is typed or pasted after `$` in the tiny edition runs, or the prompt says what does not."""
+
+import pytest
+
+from learnetcd.errors import UserError
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.frames.v3_clients import outcome_label
+from learnetcd.tiny_stepper.runs.run import open_run
+from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
+from learnetcd.tiny_stepper.v3.prompt import parse_command, parse_input
+from learnetcd.view_model.pictures import DATA, INSIDE, RAFT
+from learnetcd_tui.app.etcdctl_prompt import send_input
+from learnetcd_tui.app.tiny_application import TinyApplication
+from learnetcd_tui.players.tiny_controller import TinyController
+from tests.tui.screen_helpers import SMALL
+from tests.tui.terminal_user import use
+
+PUT = api.Put("tea", "1")
+GET = api.Range(api.only("tea"))
+TRANSACTION = """\
+etcdctl txn -i
+
+  compares:
+  version("tea") = "0"
+
+  success requests (get, put, delete):
+  put tea 1
+
+  failure requests (get, put, delete):
+  get tea
+"""
+
+
+@pytest.mark.parametrize(
+    ("text", "requests"),
+    [
+        ("get tea   # read it back", [GET]),
+        ("put tea 1; get tea", [PUT, GET]),
+        ("put tea 1 &&\n  get tea", [PUT, GET]),
+        ("# first\nput tea \\\n  1\n\nget tea\n", [PUT, GET]),
+        ("put a#b '1; # \n2'", [api.Put("a#b", "1; # \n2")]),
+        ("$ ETCDCTL_API=3 learnetcd etcdctl get tea\n$", [GET]),
+        ("ann@host:~$ sudo /usr/local/bin/etcdctl get tea", [GET]),
+        ('export E="etcdctl put" K=tea\n$E ${K} 1', [PUT]),
+        ('V="a  b"; W=$V; put tea "$W"', [api.Put("tea", "a  b")]),
+        (
+            f"{TRANSACTION}\nget tea",
+            [api.Txn([api.Compare("tea", "version", "=", 0)], [PUT], [GET]), GET],
+        ),
+        ("lease keep-alive --once 7; lease timetolive 7", [api.Renew(7), api.TimeLeft(7)]),
+    ],
+)
+def test_an_input_is_read_as_a_shell_reads_it(text, requests):
+    typed = parse_input(text)
+    assert [command.request for command in typed.commands] == requests
+    assert (typed.notes, typed.open_txn) == ([], None)
+
+
+@pytest.mark.parametrize(
+    ("text", "part"),
+    [
+        ("etcdctl --endpoints=$HOSTS get tea", "--endpoints"),
+        ("ETCDCTL_CACERT=ca.pem get tea", "--cacert"),
+        ("get tea -w json --hex", "--write-out and --hex"),
+        ("docker exec -it db etcdctl get tea", "docker exec"),
+        ("$ get tea\ndel tea", "without $"),
+    ],
+)
+def test_a_part_without_effect_is_named(text, part):
+    typed = parse_input(text)
+    assert [command.request for command in typed.commands] == [GET]
+    assert part in " ".join(typed.notes)
+    with pytest.raises(UserError, match="one command"):  # its callers show no notes
+        parse_command(text)
+
+
+@pytest.mark.parametrize(
+    ("text", "part"),
+    [
+        ("put tea green tea", "no use for 'tea'"),
+        ("put tea $COLOR", "COLOR} is not set"),
+        ("put tea $(date)", "$(...)"),
+        ("get tea | wc", "pipes"),
+        ("get tea > file", "redirections"),
+        ("get tea || put tea 1", "||"),
+        ("watch tea &", "`&`"),
+        ("watch tea -- ls", "a command"),
+        ("for k in a b; do del $k; done", "`for`"),
+        ("get <key>", "placeholder"),
+        ("get tea --user=ann:secret", "no users"),
+        ("ETCDCTL_API=2 etcdctl get tea", "only the v3 API"),
+        ("export ETCDCTL_API=2; get tea", "only the v3 API"),
+        ("mkdir /tea; put tea 1", "one API"),
+        ("set tea $COLOR", "COLOR} is not set"),
+        ("KEY=tea", "no command"),
+        ("txn\n\nget tea #again", "no comments"),
+        ("txn\n\nput tea 1; get tea", "no use for 'get tea'"),
+        ("put tea 1\nlock tea", "Nothing was sent, because of: lock tea"),
+    ],
+)
+def test_a_part_that_cannot_run_is_named(text, part):
+    with pytest.raises(UserError) as error:
+        parse_input(text)
+    assert part in str(error.value)
+
+
+def test_v2_commands_are_read_by_the_same_shell():
+    watcher = Watcher(None, size=1)
+
+    async def scenario(user):
+        await user.type("$")
+        await user.paste(
+            "$ ETCDCTL_API=2 etcdctl mkdir /pot  # first\n$ set /pot/tea 1; rm /pot/tea"
+        )
+        await user.type("enter")
+
+    use(TinyApplication(watcher.run, watcher, animates=False), scenario, SMALL)
+    sent = [(request.verb, request.key, request.value) for request in watcher.run.moment.requests]
+    assert sent == [("put", "pot", None), ("put", "pot/tea", "1"), ("delete", "pot/tea", None)]
+
+
+def start(picture=DATA):
+    controller = TinyController(open_run(v3=True, size=1))
+    controller.show(picture)
+    return controller
+
+
+def send(controller, text):
+    return send_input(controller, "S1", parse_input(text), controller.perform)
+
+
+@pytest.mark.parametrize("picture", [RAFT, DATA, INSIDE])
+def test_each_command_waits_for_the_previous_one_and_a_failure_stops_the_rest(picture):
+    controller = start(picture)
+    note = send(controller, "watch tea; put tea 1; get tea; compact 9; del tea")
+    assert "Command 4 of 5" in note
+    _, _, read, _ = controller.run.moment.requests
+    assert read.response.value == "1"
+
+
+@pytest.mark.parametrize(
+    ("text", "caption", "card"),
+    [
+        ("get tea --count-only", "finds 1 key.", "1 key at revision 3"),
+        ("get tea --keys-only", "finds 1 key (tea).", "1 key at revision 3"),
+        ("get t --prefix --limit=1 --count-only", "finds 2 keys.", "2 keys at revision 3"),
+        ("get t --prefix --limit=1 --keys-only", "finds 1 key (tea).", "1 of 2 keys at revision 3"),
+        ("get t --prefix", "(tea=green and toast=rye).", "2 keys at revision 3"),
+        ("get t --prefix --rev=2", "tea=green, last changed at revision 2.", "1 key at revision 2"),
+        ("del t --prefix", "removes 2 keys.", "OK, revision 4"),
+    ],
+)
+def test_a_result_has_what_was_asked_for(text, caption, card):
+    controller = start()
+    send(controller, f"put tea green; put toast rye; {text}")
+    assert controller.view().beat.caption.endswith(caption)
+    request = controller.run.moment.requests[-1]
+    assert outcome_label(request.message, request.response.v3, request.options) == card
+
+
+def test_timetolive_reports_the_time_and_the_keys_also_in_a_saved_run(tmp_path):
+    controller = start()
+    send(controller, "lease grant 60")
+    (lease,) = controller.run.moment.states["S1"].keyspace.leases
+    send(controller, f"put tea 1 --lease={lease:x}; put cup 2; lease timetolive --keys {lease:x}")
+    caption = controller.view().beat.caption
+    assert "60 s left" in caption
+    assert "1 key (tea)" in caption
+    write_run(controller.run, tmp_path / "a.run")
+    saved = read_run(tmp_path / "a.run")
+    reopened = open_run(**saved.settings)
+    assert saved.play(reopened) == ""
+    assert caption in [beat.caption for beat in reopened.beats()]
+
+
+def test_pasted_lines_run_after_enter_and_a_refused_block_stays_in_the_field():
+    app = TinyApplication(open_run(v3=True, size=1), animates=False)
+    app.controller.show(DATA)
+
+    async def scenario(user):
+        await user.type("$")
+        await user.paste("put a 1\rlock a\r")
+        await user.type("enter")
+        assert "put a 1⏎lock a" in user.screen
+        assert not app.controller.run.moment.requests
+        await user.type("escape", "$")
+        await user.paste(f"put a 1\r\nput b 2 --endpoints=db:2379\r\n{TRANSACTION}")
+        await user.type("enter", "enter")
+        assert "Ignored --endpoints" in user.screen
+        assert set(app.controller.run.moment.states["S1"].keyspace.current) == {"a", "b", "tea"}
+
+    use(app, scenario, SMALL)
