@@ -20,6 +20,7 @@ def parse_options(arguments: list[str], program: str) -> argparse.Namespace:
     add("--listen-client-urls", type=parse_url, metavar="URL", help="default: the peer port - 1")
     add("--initial-cluster", type=parse_cluster, default=CLUSTER, help="default: %(default)s")
     add("--initial-cluster-state", choices=("new", "existing"), help="existing: after `member add`")
+    add("--initial-cluster-token", default="etcd-cluster", help="tells clusters apart")
     add("--restore", type=Path, metavar="FILE", help="fill new data directories from a backup")
     add("--trace", action="store_true", help="print every step")
     add("--v3", action="store_true", help="also serve the v3 API, with its data in tiny-v3.etcd")
