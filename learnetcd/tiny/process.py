@@ -10,11 +10,16 @@ from pathlib import Path
 
 import trio
 
-from . import guards
+from . import guards, identity
 from .layers import backup
 from .member import Member
 from .raft import Message
 from .wal import WalError
+
+MISMATCH = (
+    "cluster ID mismatch: {} refuses {}, which is from another cluster (ID {:x}). All members must "
+    "start with the same --initial-cluster-token, and from the same backup, if any."
+)
 
 Task = Callable[[argparse.Namespace], Awaitable[None]]
 
@@ -59,10 +64,14 @@ async def cancel_on_signal(signals: AsyncIterator[int], scope: trio.CancelScope)
 
 async def restore(options: argparse.Namespace) -> None:
     """Restore a backup for one member, or for all."""
-    root = options.data_dir
-    directories = [root] if options.name else [root / name for name in options.initial_cluster]
-    await backup.restore(options.restore, directories, options.v3)
-    log(f"Restored to {root}. To start, repeat the command without --restore.")
+    await identity.restore(options)
+    log(f"Restored to {options.data_dir}. To start, repeat the command without --restore.")
+
+
+def report_removal(name: str, directory: Path) -> None:
+    """Say why a member stops, now and at any later start. As in etcd, this is not an error."""
+    (directory / guards.REMOVED).touch()
+    log(f"{name} has been permanently removed from the cluster. You can delete {directory}.")
 
 
 async def run_cluster(options: argparse.Namespace) -> None:
@@ -75,7 +84,8 @@ async def run_cluster(options: argparse.Namespace) -> None:
         command = [sys.executable, "-m", str(__package__), *options.arguments]
         command += [f"--name={name}", f"--data-dir={directory}"]
         await trio.run_process(command, check=False)
-        log(f"{name} has exited. To restart it: {shlex.join(command)}")
+        if not (directory / guards.REMOVED).exists():
+            log(f"{name} has exited. To restart it: {shlex.join(command)}")
 
     async with trio.open_nursery() as nursery:
         for name in options.initial_cluster:
@@ -92,6 +102,8 @@ class Printer:
 
     def __call__(self, member: Member, verb: str, subject: object) -> None:
         """Print one step."""
+        if verb == "refuses" and isinstance(subject, Message):
+            return self.report_mismatch(subject)
         if isinstance(subject, Message):
             verb += f" to {subject.receiver}" if verb == "sends" else f" from {subject.sender}"
             if self.previous.get(verb) == subject:
@@ -99,6 +111,13 @@ class Printer:
             self.previous[verb], subject = subject, subject.body
         if self.verbose or verb == "becomes":
             log(f"{member.raft.name} term {member.raft.term}: {verb} {subject}"[:200])
+
+    def report_mismatch(self, message: Message) -> None:
+        """Explain, once for each sender, why its messages are refused."""
+        key, theirs = f"refuses {message.sender}", backup.cluster_id_of(message)
+        if self.previous.get(key) != theirs:
+            self.previous[key] = theirs
+            log(MISMATCH.format(message.receiver, message.sender, theirs))
 
 
 def log(line: str) -> None:

@@ -13,13 +13,13 @@ from tests.support.waiting import TIMEOUT_S, wait_until
 TINY = (sys.executable, "-m", "learnetcd.tiny")
 
 
-def request(port, method, target, body=None, timeout=TIMEOUT_S):
+def request(port, method, target, body=None, timeout=TIMEOUT_S, headers=None):
     """Return the status and the JSON body."""
     connection = HTTPConnection("127.0.0.1", port, timeout=timeout)
     try:
-        connection.request(method, target, body)
+        connection.request(method, target, body, headers or {})
         response = connection.getresponse()
-        return response.status, json.loads(response.read())
+        return response.status, json.loads(response.read() or "null")
     finally:
         connection.close()
 

@@ -1,0 +1,123 @@
+"""Who a real member is, and how it first finds out. You can skip this module.
+
+    its data directory is     its cluster's ID comes from     its name and peers come from
+    blank                     --initial-cluster-token         --name and --initial-cluster
+    blank, and it joins       a running member                a running member
+    restored                  the token and the backup        --name and --initial-cluster
+
+What later starts must not take from the command line goes into the file `identity.json`.
+"""
+
+import argparse
+import json
+import os
+from contextlib import suppress
+from dataclasses import astuple, dataclass
+from pathlib import Path
+from zlib import crc32
+
+from . import guards
+from .layers import backup
+from .layers.membership import Roster
+from .options import format_url, parse_url
+from .wal import Wal, WalError, write_and_sync
+
+
+@dataclass(frozen=True)
+class Identity:
+    """What a member needs to know before it reads its WAL."""
+
+    cluster_id: int
+    name: str  # the one that Raft knows it by
+    roster: Roster
+
+    @property
+    def peers(self) -> list[str]:
+        """The other members' names."""
+        return [name for name in self.roster.urls if name != self.name]
+
+
+async def open_directory(options: argparse.Namespace) -> tuple[Identity, Wal]:
+    """Open a member's data directory, or raise `WalError` if that is not safe."""
+    directory = options.data_dir
+    is_blank = guards.is_blank(directory)
+    if not is_blank:
+        identity = load(directory, options)
+    elif options.initial_cluster_state == "existing":
+        identity = await join(options)
+    else:
+        identity = from_options(options, backup.new_cluster_id(options.initial_cluster_token))
+    peers = [parse_url(identity.roster.urls[peer]) for peer in identity.peers]
+    await guards.check_history(directory, identity.cluster_id, identity.name, peers)
+    wal = guards.open_wal(directory, options.v3)
+    if is_blank:
+        save(wal, identity.cluster_id, identity if identity.roster.index else None)
+    return identity, wal
+
+
+def from_options(options: argparse.Namespace, cluster_id: int) -> Identity:
+    """The identity of a member that has been in its cluster from the start."""
+    urls = {name: format_url(address) for name, address in options.initial_cluster.items()}
+    return Identity(cluster_id, options.name, Roster(0, urls))
+
+
+async def join(options: argparse.Namespace) -> Identity:
+    """Ask the running members which name they have given to the member at our peer URL."""
+    url = format_url(options.initial_cluster[options.name])
+    reports = await guards.ask_for_reports(list(options.initial_cluster.values()))
+    if reports:
+        latest = max(reports, key=lambda report: report.roster.index)
+        for name, listed_url in latest.roster.urls.items():
+            if listed_url == url:
+                return Identity(latest.cluster_id, name, latest.roster)
+    raise OSError(f"no running member knows {url}. First run `etcdctl member add`.")
+
+
+def save(wal: Wal, cluster_id: int, joined: Identity | None) -> None:
+    """Write the file, before the WAL has a record. A crash in between leaves a blank directory."""
+    fields = [cluster_id, joined.name, astuple(joined.roster)] if joined else [cluster_id]
+    write_and_sync(wal.path.with_name(guards.IDENTITY), "wb", json.dumps(fields).encode())
+    os.fsync(wal.directory)
+
+
+def load(directory: Path, options: argparse.Namespace) -> Identity:
+    """Reverse `save`."""
+    file = directory / guards.IDENTITY
+    if not file.exists():  # releases up to 0.19 had no IDs
+        return from_options(options, 0)
+    with suppress(ValueError):
+        match json.loads(file.read_bytes()):
+            case [int(cluster_id)]:
+                return from_options(options, cluster_id)
+            case [int(cluster_id), str(name), [int(index), dict(urls), dict(leaving)]]:
+                return Identity(cluster_id, name, Roster(index, urls, leaving))
+    raise WalError(f"{file} is corrupt. Remove this member, and add a new one.")
+
+
+# --- Restoring ------------------------------------------------------------------------------------
+
+
+async def restore(options: argparse.Namespace) -> None:
+    """Fill the data directory of one member, or of all, from a backup."""
+    root, saved = options.data_dir, read_backup(options.restore)
+    directories = [root] if options.name else [root / name for name in options.initial_cluster]
+    if saved["has_v3"] and not options.v3:
+        raise WalError(f"{options.restore} has v3 data. Add --v3 to restore it.")
+    for directory in directories:
+        if not guards.is_blank(directory):
+            raise WalError(f"{directory} already has data. Choose another --data-dir.")
+    for directory in directories:
+        wal = guards.open_wal(directory, options.v3)
+        save(wal, backup.new_cluster_id(options.initial_cluster_token, saved), None)
+        (directory / guards.RESTORED).touch()
+        await wal.save(backup.restore(saved))
+
+
+def read_backup(file: Path) -> backup.Backup:
+    """Read a file from `GET /backup`, or from `etcdctl snapshot save`, which appends a hash."""
+    with suppress(ValueError):
+        match json.loads(file.read_bytes().partition(b"\n")[0]):
+            case {"data": str(data), "crc32": int(checksum), "has_v3": bool(has_v3)}:
+                if checksum == crc32(data.encode()):
+                    return backup.Backup(data=data, crc32=checksum, has_v3=has_v3)
+    raise WalError(f"{file} is damaged, or is not a backup of the tiny edition")
