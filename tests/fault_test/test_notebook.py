@@ -118,10 +118,9 @@ def test_a_member_that_ends_by_itself_fails_the_test(body, expected, program, ca
     assert expected in capsys.readouterr().out
 
 
-def test_only_a_corruption_that_is_still_on_disk_must_be_rejected(program):
+def test_only_a_corruption_that_is_still_on_disk_must_be_rejected(program, monkeypatch):
     (program.parent / "random.py").write_text("raise SystemExit('not the standard library')")
-    member = program / "member.py"
-    member.write_text(member.read_text().replace("SNAPSHOT_COUNT = 100", "SNAPSHOT_COUNT = 3"))
+    monkeypatch.setattr(cluster, "SNAPSHOT_COUNT", 3)
 
     async def story(members):
         await members.start("m1", "m2")

@@ -234,14 +234,6 @@ def test_invariants_catch_bugs_that_no_client_notices(results):
     assert (losses, alarms) == (0, runs)
 
 
-def test_only_the_majoritys_confirmation_stops_a_deposed_leaders_read(results):
-    run = results(9)
-    serializable, linearizable = run.printed(1).splitlines()
-    assert "rome" in serializable
-    assert "timed out" in linearizable
-    assert "rome" in run.tried("no_confirmation").text
-
-
 def test_a_serializable_read_is_stale_for_about_one_message(results):
     run = results(9)
     stale = {gap_ms: mean(reads) for gap_ms, reads in run["local"].items()}

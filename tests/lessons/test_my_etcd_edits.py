@@ -325,7 +325,7 @@ def remove_v3(directory):
 @pytest.mark.parametrize("newline", [b"\n", b"\r\n"])
 def test_a_copy_without_v3_gains_it_and_keeps_its_edits(newline, raft, tmp_path):
     member = raft.with_name("member.py")
-    edit(member, "SNAPSHOT_COUNT = 100", "SNAPSHOT_COUNT = 77")
+    edit(member, "SNAPSHOT_COUNT = 1000", "SNAPSHOT_COUNT = 77")
     expected = member.read_bytes().replace(b"\n", newline)
     remove_v3(raft.parent)
     member.write_bytes(member.read_bytes().replace(b"\n", newline))
@@ -337,7 +337,7 @@ def test_a_copy_without_v3_gains_it_and_keeps_its_edits(newline, raft, tmp_path)
 
 @pytest.mark.parametrize(
     ("name", "old", "new"),
-    [("member.py", "= Store()", "= make_store()"), ("__main__.py", "--v3", "--other")],
+    [("member.py", "= Store()", "= make_store()"), ("__main__.py", "v3", "other")],
 )
 def test_a_module_that_cannot_gain_v3_is_left_alone_with_advice(name, old, new, raft, tmp_path):
     remove_v3(raft.parent)

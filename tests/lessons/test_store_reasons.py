@@ -2,9 +2,9 @@
 
 import pytest
 
-from learnetcd.tiny.v3.api import Compact, Put
+from learnetcd.tiny.v3.api import Compact, Keys, Put, Watch
 from learnetcd.tiny.v3.store import Store
-from learnetcd.tiny.v3.watch import Stream
+from learnetcd.tiny.v3.watch import Watcher
 from learnetcd_lessons.content import definitions
 from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.grading.methods.check import find_mistake
@@ -13,7 +13,7 @@ METHODS = {each.function: each for each in my_etcd.methods().values() if each.is
 COUNT = "if len(self.history) > start:"
 PERFORM = "[self.perform(operation) for operation in branch]"
 MOVE = "max(since, self.store.revision + 1)"
-DELETE = "self.txn(Txn(success=[Delete(only(key)) for key in keys]))"
+DELETE = "self.history.append(Event(KeyValue(old.key, mod_revision=self.revision), old))"
 KEPT = "sorted(older, key=lambda event: event.kv.mod_revision) + newer"
 AT_REVISION = "[e for e in newer if e.kv.mod_revision == revision]"
 LATER = "[e for e in newer if e.kv.mod_revision > revision]"
@@ -46,8 +46,8 @@ MISTAKES = [
     ("poll", "if since <", "if (self.request.start_revision or since) <", "has all of those"),
     ("poll", "if since <", "if self.request.start_revision <", "has all of those"),
     ("poll", "if since <", "if since <=", "has all of those"),
-    ("poll", "in keys]", "in keys and e.kv.version]", "A delete is an event"),
-    ("poll", " and e.kv.key in keys", "", "its own keys"),
+    ("poll", "in keys]", "in keys and event.kv.version]", "A delete is an event"),
+    ("poll", " if event.kv.key in keys", "", "its own keys"),
     ("poll", MOVE, "since", "left `next_revision` at 2"),
     ("poll", MOVE, "max(since, self.store.revision + 2)", "No revision may be skipped"),
     ("compact", "self.compact_revision = revision", "pass", "Set `compact_revision`"),
@@ -57,9 +57,9 @@ MISTAKES = [
     ("compact", KEPT, f"older + {AT_REVISION}[::-1] + {LATER}", "in which they were made"),
     ("compact", KEPT, AT_REVISION_FIRST, "can then miss b@3"),
     ("revoke", "kv.lease == lease.id", "kv.lease", "does not have this lease"),
-    ("revoke", "only(key)", "Keys(key)", "has never had a lease"),
-    ("revoke", "in keys]", "in keys[::-1]]", "order of the names"),
-    ("revoke", DELETE, "[self.perform(Delete(only(key))) for key in keys]", "one new revision"),
+    ("revoke", DELETE, "self.delete(Delete(Keys(old.key)), self.revision)", "has never had a lease"),
+    ("revoke", "in kvs:", "in kvs[::-1]:", "order of the names"),
+    ("revoke", "self.revision += 1", "pass", "one new revision"),
 ]  # fmt: skip
 
 
@@ -86,9 +86,9 @@ def test_a_watch_misses_a_change_that_stands_before_an_older_one():
     store.apply(Put("b", "1"))
     store.apply(Put("a", "1"))
     store.apply(Compact(3))
-    assert [event.kv.key for event in Stream(store).since(3).history] == ["a"]
+    assert [event.kv.key for event in Watcher(Watch(Keys(), 3), store).poll()] == ["a"]
     store.history.reverse()
-    assert Stream(store).since(3).history == []
+    assert Watcher(Watch(Keys(), 3), store).poll() == []
 
 
 def test_a_difference_that_fits_no_rule_has_no_reason(tmp_path):

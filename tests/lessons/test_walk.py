@@ -77,7 +77,7 @@ def test_the_walk_is_repeatable_and_leaves_nothing_changed():
     expected, open_files = walk.beats(), len(os.listdir("/dev/fd"))
     assert walk.beats.__wrapped__() == expected
     assert len(os.listdir("/dev/fd")) <= open_files
-    assert member.SNAPSHOT_COUNT == 100
+    assert member.SNAPSHOT_COUNT == 1000
 
 
 @pytest.mark.parametrize("line", KEY_LINES)

@@ -44,6 +44,8 @@ REQUEST_TIMEOUT_S = 2
 POLL_S = 0.02
 RETRY_INTERVAL_S = 0.2
 STALL_TIMEOUT_S = 60
+SNAPSHOT_COUNT = 30
+"""A run is too short for the usual number."""
 ROLE_CHANGE = re.compile(r"term (\d+): becomes (\w+)$")
 KEPT_LINES = 8
 """Of a member's output, to explain its exit."""
@@ -76,7 +78,16 @@ def run_cluster[Result](
 
     with (
         TemporaryDirectory(prefix="learnetcd-") as data,
-        closing(TinyMembers(folder, Path(data), v3=v3, relayed=True, output="pipe")) as members,
+        closing(
+            TinyMembers(
+                folder,
+                Path(data),
+                v3=v3,
+                relayed=True,
+                output="pipe",
+                snapshot_count=SNAPSHOT_COUNT,
+            )
+        ) as members,
     ):
         try:
             return run_tasks(run, members)

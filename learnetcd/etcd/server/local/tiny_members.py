@@ -29,10 +29,12 @@ class TinyMembers:
         relayed: bool = False,
         output: Output = "log",
         tap: Path | None = None,
+        snapshot_count: int = 0,
     ) -> None:
         """Prepare to run the code in `source`. Call `start`, and at the end `close`.
 
-        With `tap`, the members report their requests to that socket: see `tiny_tap`.
+        With `tap`, the members report their requests to that socket: see `tiny_tap`. With
+        `snapshot_count`, they take a snapshot after that many entries, and keep half as many.
         """
         self.source = source.resolve()
         self.data = data
@@ -41,6 +43,7 @@ class TinyMembers:
         self._options = ["--v3"] if v3 else []
         self._output = output
         self._env = environment() | ({tiny_tap.VARIABLE: str(tap)} if tap else {})
+        self._env["LEARNETCD_SNAPSHOT_COUNT"] = str(snapshot_count)
         pairs = list(permutations(NAMES, 2))
         urls = iter(free_urls(2 * len(NAMES) + len(pairs)))
         self.urls = {name: next(urls) for name in NAMES}

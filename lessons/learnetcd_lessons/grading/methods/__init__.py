@@ -4,5 +4,6 @@ Each answer is thus graded without the student's others, and cannot fail for a l
 
 Modules, in reading order: `check`, `mistake`, and one for each class: `raft`, `wal`, `member`,
 and `store`, with its `store_runs` and `store_film`, for the v3 store and its watchers.
-`arguments`, `wrong_calls` and `examples` explain the failures of Raft's methods.
+`arguments`, `wrong_calls` and `examples` explain the failures of Raft's methods, and `cost` has
+hints for right answers that are slow.
 """

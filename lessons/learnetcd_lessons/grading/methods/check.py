@@ -24,6 +24,7 @@ from learnetcd_lessons.content.answer import read_answer
 from learnetcd_lessons.content.chapter.programs import fold_notes, method_exercises
 from learnetcd_lessons.content.definitions import module_text
 from learnetcd_lessons.content.splice import Spliced, splice
+from learnetcd_lessons.grading.methods.cost import find_hint
 from learnetcd_lessons.grading.methods.mistake import SAFETY_CHAPTER, Mistake
 
 
@@ -32,6 +33,8 @@ def grade_method(exercise: Method, path: Path, name: str) -> ExerciseResult:
     mistake = find_mistake(exercise, path)
     note = _note_on_skipped_code(exercise, path)
     if mistake is None:
+        if hint := find_hint(exercise, read_text(path, "Python file")):
+            note += f"\n{hint}"
         return ExerciseResult(True, f"Your `{exercise.function}` passes all of its tests.{note}")
     if not mistake.beats:
         return ExerciseResult(False, mistake.text + note)
