@@ -13,7 +13,7 @@ METHODS = {
     "transactions": "holds",
     "watches": "poll",
     "compaction": "compact",
-    "leases": "grant renew revoke find_lease",
+    "leases": "grant revoke find_lease",
 }
 
 
