@@ -84,12 +84,6 @@ def test_a_new_leader_commits_an_inherited_write(run_cells):
     assert mine["S2"].store == {"x": "2"}
 
 
-def test_a_deposed_leader_is_stale_and_a_quorum_read_is_logged(run_cells):
-    mine = run_cells(9)
-    assert (mine["S1"].role, mine["S1"].store) == ("leader", {"db": "rome"})
-    assert commands(mine.leader)[-1] == "get db"
-
-
 def test_a_follower_catches_up_through_the_students_compaction(run_cells, lesson_folder):
     chapter, exercise = exercise_by_id("12.6")
     my_etcd.add(lesson_folder, "12.6", chapter.attempt(exercise, "second.py"))
@@ -105,12 +99,13 @@ def test_a_follower_catches_up_through_the_students_compaction(run_cells, lesson
 @pytest.mark.parametrize(
     ("number", "printed"),
     [
+        (9, "serializable: rome\nThe request get primary has no response yet.\nlinearizable: oslo"),
         (10, "elm SUCCESS at revision 3\nash FAILURE at revision 3\nrevision 2 still has oak"),
         (11, "early: rome oslo lima\nlate:  oslo lima"),
         (12, "at revision 4: ann 2\nat revision 3: `get visitors (revision 3)` at S1 was rejected"),
         (15, "revision 4: web/host is deleted\nrevision 4: web/port is deleted"),
     ],
-    ids=["txn", "poll", "compact", "revoke"],
+    ids=["read", "txn", "poll", "compact", "revoke"],
 )
 def test_each_of_the_stores_chapters_steps_it_through_v3(number, printed):
     shown = outputs(chapter_by_number(number))

@@ -45,7 +45,7 @@ def verdicts(capsys):
 def test_the_skeleton_has_only_signatures_and_is_never_replaced(lab, capsys):
     store = lab / "v3/store.py"
     text = store.read_text("utf-8") + "# mine\n"
-    assert text.count("raise NotImplementedError") == 12
+    assert text.count("raise NotImplementedError") == 11
     assert "tombstones only now" not in text
     store.write_text(text, "utf-8")
     assert main(["lesson", "store"]) == 1

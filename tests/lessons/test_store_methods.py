@@ -150,7 +150,7 @@ def test_a_cells_method_hides_neither_a_built_in_nor_another_exercises():
 def test_the_checks_and_their_films_need_no_trio(tmp_path):
     write_released(tmp_path)
     path = tmp_path / "v3/watch.py"
-    path.write_text(path.read_text("utf-8").replace(">= since", "> since"), "utf-8")
+    path.write_text(path.read_text("utf-8").replace("[start:]", "[start + 1 :]"), "utf-8")
     program = f"""\
 import sys; sys.modules.update(trio=None, h11=None)
 from pathlib import Path

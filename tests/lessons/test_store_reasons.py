@@ -57,7 +57,7 @@ MISTAKES = [
     ("compact", KEPT, f"older + {AT_REVISION}[::-1] + {LATER}", "in which they were made"),
     ("compact", KEPT, AT_REVISION_FIRST, "can then miss b@3"),
     ("revoke", "kv.lease == lease.id", "kv.lease", "does not have this lease"),
-    ("revoke", DELETE, "self.delete(Delete(Keys(old.key)), self.revision)", "has never had a lease"),
+    ("revoke", DELETE, "self.delete(Delete(Keys(old.key)), self.revision)", "never had a lease"),
     ("revoke", "in kvs:", "in kvs[::-1]:", "order of the names"),
     ("revoke", "self.revision += 1", "pass", "one new revision"),
 ]  # fmt: skip
