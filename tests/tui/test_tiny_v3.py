@@ -211,3 +211,17 @@ def test_restart_means_a_member_while_one_is_down():
     assert RunMenu(controller, own_keys).find("restart")[0].key == own_keys[0]
     controller.run.perform(Command("crash", "S1"))
     assert RunMenu(controller, own_keys).find("restart")[0].text == "restart S1"
+
+
+def test_why_gives_the_reason_for_a_read_before_how_etcd_differs():
+    async def scenario(user):
+        await user.type("?")
+        reason, difference, *_ = " ".join(user.screen.split()).split("Differs:")
+        assert "A read writes nothing" in reason
+        assert "inside Raft" in difference
+
+    run = open_run(v3=True)
+    while not run.moment.has_caught_up:
+        run.next()
+    run.etcdctl(run.moment.leader, "get x")
+    use(TinyApplication(run, animates=False), scenario, size=(100, 40))

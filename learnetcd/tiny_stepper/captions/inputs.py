@@ -50,7 +50,7 @@ UNSAVED = "It is not on disk until the loop has taken its next input."
 
 READ_REASON = (
     "Only a current leader can commit an entry, so such a read cannot be stale. "
-    "etcd's v3 API avoids the entry and its fsync with ReadIndex."
+    "The v3 API avoids the entry and its fsync with ReadIndex."
 )
 
 
@@ -86,7 +86,7 @@ def _describe_input(step: Step) -> Words:
         return describe_arrival(step, packet)
     if _appends_read(step):
         return Words(
-            f"This edition's reads go through the log, so {name} appends one as "
+            f"A v2 quorum read goes through the log, so {name} appends it as "
             f"entry {step.appended[0].index}.",
             READ_REASON,
             topic="quorum-read",

@@ -4,7 +4,8 @@ The member keeps that in no attribute. It is where its tasks wait, so this looks
 """
 
 from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple
+from dataclasses import dataclass, replace
+from typing import Any
 
 from trio.lowlevel import Task
 
@@ -12,7 +13,8 @@ type Stack = Mapping[str, Mapping[str, Any]]
 """The variables of each function in which a task waits, by the function's qualified name."""
 
 
-class Round(NamedTuple):
+@dataclass(frozen=True)
+class Round:
     """What `Reads.run` or `Leases.run` is busy with."""
 
     requests: frozenset[int]
@@ -49,7 +51,8 @@ def rounds_of(member: Any, tasks: Iterable[Task]) -> tuple[Round | None, Round |
         requests = _requests(served)
         if lease_round and any(one is leases for one in served):
             requests |= lease_round.requests
-        read_round = _round(reads, requests)._replace(
+        read_round = replace(
+            _round(reads, requests),
             index=_read_index(reads),
             has_reads=len(served) > len(renewals),
             has_renewals=bool(renewals),
