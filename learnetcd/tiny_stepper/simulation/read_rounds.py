@@ -43,7 +43,7 @@ def rounds_of(member: Any, tasks: Iterable[Task]) -> tuple[Round | None, Round |
         # The others have yet to hand their requests over.
         batch = [one for one in stacks if {"Leases.call", "MemoryReceiveChannel.receive"} <= {*one}]
         lease_round = _round(leases, _requests(batch))
-    if _awaited(reads) is member.stepped:
+    if hasattr(member, "stepped") and _awaited(reads) is member.stepped:
         next_round = getattr(member.reads, "next_round", None)
         served = [one for one in stacks if "Reads.catch_up" in one]
         served = [one for one in served if _awaited(one) is not next_round]
@@ -75,7 +75,8 @@ def _requests(stacks: Iterable[Stack]) -> frozenset[int]:
 def _round(stack: Stack, requests: frozenset[int]) -> Round:
     asking = stack.get("Peers.ask", {})
     question = getattr(asking.get("question"), "id", 0)
-    return Round(requests, question, frozenset(asking.get("answers", ())))
+    answered = (peer for peer in asking.get("answers", ()) if isinstance(peer, str))
+    return Round(requests, question, frozenset(answered))
 
 
 def _read_index(stack: Stack) -> int | None:
