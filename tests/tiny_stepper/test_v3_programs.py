@@ -92,6 +92,12 @@ def test_a_program_has_the_same_results_and_events(program):
     assert observe(program, TinyV3()) == observe(program, Cluster())
 
 
+def test_only_the_first_compaction_may_be_at_revision_0(cluster):
+    cluster.compact(0)
+    with pytest.raises(RequestRejectedError):
+        cluster.compact(0)
+
+
 def test_a_watch_resumes_at_another_member_after_a_crash(cluster):
     cluster.put("x", "1")
     first, second = cluster.followers
