@@ -36,6 +36,9 @@ from learnetcd.tiny_stepper.v3.code import calls_with_work
 from learnetcd.view_model.code import Call, CodeView, call_of, most_relevant
 from learnetcd.view_model.code.task_outline import OutlineItem, TaskOutline, WaitingTask
 
+SETUP = ("__init__", "check_tail", "open_directory")
+"""Constructors, and the guards that `Wal.__init__` calls."""
+
 
 def outline_of(
     step: Step, machine: Machine, code: StepCode, message_ids: Mapping[Packet, str]
@@ -185,7 +188,7 @@ def _paths(events: list[TaskEvent]) -> set[str]:
 
 
 def _busiest(calls: list[Call]) -> Call | None:
-    """Neither a constructor nor a call of a single statement is worth an item."""
+    """Neither setting up nor a call of a single statement is worth an item."""
     return most_relevant(
-        [call for call in calls if len(call.ran) > 1 and call.function != "__init__"]
+        [call for call in calls if len(call.ran) > 1 and call.function not in SETUP]
     )
