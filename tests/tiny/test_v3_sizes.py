@@ -46,6 +46,10 @@ OPERATIONS = {
 
 def lines_run(operation, size):
     store = store_with(size)
+    return count_lines(lambda: operation(store, size))
+
+
+def count_lines(function):
     lines = 0
 
     def trace(*_):
@@ -56,7 +60,7 @@ def lines_run(operation, size):
     before = sys.gettrace()
     sys.settrace(trace)
     try:
-        operation(store, size)
+        function()
     finally:
         sys.settrace(before)
     return lines
