@@ -75,6 +75,8 @@ class Certificates:
         try:
             context = ssl.create_default_context(cafile=self.ca_file or None)
             context.minimum_version = ssl.TLSVersion.TLSv1_2
+            # Like Go, accept an authority without key usages, as `openssl req -x509` makes it.
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
             if not self.verifies_server:
                 context.check_hostname = False
                 context.verify_mode = ssl.CERT_NONE

@@ -304,7 +304,8 @@ def reject_encrypted_key() -> str:
 
 
 def load_authorities(context: ssl.SSLContext, files: TlsFiles) -> None:
-    """Trust the authorities that the files name."""
+    """Trust the authorities that the files name. As in Go, an intermediate needs no root."""
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     if files.trusted_ca_file:
         context.load_verify_locations(files.trusted_ca_file)
     else:
