@@ -85,6 +85,8 @@ class ServerInfo:
     """Whether the member is simulated, so that its clients have no passwords."""
     enable_v2: bool = True
     """Whether the `/v2` endpoints are served."""
+    opens_v2_reads: bool = False
+    """Whether anyone may read v2 keys while only the v3 API has authentication."""
     strict_changes: bool = True
     """Reject membership changes that could leave the running members without a quorum."""
     origins: frozenset[str] = ALLOW_ALL
@@ -95,6 +97,8 @@ class ServerInfo:
     passwords: Passwords = field(default_factory=NoPasswords)
     client_certificates_count: bool = False
     """Whether a client certificate authenticates a user."""
+    cluster_has_accounts: Callable[[], bool] | None = None
+    """Set if all members run in this process, so that none needs a read to find that out."""
 
     meters: Meters = field(default_factory=Meters)
     clock: Callable[[], float] = zero_clock

@@ -213,6 +213,7 @@ def build_server_info(settings: Settings, cluster_id: int, now_ns: int) -> Serve
         started_ns=now_ns,
         command_line=tuple(sys.argv),
         enable_v2=settings.enable_v2,
+        opens_v2_reads=settings.opens_v2_reads,
         strict_changes=settings.strict_reconfig_check,
         origins=frozenset(settings.cors),
         hosts=frozenset(settings.host_whitelist),

@@ -36,6 +36,7 @@ from typing import assert_never, cast
 
 import trio
 
+from learnetcd.etcd.api_v2.credentials import CATCH_UP_READ
 from learnetcd.etcd.api_v2.meters import Meters
 from learnetcd.etcd.member.api_v3 import v3_backlog
 from learnetcd.etcd.member.effects import (
@@ -63,9 +64,10 @@ from learnetcd.etcd.member.inputs import (
     WallClockRead,
 )
 from learnetcd.etcd.member.member import Member
-from learnetcd.etcd.member.proposals import TIMED_OUT
+from learnetcd.etcd.member.proposals import LEADER_FAILED, TIMED_OUT
 from learnetcd.etcd.member.request import MemberResponse, Outcome, Request
 from learnetcd.etcd.raft.messages import Message
+from learnetcd.etcd.raft.replication import rejection_reason
 from learnetcd.etcd.server.applier import Applier
 from learnetcd.etcd.server.clock import Clock
 from learnetcd.etcd.server.database import V3Database
@@ -138,6 +140,8 @@ class MemberDriver:
         self._clients: dict[int, WaitingClient] = {}
         self._held_requests: set[int] = set()
         """Requests held at a gate, which the member has not seen yet."""
+        self._sharing_read: list[int] = []
+        """Requests for `CATCH_UP_READ` whose shared read has not begun."""
         self._effects = EffectQueue(self._perform, self.gates)
         self._awaited: dict[trio.Event, Condition] = {}
         """Conditions that tasks wait for."""
@@ -178,14 +182,26 @@ class MemberDriver:
             return
         try:
             self.observer(input)
+            had_batch = self._leads_with_batch()
             effects = self.member.step(input)
             self._effects.run(effects, gate)  # calls `_perform` for each
+            if had_batch and self.member.raft.leader != self.member.id:
+                # They were admitted without a read (`must_catch_up`), so must not be forwarded.
+                for request_id in list(self.member.held):
+                    self.give_up(request_id, LEADER_FAILED)
             if self._timer_sleep is not None and v3_backlog.is_pending(self.member):
                 self._timer_sleep.cancel()  # the timer works off the backlog
             if self._awaited and not isinstance(input, RequestSubmitted):
                 self._wake_waiting_tasks()  # a request alone changes no condition
         except Exception as error:
             self.fail(error)
+
+    def _leads_with_batch(self) -> bool:
+        """Whether the member leads, and holds proposals only because its disk is busy."""
+        member = self.member
+        if not member.held or self.gates.received.held:  # a stepped member follows the simulator
+            return False
+        return member.raft.leader == member.id and not rejection_reason(member.raft)
 
     def _perform(self, effect: Effect) -> None:
         """Perform one effect. Nothing here waits: slow work is left to a task."""
@@ -251,8 +267,19 @@ class MemberDriver:
             self._nursery.start_soon(self._time_out, request_id, timeout_ms)
         if self.gates.received.held:
             self._hold_request(request_id, request)
+        elif request is CATCH_UP_READ:
+            if not self._sharing_read:
+                self._nursery.start_soon(self._share_read)
+            self._sharing_read.append(request_id)
         else:
             self._submit_to_member(request_id, request)
+
+    async def _share_read(self) -> None:
+        """Catch up once for requests that arrived together. A read costs as much as a write."""
+        request_ids, self._sharing_read = self._sharing_read, []
+        response = await self.execute(replace(CATCH_UP_READ))  # `submit` passes a copy on
+        for request_id in request_ids:
+            self._deliver_to_client(Reply(request_id, response))
 
     def _submit_to_member(self, request_id: int, request: Request) -> None:
         self.feed(RequestSubmitted(self.now_ms, request_id, request), self.gates.proposed)

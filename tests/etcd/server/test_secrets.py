@@ -3,6 +3,7 @@
 import base64
 import json
 import threading
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -10,7 +11,7 @@ import pytest
 import trio
 
 from learnetcd.etcd.api_v2.trace_json import describe_event
-from learnetcd.etcd.net.http_client import HttpClient
+from learnetcd.etcd.net.http_client import HttpClient, NoResponseError
 from learnetcd.etcd.server import assembly
 from learnetcd.etcd.server.assembly import Server
 from learnetcd.etcd.server.http.capture import redact_passwords
@@ -80,14 +81,18 @@ def test_explain_and_trace_output_contain_no_password(tmp_path: Path):
         received: list[str] = []
         async with trio.open_nursery() as nursery:
 
-            async def listen() -> None:
-                async with auth.client.stream(auth.url, "/debug/trace", {}) as (_, connection):
-                    while chunk := await connection.read_chunk():
-                        received.append(chunk.decode())
+            async def listen(headers: dict[str, str]) -> None:
+                async with auth.client.stream(auth.url, "/debug/trace", headers) as (_, connection):
+                    with suppress(NoResponseError):
+                        while chunk := await connection.read_chunk():
+                            received.append(chunk.decode())
 
-            nursery.start_soon(listen)
+            nursery.start_soon(listen, {})
             await eventually(lambda: bool(received))
             await auth.enable_auth()
+            await eventually(lambda: not nursery.child_tasks)  # the anonymous stream has ended
+            nursery.start_soon(listen, basic(ROOT))
+            await eventually(lambda: '"watcher":2' in "".join(received).replace(" ", ""))
             assert await auth.request("PUT", "/v2/keys/x", credentials=ROOT) == 201
             assert await auth.request("GET", "/v2/auth/users", credentials=ROOT) == 200
             await eventually(lambda: "/x" in "".join(received))
@@ -227,6 +232,9 @@ def test_v2_is_no_way_around_v3_authentication(tmp_path: Path):
         ("POST", "/v2/members", {"peerURLs": ["http://127.0.0.1:1"]}),
         ("PUT", "/v2/members/1", {"peerURLs": ["http://127.0.0.1:1"]}),
         ("DELETE", "/v2/members/1", None),
+        ("GET", "/v2/keys/x", None),
+        ("GET", "/v2/keys/x?quorum=true", None),
+        ("GET", "/v2/keys/x?wait=true", None),
         ("PUT", "/v2/keys/x", None),
         ("POST", "/v2/keys/x", None),
         ("DELETE", "/v2/keys/x", None),
@@ -245,11 +253,12 @@ def test_v2_is_no_way_around_v3_authentication(tmp_path: Path):
             for change in changes:
                 assert await auth.request(*change, credentials) == 401, change
         assert await auth.request("PUT", "/v2/keys/x", credentials=ROOT) == 201
-        assert await auth.request("GET", "/v2/keys/x") == 200
+        assert await auth.request("GET", "/v2/keys/x", credentials=ROOT) == 200
         assert await auth.request("GET", "/v2/members") == 200
-        for path, payload in [changes[6][1:], ("/v2/auth/enable", None)]:
+        for path, payload in [changes[9][1:], ("/v2/auth/enable", None)]:
             assert await auth.request("PUT", path, payload, ROOT) in {200, 201}
         assert await auth.request("DELETE", "/v2/members/1", None, "root:mine") == 404
+        assert await auth.request("GET", "/v2/keys/x") == 200  # v2's own guest role allows it
 
     with_auth_client(tmp_path, test, trace_stream=True)
 

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 import trio
 
+from learnetcd.etcd.api_v2.credentials import CATCH_UP_READ
 from learnetcd.etcd.member.inputs import Input, RequestSubmitted, WallClockRead, WalSynced
 from learnetcd.etcd.member.request import ClusterRequest
 from learnetcd.etcd.net.http_client import HttpClient
@@ -17,6 +18,7 @@ from learnetcd.etcd.server.gates import Gates
 from learnetcd.etcd.server.observe.trace_stream import Formatters
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.server.server import serve
+from learnetcd.etcd.server.waiting_client import LocalClient
 from tests.support.processes import free_url
 from tests.support.waiting import TIMEOUT_S, eventually
 
@@ -146,3 +148,17 @@ def test_server_raises_its_open_file_limit(tmp_path: Path):
         assert soft == hard
 
     with_server(tmp_path, test)
+
+
+def test_requests_that_arrive_together_catch_up_with_one_read(tmp_path: Path):
+    inputs: list[Input] = []
+
+    async def test(server: Server) -> None:
+        inputs.clear()
+        clients = [LocalClient() for _ in range(5)]
+        for client in clients:
+            server.driver.submit(server.driver.next_request_id(), CATCH_UP_READ, client)
+        await eventually(lambda: all(client.response for client in clients))
+        assert sum(isinstance(input_, RequestSubmitted) for input_ in inputs) == 1
+
+    with_server(tmp_path, test, observer=inputs.append)

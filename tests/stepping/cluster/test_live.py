@@ -126,3 +126,22 @@ def test_a_paused_member_does_not_even_report_its_version():
             assert not readable
             paused.resume()
             assert connection.getresponse().status == 200
+
+
+def test_a_member_that_is_cut_off_catches_up_before_it_admits_an_anonymous_write():
+    with LiveCluster(3) as cluster:
+        leader, follower = cluster.leader, cluster.followers[0]
+        cluster.isolate(follower)
+        for path, body in (
+            ("user/add", b'{"name": "root", "options": {"no_password": true}}'),
+            ("user/grant", b'{"user": "root", "role": "root"}'),
+            ("enable", b"{}"),
+        ):
+            urlopen(f"{leader.url}/v3/auth/{path}", body).close()
+        cluster.autorun = False
+        with closing(HTTPConnection(follower.url.removeprefix("http://"))) as connection:
+            connection.request("PUT", "/v2/keys/x?value=1")
+            cluster.run_until(events.RequestReceived, where=lambda event: event.member == follower)
+            cluster.heal()
+            cluster.autorun = True
+            assert connection.getresponse().status == 401

@@ -14,7 +14,8 @@
 
 **Access.** Any client that can connect to such a server sees every key and value, so the flag
 requires either loopback-only ports or TLS with client certificates. Once authentication is enabled,
-a watcher needs the root role. Requests from web pages are rejected, whatever host name they use.
+a watcher needs the root role, and anonymous streams end. Requests from web pages are rejected,
+whatever host name they use.
 
 **Slow watchers.** The member never waits for a watcher. Unsent events are buffered up to a limit
 and then dropped. A line such as `{"missed": 12}` marks the gap and gives its size.
@@ -30,7 +31,10 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, cast
 
+import trio
+
 from learnetcd.etcd.api_v2 import responses
+from learnetcd.etcd.api_v2.accounts import is_auth_enabled
 from learnetcd.etcd.api_v2.cors import request_host
 from learnetcd.etcd.api_v2.credentials import require_root
 from learnetcd.etcd.api_v2.form import parse_form
@@ -69,9 +73,13 @@ class Formatters:
 class Watcher:
     """One reader of the stream."""
 
-    def __init__(self, number: int, sink: OutgoingStream, sentence: Sentence) -> None:
+    def __init__(
+        self, number: int, sink: OutgoingStream, sentence: Sentence, member: Member
+    ) -> None:
         self.number = number
         self.sink = sink
+        self._member = member
+        self._is_anonymous = not needs_login(member)
         self._sentence = sentence
         self._missed = 0
 
@@ -88,6 +96,10 @@ class Watcher:
             self._write({"status": status})
 
     def _write(self, line: dict[str, Any]) -> None:
+        if self._is_anonymous and needs_login(self._member):
+            # Not at once: closing opens its gates, and the member may be in the middle of a step.
+            trio.lowlevel.current_trio_token().run_sync_soon(self.sink.close)
+            return
         if self._missed:
             self.sink.write(encode_line({"missed": self._missed}))
             self._missed = 0
@@ -147,7 +159,9 @@ class TraceStream:
 
     def _begin(self, sink: OutgoingStream) -> None:
         self._last_watcher_number += 1
-        watcher = Watcher(self._last_watcher_number, sink, self._formatters.sentence)
+        watcher = Watcher(
+            self._last_watcher_number, sink, self._formatters.sentence, self._driver.member
+        )
         self._watchers[sink] = watcher
         sink.write(encode_line({"watcher": watcher.number}))
         self._fanout.add(watcher.send_event)
@@ -213,6 +227,11 @@ class TraceStream:
         self._holders.pop(name, None)
         gate: Gate = getattr(self._driver.gates, name)
         gate.release()
+
+
+def needs_login(member: Member) -> bool:
+    """Whether either API has authentication."""
+    return member.v3.store.accounts.enabled or is_auth_enabled(member.store)
 
 
 def state_of(gate: Gate) -> dict[str, Any]:

@@ -132,6 +132,7 @@ def with_defaults(given: Iterable[GivenSetting]) -> Settings:
         settings,
         data_dir=fields.get("data_dir", f"{settings.name}.etcd"),
         initial_cluster=initial_cluster or (own,),
+        opens_v2_reads=fields.get("enable_v2", False),
     )
 
 

@@ -95,6 +95,8 @@ class Settings:
 
     enable_v2: bool = True
     """Serve the v2 API. Differs: the v2 API is on by default; etcd 3.4 needs `--enable-v2`."""
+    opens_v2_reads: bool = False
+    """Whether `--enable-v2` was given, so that v3's authentication does not cover v2 reads."""
     enable_grpc_gateway: bool = True
     cert_file: str = ""
     key_file: str = ""

@@ -29,6 +29,7 @@ import trio
 import trio.testing
 
 from learnetcd.errors import UserError
+from learnetcd.etcd.api_v2.credentials import has_accounts
 from learnetcd.etcd.api_v2.http import HttpRequest
 from learnetcd.etcd.member import bootstrap, identity
 from learnetcd.etcd.member.api_v3.v3_request import V3Command
@@ -175,6 +176,7 @@ class HeldCluster:
         """The captured client requests and responses."""
         self.proxy: Proxy | None = None
         """The proxy in front of the members, if there is one."""
+        self._had_accounts = False
         self._seed = seed
         self._files = RealFiles()
         self._nursery: trio.Nursery
@@ -245,6 +247,7 @@ class HeldCluster:
         except* Exception as errors:
             slot.failure = errors.exceptions[0]
         finally:
+            self._had_accounts = self._has_accounts()
             slot.server = slot.task = None
             slot.ended.set()
             begun.set()  # also after a failed start: the caller finds `failure`
@@ -271,7 +274,13 @@ class HeldCluster:
         server = assemble(settings, data, ports, slot.gates, record, startup)
         server.clients_server.connect = partial(CapturingConnection, self.capture)
         server.v3_service.handlers = with_capture(server.v3_service.handlers, self.capture)
+        server.api.facts.cluster_has_accounts = self._has_accounts
         return server
+
+    def _has_accounts(self) -> bool:
+        """Whether any member knows, or has known, of a user or role."""
+        members = (slot.server.driver.member for slot in self.slots.values() if slot.server)
+        return self._had_accounts or any(map(has_accounts, members))
 
     def _mark_ready(self, slot: MemberSlot) -> None:
         slot.is_ready = True

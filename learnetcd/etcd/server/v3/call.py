@@ -35,6 +35,7 @@ class Call(ABC):
     """The scope of the handler: cancelled when the call ends before its handler does."""
     ended_by: Status | None
     """Why it was cancelled; None if the client has disconnected."""
+    _single_request: Message | None = None
 
     @property
     @abstractmethod
@@ -62,11 +63,12 @@ class Call(ABC):
         self.end(status)
 
     async def request(self) -> Message:
-        """Wait for the call's single request."""
-        request = await self.next_request()
-        if request is None:
+        """Wait for the call's single request, unless it has been read already."""
+        if self._single_request is None:
+            self._single_request = await self.next_request()
+        if self._single_request is None:
             raise RpcError(Status(Code.UNKNOWN, "EOF"))  # Go's word for the end of the bytes
-        return request
+        return self._single_request
 
     async def request_of[MessageT: Message](self, kind: type[MessageT]) -> MessageT:
         """Like `request`, for a handler that knows the type of its method's request."""

@@ -18,8 +18,7 @@ Likewise, a member that lags may accept a token that has been revoked. That is c
 The rest is judged by this member's own state, like a serializable read: keepalives, and the calls
 that must work without a quorum, such as Status and Snapshot.
 
-`catch_up` costs a read, so a member skips it until it knows of a user or role. If it has missed all
-of them, it still admits anonymous watches and administrative requests, as etcd does.
+`catch_up` costs a read, which the leader of a cluster without accounts can skip (`must_catch_up`).
 
 Source: etcd 3.4 auth/store.go (AuthInfoFromCtx, AuthInfoFromTLS); auth/simple_token.go.
 
@@ -28,8 +27,8 @@ pass it on.
 
 Differs: while authentication is disabled, a token is ignored. etcd 3.4 rejects the call.
 
-Differs: a member that lags rejects a revoked token also for a watch, and for requests that change
-users, leases or members. etcd does so only for reads and writes of keys.
+Differs: a member that lags rejects a revoked token, or an anonymous client, also for a watch and
+for requests that change users, leases or members. etcd does so only for reads and writes of keys.
 """
 
 from __future__ import annotations
@@ -38,14 +37,17 @@ import re
 
 import trio
 
+from learnetcd.etcd.api_v2.credentials import CATCH_UP_READ, must_catch_up
+from learnetcd.etcd.api_v2.server_info import ServerInfo
+from learnetcd.etcd.api_v3.outcomes import failure_status
 from learnetcd.etcd.member.api_v3 import v3_reads
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.request import Outcome
 from learnetcd.etcd.server.member_driver import MemberDriver
 from learnetcd.etcd.server.v3.call import Call
 from learnetcd.etcd.server.v3.member_requests import execute
 from learnetcd.etcd.store_v3 import access, admission
-from learnetcd.etcd.store_v3.account_rules import ROOT, Caller
-from learnetcd.etcd.store_v3.accounts import FIRST_REVISION
+from learnetcd.etcd.store_v3.account_rules import Caller
 from learnetcd.etcd.store_v3.transaction import is_read_only
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import INVALID_TOKEN, RpcError
@@ -97,8 +99,9 @@ class Client:
 
     def check_watch(self, key: bytes, range_end: bytes) -> None:
         """Raise `RpcError` if the client may no longer watch these keys."""
-        request = V3Request(WatchCreateRequest(key, range_end), self.caller)
-        v3_reads.check_access(self.driver.member.v3.store, request)
+        store = self.driver.member.v3.store
+        if store.accounts.enabled:  # this may run for every event
+            v3_reads.check_access(store, V3Request(WatchCreateRequest(key, range_end), self.caller))
 
     async def authorize(self, message: Message) -> Caller:
         """Return the identity to submit a request with, raising `RpcError` if it is not allowed."""
@@ -122,34 +125,31 @@ class Client:
         return caller
 
 
-def has_accounts(driver: MemberDriver) -> bool:
-    """Whether this member has ever had a user or role, so that authentication may be enabled."""
-    return not driver.member.v3.store.accounts.is_new
-
-
 async def catch_up(driver: MemberDriver) -> None:
-    """Wait until this member's users and roles are up to date. Any linearizable read will do."""
-    await execute(driver, RangeRequest(b"\0"), Caller(ROOT, FIRST_REVISION))
+    """Wait until this member's users and roles are up to date."""
+    response = await driver.execute(CATCH_UP_READ)
+    if response.outcome is Outcome.UNKNOWN:
+        driver.meters.failed_reads += 1
+        raise RpcError(failure_status(response))
 
 
 class Authenticator:
     """Identifies the clients of one member."""
 
-    def __init__(self, driver: MemberDriver, *, client_cert_auth: bool) -> None:
-        """If `client_cert_auth`, a client certificate's common name is a user name."""
+    def __init__(self, driver: MemberDriver, facts: ServerInfo) -> None:
         self._driver = driver
-        self._client_cert_auth = client_cert_auth
+        self._facts = facts
 
     async def client(self, call: Call) -> Client:
         """Identify the client, raising `RpcError` if its token is invalid."""
         driver = self._driver
         token = call.metadata.get("token") or call.metadata.get("authorization") or ""
-        if token:
-            await self._wait_for_token(token)
+        if not token:
+            name = call.certificate_name if self._facts.client_certificates_count else ""
+            return Client(driver, name)
+        await self._wait_for_token(token)
         if not driver.member.v3.store.accounts.enabled:
             return Client(driver, "")
-        if not token:
-            return Client(driver, call.certificate_name if self._client_cert_auth else "")
         user = driver.tokens.use(token, driver.now_ms)
         if not user:
             raise RpcError(INVALID_TOKEN)
@@ -162,7 +162,7 @@ class Authenticator:
 
     async def catch_up(self) -> None:
         """Learn of every revocation so far, if authentication may be enabled."""
-        if has_accounts(self._driver):
+        if must_catch_up(self._driver.member, self._facts):
             await catch_up(self._driver)
 
     async def authorize(self, call: Call, request: Message) -> Caller:

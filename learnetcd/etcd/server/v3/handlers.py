@@ -123,7 +123,7 @@ class V3Api:
     ) -> None:
         """Serve the driver's member. `workers` limits the threads used for passwords."""
         self._driver = driver
-        self._callers = Authenticator(driver, client_cert_auth=facts.client_certificates_count)
+        self._callers = Authenticator(driver, facts)
         self._accounts = AccountService(driver, peers, self._callers, facts.passwords, workers)
         self._large_reads = LargeReadExecutor(driver)
         self._streams_requiring_leader: set[Call] = set()
@@ -184,6 +184,7 @@ class V3Api:
         if needs_leader and member.raft.leader == NO_MEMBER:
             raise RpcError(NO_LEADER)
         if name in CATCH_UP_METHODS:
+            await call.request()  # authentication may be enabled while it is on its way
             await self._callers.catch_up()
             await self._check_caller(name, call)
         if not (needs_leader and method.streaming):

@@ -19,6 +19,9 @@ sent only while its watchers are caught up, and never for a revision before a wa
 **Access.** As in etcd, a watcher keeps its access until it ends. But a member that lags may grant
 access that was revoked earlier, so it checks again before each response, until it has caught up.
 
+Differs: a watcher that began without authentication is checked before every response. etcd goes on
+sending it events after `auth enable`, even those of a member that admitted it only because it lags.
+
 Source: etcd 3.4.31 etcdserver/api/v3rpc/watch.go; mvcc/watchable_store.go (a slow watcher becomes a
 "victim", and then unsynced).
 """
@@ -45,7 +48,7 @@ from learnetcd.etcd.server.member_driver import MemberDriver
 from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.server.pacing import yield_if_slice_expired
 from learnetcd.etcd.server.v3.call import Call
-from learnetcd.etcd.server.v3.callers import Authenticator, Client, catch_up, has_accounts
+from learnetcd.etcd.server.v3.callers import Authenticator, Client, catch_up
 from learnetcd.etcd.server.v3.service import INTERNAL_ERROR
 from learnetcd.etcd.store_v3.errors import EMPTY_WATCH
 from learnetcd.etcd.wire.rpcpb.errors import COMPACTED, RpcError, Status
@@ -172,7 +175,7 @@ class WatchStream:
             return
         watcher = self._watchers[watch_id] = Watcher(self, watch_id, request, client)
         watcher.register()
-        if watcher.is_provisional:
+        if client.caller.name:  # if not, it was admitted without a check, and stays provisional
             self._nursery.start_soon(self._confirm_access, watcher)
 
     async def _confirm_access(self, watcher: Watcher) -> None:
@@ -326,7 +329,7 @@ class Watcher:
         self.request = request
         self.is_busy = False
         """Whether it has had events since the last progress interval."""
-        self.is_provisional = has_accounts(stream.driver)
+        self.is_provisional = True
         """Whether its access rests on users and roles that may have been out of date."""
         self._stream = stream
         self._client = client

@@ -27,6 +27,7 @@ from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.etcd.tracing import discard
 from learnetcd.etcd.tracing.storage import LogSynced
 from learnetcd.stepping.session.real.member_status import status_of
+from tests.etcd.api_v2.in_memory_server import InMemoryServer
 from tests.etcd.server.test_server import with_server
 from tests.support.waiting import TIMEOUT_S, eventually
 
@@ -200,7 +201,7 @@ class Sink:
 
 def test_slow_watcher_gets_a_count_of_missed_events():
     sink = Sink()
-    watcher = Watcher(1, sink, describe_event)
+    watcher = Watcher(1, sink, describe_event, InMemoryServer().member)
     for number in range(1, 10):
         sink.unsent = MAX_UNSENT_EVENTS if 3 <= number <= 7 else 0
         watcher.send_event(TracedEvent(1, number, 1, WalSynced(0, 1), LogSynced(number)))

@@ -19,7 +19,8 @@ from tests.etcd.server.settings_helpers import settings_of
 def test_every_honoured_flag_fills_a_field_and_every_field_has_its_flag():
     honoured = {flag.setting for flag in FLAGS if flag.support is FlagSupport.HONOURED}
     no_fields = {"config_file", "environment_file", "version", "debug"}
-    assert honoured - no_fields == {field.name for field in fields(Settings)}
+    derived = {"opens_v2_reads"}
+    assert honoured - no_fields == {field.name for field in fields(Settings)} - derived
 
 
 @pytest.mark.parametrize("flag", FLAGS, ids=lambda flag: flag.name)

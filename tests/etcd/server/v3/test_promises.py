@@ -14,6 +14,7 @@ import pytest
 import trio
 
 from learnetcd.cli import main
+from learnetcd.etcd.api_v2.server_info import ServerInfo
 from learnetcd.etcd.api_v3.message_json import to_json
 from learnetcd.etcd.raft.config import Config
 from learnetcd.etcd.server.v3 import leases, lock_service
@@ -37,11 +38,12 @@ from learnetcd.etcd.wire.rpcpb.errors import (
     RpcError,
 )
 from learnetcd.etcd.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequest
-from learnetcd.etcd.wire.rpcpb.maintenance import AlarmRequest
+from learnetcd.etcd.wire.rpcpb.maintenance import AlarmRequest, StatusRequest, StatusResponse
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster, watcher_count
 from tests.etcd.history.clusters import txn
 from tests.etcd.server.test_member_driver import run
+from tests.etcd.server.test_secrets import basic
 from tests.etcd.server.v3.json_calls import PendingCall, call, grant
 from tests.support.processes import OURS, PATIENT_V3, Process
 from tests.support.waiting import TIMEOUT_S, elapsed, eventually, wait_until
@@ -196,7 +198,7 @@ def test_a_winners_key_exists_at_the_revision_of_its_response(monkeypatch, handl
         waiting = Mock(metadata={}, request_of=AsyncMock(return_value=kind(b"db", LEASE)))
         async with trio.open_nursery() as nursery:
             nursery.start_soon(unlock)
-            response = await handler(Authenticator(driver, client_cert_auth=False), waiting)
+            response = await handler(Authenticator(driver, ServerInfo("", 0)), waiting)
         store = driver.member.v3.store
         assert not store.range(kv.RangeRequest(b"db/7")).kvs
         assert store.range(kv.RangeRequest(b"db/7", revision=response.header.revision)).kvs
@@ -300,12 +302,26 @@ V2_CHANGES = [
     ("DELETE", "/v2/keys/k"),
     ("DELETE", "/v2/members/1"),
 ]
+V3_CHANGES = [
+    ("POST", "/v3/lease/grant", '{"TTL": 600}'),
+    ("POST", "/v3/kv/compaction", '{"revision": 1}'),
+    ("POST", "/v3/maintenance/alarm", '{"action": "ACTIVATE", "alarm": "NOSPACE"}'),
+    ("POST", "/v3/cluster/member/remove", '{"ID": 1}'),
+]
+WATCH = WatchRequest(create_request=WatchCreateRequest(b"k"))
+PUT = ("kv/put", kv.PutRequest(b"k", b"secret"))
+
+
+def is_cancelled_without_events(watcher):
+    while not (response := watcher.next(WatchResponse)).canceled and not response.events:
+        pass
+    return not response.events
 
 
 @pytest.mark.parametrize("knows_root", [True, False])
-def test_a_member_that_has_missed_auth_enable_rejects_anonymous_v2_changes(cluster, knows_root):
+def test_a_member_that_has_missed_auth_enable_rejects_anonymous_clients(cluster, knows_root):
     leader, follower = leader_and_follower(cluster)
-    changes = V2_CHANGES if knows_root else [NEW_V2_ROOT]
+    changes = [*V2_CHANGES, *V3_CHANGES]
     if knows_root:
         administer(follower.url, "", *add_administrator("root"))
     with ExitStack() as stack:
@@ -317,7 +333,100 @@ def test_a_member_that_has_missed_auth_enable_rejects_anonymous_v2_changes(clust
             administer(leader.url, "", *filler, *missed_root, ENABLE)
             for connection, change in zip(connections, changes, strict=True):
                 connection.request(*change)
-        assert [each.getresponse().status for each in connections] == [401] * len(changes)
+            watcher = stack.enter_context(PendingCall(follower.url, "watch", WATCH))
+        responses = [each.getresponse() for each in connections]
+        assert {each.status for each in responses[: len(V2_CHANGES)]} == {401}
+        assert {json.load(each).get("error") for each in responses[len(V2_CHANGES) :]} == {
+            USER_EMPTY.message
+        }
+        administer(leader.url, log_in(leader.url, "root"), PUT)
+        assert is_cancelled_without_events(watcher)
+
+
+def test_a_deposed_leader_passes_no_anonymous_write_to_its_successor(folder):
+    # With a slow disk, it appends the first write, and holds the others until it is deposed.
+    cluster = Cluster(folder, [OURS] * 3, "--slow-disk=50ms")
+    try:
+        cluster.wait_until_they_serve()
+        old, other = leader_and_follower(cluster)
+        with ExitStack() as stack:
+            connect = partial(HTTPConnection, "127.0.0.1", old.port, timeout=TIMEOUT_S)
+            connections = [stack.enter_context(closing(connect())) for _ in range(8)]
+            for connection in connections:
+                connection.connect()
+            old.wait_until_idle()
+            with paused(old):
+                wait_until(lambda: call_succeeds(other.url, "kv/range", kv.RangeRequest(b"k")))
+                administer(other.url, "", *add_administrator("root"), ENABLE)
+                for connection in connections:
+                    connection.request("PUT", "/v2/keys/k?value=1")
+            assert {each.getresponse().status for each in connections} <= {401, 500}
+    finally:
+        cluster.kill_all()
+
+
+def call_succeeds(url, path, request):
+    with PendingCall(url, path, request) as pending:
+        return pending.error() is None
+
+
+@pytest.fixture
+def server(folder, request):
+    server = Process(OURS, folder / "data", *getattr(request, "param", ()))
+    try:
+        yield server.wait_until_ready()
+    finally:
+        server.kill()
+
+
+def test_auth_enable_ends_what_anonymous_clients_have_begun(server):
+    connect = partial(HTTPConnection, "127.0.0.1", server.port, timeout=TIMEOUT_S)
+    removal = b'{"ID": 1}'
+    with (
+        PendingCall(server.url, "watch", WATCH) as watcher,
+        closing(connect()) as v2_anonymous,
+        closing(connect()) as v2_root,
+        closing(connect()) as unfinished,
+    ):
+        assert watcher.next(WatchResponse).created
+        v2_anonymous.request("GET", "/v2/keys/k?wait=true")
+        anonymous_events = v2_anonymous.getresponse()
+        unfinished.request(
+            "POST", "/v3/cluster/member/remove", None, {"Content-Length": len(removal)}
+        )
+        administer(server.url, "", *add_administrator("root"), ENABLE)
+        root = basic("root:secret")
+        v2_root.request("GET", "/v2/keys/k?wait=true", headers=root)
+        root_events = v2_root.getresponse()
+
+        unfinished.send(removal)
+        assert json.load(unfinished.getresponse())["error"] == USER_EMPTY.message
+        administer(server.url, log_in(server.url, "root"), PUT)
+        assert is_cancelled_without_events(watcher)
+        with closing(connect()) as writer:
+            writer.request("PUT", "/v2/keys/k?value=secret", headers=root)
+            assert b"secret" in root_events.read()
+        assert anonymous_events.read() == b""
+
+
+@pytest.mark.parametrize(
+    ("server", "is_open"), [((), False), (("--enable-v2",), True)], indirect=["server"]
+)
+def test_v3_authentication_closes_v2_reads_unless_v2_was_asked_for(server, is_open):
+    server.put("/k", "1")
+    administer(server.url, "", *add_administrator("root"), ENABLE)
+    assert ("node" in server.get("/k")) == is_open
+
+
+def test_a_refused_password_change_does_not_reach_the_log(server):
+    enable_authentication(server.url)
+    token = log_in(server.url, "root")
+    status = partial(call, server.url, "maintenance/status", StatusRequest(), StatusResponse, token)
+    before = status().raftIndex
+    for path, request in (add_administrator("eve")[0], NEW_PASSWORD):
+        with PendingCall(server.url, path, request) as pending:
+            assert pending.error() == USER_EMPTY.message
+    assert status().raftIndex == before
 
 
 def test_a_waiter_keeps_its_place_if_its_member_installs_a_snapshot(folder):
