@@ -29,5 +29,6 @@ Using a run:
     scenarios/   the runs of `check tiny`, and the search for one that an edit breaks
     films/       fixed runs for the course
     v3/          what stepping `tiny/v3/` adds to all of these
+    members/     what stepping a change of members, or a restore, adds
     kubectl/     a recording of Kubernetes, replayed on the v3 store
 """

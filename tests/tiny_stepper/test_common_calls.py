@@ -238,7 +238,8 @@ def test_the_tables_list_exactly_the_attributes_that_only_the_full_edition_has()
 
     tables = CLUSTER_ATTRIBUTES, MEMBER_ATTRIBUTES, MESSAGE_ATTRIBUTES, {}
     for full, tiny, table in zip(objects(Cluster()), objects(TinyCluster()), tables, strict=True):
-        assert public_names(full) ^ public_names(tiny) == names_in(table)
+        only_tiny = {"mkdir", "backup", "restore"}  # `Cluster` has these in its `etcdctl`
+        assert public_names(full) ^ (public_names(tiny) - only_tiny) == names_in(table)
         for name in names_in(table):
             with pytest.raises(AttributeError, match=r"\. Use "):
                 getattr(tiny, name)

@@ -50,7 +50,7 @@ def test_a_command_has_the_syntax_of_etcdctl(text, expected):
     ("text", "problem"),
     [
         ("store x 1", "Expected put, get"),
-        ("member list", "full edition"),
+        ("alarm list", "full edition"),
         ("put x", "a key and a value"),
         ("txn\n\nput x", "a key and a value"),
         ("watch", "watch pods/ --prefix"),

@@ -24,7 +24,7 @@ CLUSTER_ATTRIBUTES = {
     "show": "print(cluster), or `cluster` as the last line of a notebook's cell",
     "save load": "cluster.fork(), or the same seed and the same calls",
     "play": "cluster.run(seconds=1) or cluster.run_until(...)",
-    "add_member promote remove_member": FULL_EDITION,
+    "promote": FULL_EDITION,
     "from_scene description goals": FULL_EDITION,
     "from_logs can_lose lose_entry possible_leaders": FULL_EDITION,
 }
@@ -41,13 +41,10 @@ OPTIONS = {
         "rules_off": "an edited copy of the folder",
         "learners profile fsync_ms loss pre_vote check_quorum": FULL_EDITION,
     },
+    "add_member": {"learner": FULL_EDITION},
     "cut": {"one_way": "cut() in both directions, or drop() on each of cluster.messages"},
 }
-TINY_EVENTS = ALL_EVENTS - {
-    events.MemberPaused,
-    events.MemberResumed,
-    events.MembershipChanged,
-}
+TINY_EVENTS = ALL_EVENTS - {events.MemberPaused, events.MemberResumed}
 V3_EVENTS = frozenset(
     {events.ReadConfirmed, events.StoreCompacted, events.LeaseExpired, events.LeaseRevoked}
 )
@@ -80,15 +77,17 @@ def missing_attribute_error(owner: object, name: str, table: Mapping[str, str]) 
     return attribute_error(owner, name)
 
 
-def parse_types(given: Iterable[object], *, v3: bool) -> EventTypes:
+def parse_types(given: Iterable[object], *, v3: bool, layers: bool) -> EventTypes:
     """Reject the types of events that would never happen. None at all stands for every type."""
     types = parse_event_types(given)
     if types == ALL_EVENTS:
         return types
+    if events.MembershipChanged in types and not layers:
+        raise UserError("MembershipChanged events need TinyCluster(layers=True).")
     if missing := sorted(kind.__name__ for kind in types - TINY_EVENTS):
         raise UserError(
             f"A TinyCluster has no {missing[0]} events, because the tiny edition has no "
-            "pauses or membership changes. Use learnetcd.Cluster."
+            "pauses. Use learnetcd.Cluster."
         )
     if not v3 and (missing := sorted(kind.__name__ for kind in types & V3_EVENTS)):
         raise UserError(f"{missing[0]} events need the v3 API. Use TinyCluster(v3=True).")

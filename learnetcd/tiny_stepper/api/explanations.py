@@ -13,7 +13,7 @@ from learnetcd.views.pages.why import explain_beat
 
 def explain_role(name: str, moments: Sequence[Moment]) -> WhyResult:
     """A member's role, and the step in which it took that role in its current term."""
-    roles = [(moment.states[name].role, moment.states[name].term) for moment in moments]
+    roles = [(moment.state_of(name).role, moment.state_of(name).term) for moment in moments]
     since = len(roles) - 1
     while since and roles[since - 1] == roles[-1]:
         since -= 1

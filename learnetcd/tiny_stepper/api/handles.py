@@ -26,6 +26,7 @@ from learnetcd.tiny_stepper.api.requests import TinyRequest
 from learnetcd.tiny_stepper.events.entries import decode_entry
 from learnetcd.tiny_stepper.events.recorded import MemberName, RequestId, SentMessage
 from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.simulation.rosters import REMOVED
 from learnetcd.tiny_stepper.simulation.state import State
 
 if TYPE_CHECKING:
@@ -62,19 +63,24 @@ class TinyMember(TinyClientMethods, CommonMember):
         """Start a member that is down, from its disk."""
         if not self.crashed:
             raise UserError(f"{self} is running. Crash it first.")
+        if self._state.has_left:
+            raise UserError(f"{self} has been removed. Use add_member() for a new one.")
         self._cluster._perform(Command("restart", self.name))
 
     def campaign(self) -> None:
         """Make its election timer run out. Any fsync that it waits for completes first."""
         cluster = self._cluster
         cluster._settle(lambda: self.name not in cluster._run.moment.busy, f"{self} stayed busy")
-        if self.role in ("down", "leader"):
+        if self._state.role in ("down", "leader", REMOVED):
             raise UserError(f"Only a follower or a candidate can time out, but {self} is not one.")
         cluster._perform(Command("time_out", self.name))
 
     @property
     def _state(self) -> State:
-        return self._cluster._run.moment.states[self.name]
+        states = self._cluster._run.moment.states
+        if self.name not in states:
+            raise UserError(f"back() has undone the addition of {self.name}. Add it again.")
+        return states[self.name]
 
     @property
     def _ids(self) -> dict[str, int]:
@@ -89,7 +95,7 @@ class TinyMember(TinyClientMethods, CommonMember):
     def _election(self) -> ElectionState:
         state = self._state
         ids = self._ids
-        voters = ids.values() if state.is_up else ()
+        voters = [ids[name] for name in state.roster or ids] if state.is_up else []
         return ElectionState(
             state.term, ids.get(state.voted_for, 0), ids.get(state.leader, 0), voters
         )

@@ -98,6 +98,8 @@ class TinyRequest(CommonRequest[Any]):
         self._cluster._notify_watchers()
 
     def _result(self) -> object:
+        if self._sent.operation:
+            return self._latest.response.value
         return self.changes if self._sent.verb == "watch" else self._result_of(self._latest)
 
     def _describe_failure(self) -> str:
@@ -105,6 +107,8 @@ class TinyRequest(CommonRequest[Any]):
 
     def _describe_result(self) -> str:
         sent = self._sent
+        if sent.operation:
+            return ""
         if sent.verb == "get" or is_swap(sent) or isinstance(sent.message, Txn):
             return repr(self._cluster._api.result_of(self._latest))
         return ""

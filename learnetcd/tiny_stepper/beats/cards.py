@@ -11,6 +11,7 @@ import trio
 from learnetcd.tiny.raft import Entry
 from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.loading.sources import Sources
+from learnetcd.tiny_stepper.simulation.rosters import REMOVED
 from learnetcd.tiny_stepper.simulation.safety import Safety
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.tiny_stepper.simulation.world import World
@@ -33,6 +34,7 @@ def draw_members(animation: Animation, world: World) -> list[model.Member]:
     if not animation.beats:
         return members
     earlier = animation.beats[-1].after.members
+    earlier += tuple(members[len(earlier) :])  # those that have just been added
     if world.safety.violations:
         members = list(
             map(partial(_with_lost_entries, world.safety), members, earlier, strict=False)
@@ -53,6 +55,12 @@ def _member(animation: Animation, state: State, world: World, diverges_at: int) 
         applied_index=state.applied_index,
         diverges_at=diverges_at,
     )
+    if state.role == REMOVED or (world.rosters.has_removed(state.name) and not state.is_up):
+        return replace(member, role="follower" if state.is_up else "down", membership=REMOVED)
+    if state.cluster != world.rosters.cluster:
+        member = replace(member, membership="outside")
+    if state.is_new:
+        return replace(member, is_new=True)
     if state.timer:
         ticks_left, ticks = state.timer
         left_ms = ticks_left * world.tick_ms

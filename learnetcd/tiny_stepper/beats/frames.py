@@ -17,6 +17,7 @@ from learnetcd.tiny_stepper.frames.drawing import (
 )
 from learnetcd.tiny_stepper.loading.sources import MAX_SIZE
 from learnetcd.tiny_stepper.simulation.client import Request
+from learnetcd.tiny_stepper.simulation.state import newest_roster
 from learnetcd.tiny_stepper.simulation.world import Packet, World
 from learnetcd.view_model import model
 from learnetcd.view_model.facts.members import with_outdated_leaders
@@ -47,10 +48,11 @@ def draw(
     for state, member in zip(world.states.values(), draw_members(animation, world), strict=True):
         if state.voters is not None and (state.role == "candidate" or state.name == winner):
             saving = _saving_voters(world, state.name, state.term)
-            votes = animation.votes(member, state.voters, state.quorum)
+            votes = animation.votes(member, state.voters, state.quorum, state.roster)
             meters += (replace(meter, saving=saving) for meter in votes)
         elif state.match_index is not None and counts_copies:
-            member = animation.with_copies(member, state.match_index)
+            roster = state.roster if state.roster_index else ()
+            member = animation.with_copies(member, state.match_index, roster)
             if not world.gates(state.name, "fsync"):
                 member = _with_own_copy(member)
         members.append(member)
@@ -72,10 +74,12 @@ def draw(
         for name, machine in world.machines.items()
         if machine.failure
     ]
+    voters = tuple(IDS[name] for name in newest_roster(world.states))
     has_led = frame.last_index > 0 or any(member.role == "leader" for member in members)
     return replace(
         frame,
-        empty_meter=None if has_led else empty_meter(len(members), quorum),
+        empty_meter=None if has_led else empty_meter(len(voters), quorum),
+        voters=(("", voters),) if world.sources.has_layers else (),
         links=tuple(links),
         groups=_groups(world),
         violation=world.safety.violation,
@@ -208,7 +212,7 @@ def client_flights(before: model.Frame, after: model.Frame) -> Iterator[model.Fl
 def with_timers_run_down(beat: model.Beat, names: Sequence[str]) -> model.Beat:
     """Start a beat with the timers running down, until those of some members expire."""
     members = []
-    for old, new in zip(beat.before.members, beat.after.members, strict=True):
+    for old, new in zip(beat.before.members, beat.after.members, strict=False):
         if old.timer is not None and new.name in names:
             members.append(replace(old, timer=0.0, timer_ms=0))
         else:

@@ -79,6 +79,8 @@ def _encode(text: str) -> bytes:
 def _need(request: Request, world: World, outdated: Collection[str]) -> Need | None:
     if any(gate.request is request for gate in world.gates(request.name, "response")):
         return None
+    if request.operation:  # it has several stages, and no single entry
+        return None
     if skips_log(request.message) and world.states[request.name].leader:
         return _need_without_log(request, world.states[request.name], outdated)
     if not skips_log(request.message) and _is_queued(request, world):
@@ -136,7 +138,8 @@ def _locate(command: str, world: World, outdated: Collection[str]) -> tuple[Need
         if (state.role, state.term) == ("leader", entry.term):
             if state.name in outdated:
                 return needs.OUTDATED_LEADER, state.name
-            is_stored = 2 * sum(other.durable.holds(entry) for other in states) > len(states)
+            voters = [world.states[name] for name in state.roster or world.states]
+            is_stored = 2 * sum(voter.durable.holds(entry) for voter in voters) > len(voters)
             return (needs.ACKS if is_stored else needs.MAJORITY), state.name
     return _given_a_leader(needs.COMMIT, world, outdated), ""
 

@@ -41,7 +41,11 @@ def classify(packet: Packet, step: Step, world: World) -> None:
 def _is_confirming_a_read(world: World) -> bool:
     """Whether a quorum read waits without an entry, as it does with ReadIndex."""
     for request in world.requests:
-        if request.response.state == "waiting" and request.is_quorum_read and not request.v3:
+        if (
+            request.response.state == "waiting"
+            and request.is_quorum_read
+            and not (request.v3 or request.operation)
+        ):
             entries = world.machines[request.name].state.log.entries
             if not any(entry.command and entry.command == request.command for entry in entries):
                 return True

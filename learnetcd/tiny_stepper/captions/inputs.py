@@ -59,7 +59,7 @@ def describe_input(step: Step) -> Words:
     words = _describe_input(step)
     is_counted = step.packet is not None and kind_of(step.packet) in ("ballot", "ack")
     if step.new.quorum and (is_counted or step.effect in ("timeout", "elected")):
-        quorum = f"Your code's quorum is {step.new.quorum} of {len(step.after)}."
+        quorum = f"Your code's quorum is {step.new.quorum} of {len(step.roster)}."
         assumes_majority = words.rule.startswith((MAJORITY_RULE, COMMIT_RULE))
         rule = "" if assumes_majority else words.rule
         return words._replace(rule=rule, facts=(quorum, *words.facts))
@@ -245,8 +245,11 @@ def _durability(step: Step) -> str:
     if step.effect == "commit":
         entry = step.committed[-1]
         disks = sum(state.durable.holds(entry) for state in step.after.values())
-        if 2 * disks <= len(step.after):
-            return f"But entry {entry.index} is durable on only {disks} of {len(step.after)} disks."
+        size = len(step.roster)
+        # A follower may learn of an entry that an earlier, smaller roster has committed.
+        is_older = entry.index <= step.old.roster_index
+        if 2 * disks <= size and not is_older:
+            return f"But entry {entry.index} is durable on only {disks} of {size} disks."
     if step.is_unsynced and step.effect:
         return f"{step.name}'s WAL has data that no fsync has made durable."
     return ""

@@ -78,7 +78,7 @@ def _elected(step: Step) -> Statement | None:
     new = step.new
     voters = [state for state in step.after.values() if state.name in (new.voters or ())]
     have_voted = all(state.term > new.term or state.voted_for == step.name for state in voters)
-    if new.quorum or 2 * len(voters) <= len(step.after) or not have_voted:
+    if new.quorum or 2 * len(voters) <= len(step.roster) or not have_voted:
         return None
     leaders = [state for state in step.after.values() if state.role == "leader"]
     rivals = [state for state in leaders if state is not new]
@@ -87,7 +87,7 @@ def _elected(step: Step) -> Statement | None:
         they = "they" if others.is_plural else "it"
         values = {"term": new.term, "rivals": others, "they": they}
         return Statement("elected", wording.TWO_LEADERS, values, tells=("role",))
-    votes = wording.MAJORITY_OF_VOTES.format(votes=len(voters), voters=len(step.after))
+    votes = wording.MAJORITY_OF_VOTES.format(votes=len(voters), voters=len(step.roster))
     return Statement("elected", wording.ELECTED, {"term": new.term, "votes": votes}, ("role",))
 
 
@@ -100,8 +100,8 @@ def _proposed(step: Step) -> Statement:
 def _committed(step: Step) -> Statement | None:
     entries = step.committed
     last = entries[-1]
-    holders = [name for name, state in step.after.items() if state.durable.holds(last)]
-    if step.new.quorum or 2 * len(holders) <= len(step.after) or last.term != step.new.term:
+    holders = [name for name in step.roster if step.after[name].durable.holds(last)]
+    if step.new.quorum or 2 * len(holders) <= len(step.roster) or last.term != step.new.term:
         return None
     known = max(state.commit_index for state in step.before.values())
     older = [entry for entry in entries if entry.term < last.term]

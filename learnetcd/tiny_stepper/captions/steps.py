@@ -25,7 +25,7 @@ from learnetcd.tiny_stepper.captions.words import (
     writes_among,
     writes_text,
 )
-from learnetcd.tiny_stepper.simulation.state import State
+from learnetcd.tiny_stepper.simulation.state import State, newest_roster
 from learnetcd.view_model import wording
 from learnetcd.view_model.facts.message_rules import RULES
 from learnetcd.view_model.model import Frame
@@ -164,7 +164,10 @@ def _idle(step: Step) -> Words:
                 "sending it to any follower that has not. This step skips those retries."
             )
         suggestion = Suggestion(" Write a key, or crash a member.")
-        if 2 * sum(state.is_up for state in states) <= len(states):
+        roster = newest_roster(step.after)
+        if unstarted := [name for name in roster if step.after[name].is_new]:
+            suggestion = Suggestion(f" Now start {unstarted[0]}.")
+        elif 2 * sum(step.after[name].is_up for name in roster) <= len(roster):
             suggestion = Suggestion(" No majority is running, so restart a member.")
         return Words(Sentence(_heartbeats(step), suggestion), why)
     return Words(
@@ -239,7 +242,8 @@ def _synced(step: Step) -> Statement:
 
 def _crash(step: Step) -> Words:
     lost = [entry for entry in step.old.log.entries if not step.new.log.holds(entry)]
-    running = sum(state.is_up for state in step.after.values())
+    roster = newest_roster(step.after)
+    running = sum(step.after[name].is_up for name in roster)
     why = (
         step.risk or "A member that crashes loses its memory, and the messages on their way to it."
     )
@@ -251,7 +255,7 @@ def _crash(step: Step) -> Words:
         why = "It had not saved that, or its recovery does not read it back."
     elif step.risk:
         template = "{who} crashes before a write is durable."
-    elif running == len(step.after) // 2:
+    elif running == len(roster) // 2 and step.name in roster:
         template = wording.CRASH_OF_MAJORITY + "."
     text = writes_text(lost) if lost else ""
     caption = compose(template, who=members(step.name), verb="crashes", lost=text)
@@ -265,11 +269,15 @@ def _restart(step: Step) -> Words:
         fact = f"{step.name} has already applied its log up to entry {new.applied_index}."
     elif new.log.entries:
         fact = f"{step.name} applies an entry only once it learns that the entry is committed."
+    if new.roster != step.old.roster and step.old.roster:
+        fact += f" Until it learns more, it counts by the roster {listed(new.roster)}."
     recovery = wording.describe_recovery(
         new.log.snapshot.index, new.log.last_index, new.term, has_vote=bool(new.voted_for)
     )
     caption = compose(wording.RESTARTS + recovery, who=members(step.name), role=short(new.role))
-    return Words(caption, "Recovery must drop a torn write.", f"{step.name} restarts").given(fact)
+    return Words(caption, "Recovery must drop a torn write.", f"{step.name} restarts").given(
+        fact.strip()
+    )
 
 
 def subjects_of(step: Step, caption: str) -> list[str]:

@@ -9,6 +9,7 @@ from learnetcd.tiny.raft import Entry
 from learnetcd.tiny_stepper.beats.frames import IDS
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.frames.drawing import (
+    MEMBER_VERBS,
     NOUNS,
     command_text,
     message_kind_and_label,
@@ -165,6 +166,8 @@ def noun(packet: Packet) -> str:
         return "a heartbeat reply"
     if question := QUESTION_NOUNS.get(question_name(packet.message.body)):
         return question
+    if label == "roster":
+        return "a roster"
     return label if is_added(packet) else NOUNS.get(kind, "a forwarded request")
 
 
@@ -210,8 +213,9 @@ def is_read(entry: Entry) -> bool:
 
 
 def writes_among(entries: Sequence[Entry]) -> list[Entry]:
-    """The entries that are neither no-ops nor reads."""
-    return [entry for entry in entries if entry.command and not is_read(entry)]
+    """The entries that are neither no-ops nor reads, nor about the members."""
+    commands = (entry for entry in entries if entry.command and not is_read(entry))
+    return [one for one in commands if Label(command_text(one.command)).verb not in MEMBER_VERBS]
 
 
 def writes_text(entries: Sequence[Entry]) -> str:

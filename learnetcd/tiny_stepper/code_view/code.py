@@ -14,6 +14,7 @@ from learnetcd.tiny_stepper.code_view.noted_code import noted_code
 from learnetcd.tiny_stepper.edits.changes import Change, with_marks
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
+from learnetcd.tiny_stepper.members.captions import explain
 from learnetcd.tiny_stepper.simulation.machine import Machine
 from learnetcd.tiny_stepper.v3.code import HISTORY_WRITE, decisive_line, main_call
 from learnetcd.view_model.code import Call, CodeView, most_relevant, view_of
@@ -61,7 +62,12 @@ def code_of(step: Step, machine: Machine | None) -> StepCode:
     calls = [*_worker_calls(step, machine), *machine.activity.calls]
     if step.gate and step.request and step.request.v3 and not step.gate.calls:
         return StepCode(GRPC)
-    if not step.failures and (call := main_call(step, calls)):
+    explanation = explain(step)
+    call: Call | None
+    if explanation and (found := explanation.find(calls)):
+        call, line = found
+        view = view_of(call, machine.name, line=line)
+    elif not step.failures and (call := main_call(step, calls)):
         view = view_of(call, machine.name, line=decisive_line(step, call))
     else:
         view, call = noted_code(step, calls, machine.world.sources) or _choose_call(step, machine)

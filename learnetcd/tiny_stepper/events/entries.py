@@ -7,6 +7,7 @@ import json
 from learnetcd.hooks.entry import Entry
 from learnetcd.tiny import raft
 from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.frames.drawing import command_text
 from learnetcd.tiny_stepper.frames.v3_labels import entry_label, requests_in, text_of
 from learnetcd.util.text import strictly_printable
 
@@ -34,6 +35,8 @@ def decode_entry(entry: raft.Entry) -> Entry:
         case [_, "DELETE", str(key), *_]:
             key = key.removeprefix("/")
             return Entry(entry.index, entry.term, f"delete {key}", key)
+        case [_, "roster" | "publish", *_]:
+            return Entry(entry.index, entry.term, strictly_printable(command_text(entry.command)))
         case [_, "GET", str(key), *_]:
             return Entry(entry.index, entry.term, f"get {key.removeprefix('/')}")
     return Entry(entry.index, entry.term, entry.command or "no-op")

@@ -12,6 +12,7 @@ from learnetcd.tiny import raft
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.events.entries import decode_entry
 from learnetcd.tiny_stepper.events.recorded import (
+    LAYER,
     MEMBER,
     RAFT,
     READS,
@@ -35,6 +36,9 @@ def member_events(step: Step, *, v3: bool) -> Iterator[Event]:
         yield from _disk_events(step)
         yield from _sending_events(step)
         yield from _store_events(step, v3=v3)
+        if step.old.roster != step.new.roster:
+            place = at(step.name, LAYER, "{member} applies a membership change.")
+            yield events.MembershipChanged(*place, tuple(map(member, step.new.roster)), ())
         yield from _snapshot_events(step)
         yield from _read_events(step)
     elif step.old.is_up or step.name in step.failures:

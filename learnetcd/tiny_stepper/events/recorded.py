@@ -23,6 +23,7 @@ STORE = "learnetcd.tiny.store:Store"
 V3_STORE = "learnetcd.tiny.v3.store:Store"
 V3_MEMBER = "learnetcd.tiny.v3.member:Member"
 READS = "learnetcd.tiny.v3.reads:Reads"
+LAYER = "learnetcd.tiny.layers.membership:Member"
 NETWORK = "learnetcd.tiny_stepper.simulation.world:World"
 SAFETY = "learnetcd.tiny_stepper.simulation.safety:Safety"
 

@@ -55,6 +55,8 @@ class Status(NamedTuple):
     snapshot_index: int = 0
     entries: Sequence[Entry] = ()
     saved: Sequence[Entry] = ()
+    roster_size: int = 0
+    """0 if the members never change."""
 
 
 class Position(NamedTuple):
@@ -302,7 +304,7 @@ class Journal:
                 self._causes[name] += self._replies[name, new.term]
                 self.note(name, "elected")
                 voters = (self._sent[id_].sender for id_ in self._replies[name, new.term])
-                self._add_tally(voters, new.term)
+                self._add_tally(voters, new.term, old.roster_size)
             elif old.role != "leader" and new.term != old.term:
                 self.note(name, "entered-term", new.term)
         if new.leader not in ("", name) and (old.leader, old.term) != (new.leader, new.term):
@@ -311,13 +313,13 @@ class Journal:
         if has_voted and new.voted_for not in ("", name):
             self.note(name, "voted", new.voted_for)
 
-    def _add_tally(self, repliers: Iterable[Party], term: int = 0) -> None:
+    def _add_tally(self, repliers: Iterable[Party], term: int = 0, size: int = 0) -> None:
         """Give the latest change its count: those who have replied, and its own member."""
         change = self._occurrences[-1]
         assert isinstance(change, Change)
         voters = {change.party, *repliers}
         self._occurrences[-1] = change._replace(
-            term=term, tallies=(Tally(len(voters), len(self._ids)),)
+            term=term, tallies=(Tally(len(voters), size or len(self._ids)),)
         )
 
     def _observe_writes(self, name: str, kind: ChangeKind, entries: Sequence[Entry]) -> None:
@@ -342,7 +344,7 @@ class Journal:
                     acknowledgments.setdefault(self._sent[id_].sender, id_)
             counted = [*causes, *acknowledgments.values(), self._writes.get((name, index), "")]
             change = self._note_entries(name, "committed", entries, counted)
-            self._add_tally(acknowledgments)
+            self._add_tally(acknowledgments, size=old.roster_size)
             causes.append(change)
             self._leader_commit = change
         else:

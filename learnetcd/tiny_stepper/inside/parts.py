@@ -51,7 +51,8 @@ STATUSES = {"waiting": (Text("waiting", "active"),), "unknown": (Text("got no re
 def rows(now: Moment, route: Route, request: Request | None) -> list[BoardRow]:
     """The rows in the order that the map expects. The last peer counts those that do not fit."""
     peers = [_peer_row(now, route, name) for name in route.peers]
-    if hidden := len(now.states) - 1 - len(peers):
+    others = {*(now.state_of(route.name).roster or now.states)} - {route.name}
+    if hidden := len(others) - len(peers):
         peers[-1] = replace(peers[-1], label=f"{peers[-1].label} (+{hidden} more)")
     return [_client_row(request), *_part_rows(now, route, request), *peers]
 
@@ -160,7 +161,7 @@ def _fate(now: Moment, route: Route) -> tuple[Text, ...]:
         return ()
     copies = sum(index >= entry.index for index in state.match_index.values())
     copies += state.durable.holds(entry)
-    needed = state.quorum or majority(len(now.states))
+    needed = state.quorum or majority(len(state.roster or now.states))
     return (Text(f"{count(copies, 'copy', 'copies')}, needs {needed}", "active"),)
 
 

@@ -26,6 +26,8 @@ def recovery_start(moments: Sequence[Moment], name: str, since: int) -> int | No
     None if it is down, or had caught up before the step `since`.
     """
     for number in reversed(range(max(1, len(moments) - MAX_STEPS), len(moments))):
+        if name not in moments[number - 1].states:  # it has only just been added
+            return None
         old, new = moments[number - 1].states[name], moments[number].states[name]
         if not new.is_up or (number < since and _has_caught_up(moments[number], name)):
             return None
@@ -53,7 +55,7 @@ def recovery_route(moments: Sequence[Moment], name: str, start: int) -> Route:
 
 def snapshot_route(moments: Sequence[Moment], name: str, since: int) -> Route | None:
     """The box of a member's own snapshot, unless that was on disk before the step `since`."""
-    old, new = moments[max(0, since - 1)].states[name], moments[-1].states[name]
+    old, new = moments[max(0, since - 1)].state_of(name), moments[-1].states[name]
     if not (new.is_up and old.durable.snapshot.index < new.log.snapshot.index):
         return None
     route = Route(name, moments[-1])

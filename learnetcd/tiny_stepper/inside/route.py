@@ -57,7 +57,7 @@ class Route:
 
     def __init__(self, name: str, now: Moment) -> None:
         self.name = name
-        others = (other for other in now.states if other != name)
+        others = (other for other in now.state_of(name).roster or now.states if other != name)
         self.peers = sorted(others, key=lambda other: other != now.leader)[:MAX_PEERS]
         self.entry: Entry | None = None
         self.leader = now.leader
@@ -157,7 +157,7 @@ class Route:
     def _follow_fsyncs(self, moment: Moment, entry: Entry) -> None:
         append = stage_id(self._row(self.leader, RAFT), "append")
         for name in (self.name, *self.peers):
-            state = moment.states[name]
+            state = moment.state_of(name)
             has_room = name == self.name or name != self.leader  # a peer has two boxes at most
             # Without either, the code has skipped the fsync, or has yet to begin it.
             is_synced = state.durable.holds(entry)

@@ -12,8 +12,8 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.beats.details import Details
 from learnetcd.tiny_stepper.captions.words import Statement
 from learnetcd.tiny_stepper.loading.guard import Failure
-from learnetcd.tiny_stepper.simulation.client import CLIENT, Request, Response
-from learnetcd.tiny_stepper.simulation.state import State
+from learnetcd.tiny_stepper.simulation.client import CLIENT, Request, RequestVerb, Response
+from learnetcd.tiny_stepper.simulation.state import State, newest_roster
 from learnetcd.util.text import text_to_bytes
 from learnetcd.view_model import model
 from learnetcd.view_model.code import CodeView
@@ -25,7 +25,7 @@ from learnetcd.view_model.run import Verb
 class Command:
     """What the user has done. A run is determined by its sources, its seed and its commands."""
 
-    verb: Verb | Literal["start", "next", "delete", "watch", "duplicate", "cancel"]
+    verb: Verb | Literal["start", "next", "delete", "watch", "duplicate", "cancel", "restore"]
     name: str = ""
     message: str = ""
     """The ID that the stage has for it."""
@@ -51,13 +51,32 @@ class Command:
     """For each message that the step sends: its receiver, and how often it will arrive."""
     v3: str = ""
     """A v3 request as JSON. The verb then only says whether it writes, reads or watches."""
+    operation: str = ""
+    """An operator's request, such as `member add`. See `operate`."""
 
     def as_request(self, id_: int) -> Request:
         """The client's request that this command sends."""
         verb = self.verb
         assert verb in ("put", "get", "delete", "watch")
         request = Request(id_, self.name, verb, self.key, self.value, self.is_local, self.options)
-        return replace(request, client=self.client, v3=self.v3)
+        return replace(request, client=self.client, v3=self.v3, operation=self.operation)
+
+
+OPERATIONS: dict[str, RequestVerb] = {
+    "member list": "get",
+    "member add": "put",
+    "member remove": "delete",
+    "cluster-health": "get",
+    "backup": "get",
+}
+
+
+def operate(operation: str, name: str = "", key: str = "", value: str | None = None) -> Command:
+    """The command that sends a member an operator's request.
+
+    `member add` takes a name and a URL. `member remove` takes an ID, or a machine as its `value`.
+    """
+    return Command(OPERATIONS[operation], name, key=key, value=value, operation=operation)
 
 
 def v3_command(request: object, name: str = "", client: str = CLIENT) -> Command:
@@ -131,6 +150,10 @@ class Moment:
         """One for each request so far."""
         return [request.response for request in self.requests]
 
+    def state_of(self, name: str) -> State:
+        """A member's state, even if it is added only later."""
+        return self.states.get(name) or State(name, is_new=True)
+
     def id_of(self, name: str) -> int:
         """A member's ID on the stage."""
         return list(self.states).index(name) + 1
@@ -139,7 +162,7 @@ class Moment:
     def leader(self) -> str:
         """The running leader with the highest term, or ""."""
         leaders = [state for state in self.states.values() if state.role == "leader"]
-        return max(leaders, key=lambda state: state.term).name if leaders else ""
+        return max(leaders, key=lambda state: (state.cluster, state.term)).name if leaders else ""
 
     @property
     def lasting_leader(self) -> str:
@@ -147,12 +170,14 @@ class Moment:
         if not self.leader:
             return ""
         side = self.side_of(self.leader)
-        running = [name for name, state in self.states.items() if state.is_up]
+        running = [name for name in newest_roster(self.states) if self.states[name].is_up]
         for name in running:
+            if self.states[name].cluster != self.states[self.leader].cluster:
+                continue
             if name in side:
                 if self.states[name].term > self.states[self.leader].term:
                     return ""
-            elif 2 * len(set(self.side_of(name)).intersection(running)) > len(self.states):
+            elif self.reaches_majority(name):
                 return ""
         return self.leader
 
@@ -161,8 +186,15 @@ class Moment:
         """Whether all is quiet, and each member that the leader reaches has applied as much."""
         if not (self.is_quiet and self.lasting_leader):
             return False
-        side = (self.states[name] for name in self.side_of(self.leader))
+        roster = newest_roster(self.states)
+        side = (self.states[name] for name in self.side_of(self.leader) if name in roster)
         return len({state.applied_index for state in side if state.is_up}) == 1
+
+    def reaches_majority(self, name: str) -> bool:
+        """Whether most of a member's own roster is running, and on its side of any partition."""
+        roster = self.states[name].roster or self.states
+        reached = [peer for peer in self.side_of(name) if self.states[peer].is_up]
+        return 2 * len(set(reached).intersection(roster)) > len(roster)
 
     def can_take_snapshot(self, name: str) -> bool:
         """Whether a member is free, and has applied an entry since its last snapshot."""

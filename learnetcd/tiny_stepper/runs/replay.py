@@ -106,7 +106,7 @@ def _says_the_same(old: Moment, new: Moment) -> bool:
 def changed_part(old: Moment, new: Moment) -> Part | None:
     """The first thing other than the caption that differs."""
     before, after = _parts(old), _parts(new)
-    return next((part for part in before if before[part] != after[part]), None)
+    return next((part for part in before if before[part] != after.get(part)), None)
 
 
 def _parts(moment: Moment) -> dict[Part, object]:
@@ -178,7 +178,15 @@ def _waiting_clients(moment: Moment) -> int:
 def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
     """Why an action is impossible now, or ""."""
     name = action.name
+    if name and name not in now.states:
+        return f"{name} has not been added"
     match action.verb:
+        case "restore" if any(state.is_up for state in now.states.values()):
+            return "a member is running"
+        case "restore" if len(action.groups) != 1 or not {*action.groups[0]} <= {*now.states}:
+            return "it is for other members"
+        case "restart" if now.states[name].has_left:
+            return f"{name} has been removed"
         case "deliver" | "drop" if not same_message(action, before, now):
             return "that message is not sent"
         case "restart" if now.states[name].is_up:

@@ -36,7 +36,7 @@ async def _new_recorder(kind: type[Recorder], world: World) -> Recorder:
 
 def _start_of_unfinished_calls(moments: Sequence[Moment]) -> int:
     """A later beat may show the worker thread of a member that is still busy."""
-    busy = set(moments[0].states) if moments else set()
+    busy = set(moments[-1].states) if moments else set()
     for number in reversed(range(len(moments))):
         busy &= moments[number].busy
         if not busy:

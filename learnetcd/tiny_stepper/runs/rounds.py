@@ -35,8 +35,8 @@ from learnetcd.view_model.model.occurrences import Change, Content, Transit
 from learnetcd.view_model.model.sentence import Sentence, compose
 
 EFFECTS = (
-    "elected", "timeout", "overwrite", "deposed", "commit", "snapshot", "stored", "commit-learned",
-    "vote", "follow",
+    "elected", "membership", "timeout", "overwrite", "deposed", "commit", "snapshot", "stored",
+    "commit-learned", "vote", "follow",
 )  # fmt: skip
 RANKS = (*EFFECTS, "acknowledged", "read-index", "quorum-read", "message", "fsync")
 """The kinds of step, starting with the one that most deserves a round's caption."""
@@ -203,6 +203,8 @@ def _rank(moment: Moment) -> tuple[bool, bool, int, bool]:
 def _kind(moment: Moment) -> str:
     """A beat's kind, which does not tell an overwrite from a save, or who commits."""
     beat = moment.beat
+    if beat.topic == "membership":
+        return beat.topic
     if beat.kind == "commit" and moment.states[_name(moment)].role != "leader":
         return "commit-learned"
     if beat.kind == "message" and beat.topic in ("read-index", "quorum-read"):
@@ -262,6 +264,7 @@ def merge(moments: Sequence[Moment], lead: Moment) -> Beat:
 def _with_changes_since(before: Frame, after: Frame) -> Frame:
     """A step marks a former role, term or entry, which the round's later steps would forget."""
     members = tuple(map(with_past, after.members, before.members, strict=False))
+    members += after.members[len(members) :]  # those that have been added
     return with_replaced_entries(replace(after, members=members), before)
 
 
@@ -310,8 +313,7 @@ def _after_fsyncs(statement: Statement, names: list[str], moments: Sequence[Mome
     transits = (item for item in items if isinstance(item, Transit))
     sent = [item for item in transits if item.phase == "sent" and item.sender in ids]
     if statement.template == OWN_VOTE and any(item.kind == "vote-request" for item in sent):
-        reached = [name for name in end.side_of(names[0]) if end.states[name].is_up]
-        is_hopeless = 2 * len(reached) <= len(end.states)
+        is_hopeless = not end.reaches_majority(names[0])
         template = wording.HOPELESS_TIMEOUT if is_hopeless else wording.TIMEOUT
         return statement._replace(template=template)
     if statement.topic == "vote-denied" and ids <= {item.sender for item in sent}:

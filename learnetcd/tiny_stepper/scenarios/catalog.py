@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 
 from learnetcd.errors import unknown_name_error
 from learnetcd.tiny_stepper.loading.sources import Sources
+from learnetcd.tiny_stepper.members import stories as changes
 from learnetcd.tiny_stepper.scenarios import (
     catching_up,
     elections,
@@ -36,6 +37,7 @@ class Scenario:
     size: int = 3
     v3: bool = False
     """Whether it needs the members of `v3/`."""
+    layers: bool = False
 
     def configure(self, sources: Sources) -> Sources:
         """The same code, with this scenario's cluster size and limits."""
@@ -111,6 +113,19 @@ V3_SCENARIOS = (
 )
 """What a copy with an edit of `v3/` must pass."""
 
+MEMBER_STORIES = (
+    Scenario("join", "add a fourth member", changes.join, layers=True),
+    Scenario("removed-leader", "remove the leader", changes.removed_leader, layers=True),
+    Scenario("missed-removal", "remove a crashed member", changes.missed_removal, layers=True),
+    Scenario("rival-changes", "add two members at once", changes.rival_changes, layers=True),
+    Scenario(
+        "removal-crash", "shrink to one, and crash", changes.removal_crash, size=2, layers=True
+    ),
+    Scenario("restore", "undo a mistake with a backup", changes.restore, layers=True),
+)
+"""Changes of members, and a restore."""
+MEMBER_FILES = {f"layers/{name}.py" for name in ("membership", "gossip", "members", "backup")}
+
 LAB = "lab"
 """The name of the scenario that `from_lab` makes for the code at hand."""
 KUBECTL = "kubectl"
@@ -150,10 +165,15 @@ PROJECTS = {
 }
 
 
+def concerns_members(edited: set[str]) -> bool:
+    """Whether to run `MEMBER_STORIES`. A program of its own need not fit the layers."""
+    return bool(edited & MEMBER_FILES) or edited == {"raft.py"}
+
+
 def find_scenarios(name: str) -> tuple[Scenario, ...]:
     """Look up a name that the user has typed: a scenario, or a project with all its parts."""
     by_name = {title: project.scenarios for title, project in PROJECTS.items()}
-    for scenario in (*SCENARIOS, *V3_SCENARIOS, *TTL_PARTS):
+    for scenario in (*SCENARIOS, *V3_SCENARIOS, *MEMBER_STORIES, *TTL_PARTS):
         by_name[scenario.name] = (scenario,)
     if name not in by_name:
         raise unknown_name_error(

@@ -99,8 +99,9 @@ class Trial:
                 raise ScenarioSkippedError(str(failure))
             raise ScenarioFailedError(f"{name} stopped: {failure}")
         before = self.run.moments[max(0, self.run.number - 1)].states
-        for name, state in moment.states.items():
-            self._changed_vote = self._changed_vote or _describe_changed_vote(before[name], state)
+        for name, old in before.items():
+            state = moment.states[name]
+            self._changed_vote = self._changed_vote or _describe_changed_vote(old, state)
         violation = moment.beat.after.violation or self._changed_vote
         if self._driver.awaits_lost_write and not violation.startswith(LOST_WRITE):
             return
@@ -125,7 +126,9 @@ def _describe_changed_vote(before: State, after: State) -> str:
 def try_scenario(scenario: Scenario, folder: Path) -> Verdict:
     """Run a scenario on a copy. The reason also names any code that did not run."""
     try:
-        sources = read_sources(folder, snapshot_count=scenario.snapshot_count, v3=scenario.v3)
+        sources = read_sources(
+            folder, snapshot_count=scenario.snapshot_count, v3=scenario.v3, layers=scenario.layers
+        )
         trial = Trial.unwatched(scenario, sources)
         verdict = trial.finish()
     except LoadError as error:

@@ -54,7 +54,15 @@ class ScenarioWatcher(Watcher):
         for scenario in parts:
             count = snapshot_count or scenario.snapshot_count
             is_v3 = v3 or scenario.v3
-            super().__init__(folder, seed, count, scenario.size, scenario.max_entries, v3=is_v3)
+            super().__init__(
+                folder,
+                seed,
+                count,
+                scenario.size,
+                scenario.max_entries,
+                v3=is_v3,
+                layers=scenario.layers,
+            )
             self._scenario = scenario
             self._trial = Trial(scenario, self.run)
             for _ in self.play() if plays else ():

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
+from contextvars import ContextVar
 from typing import TYPE_CHECKING
 
 import trio
 
-from learnetcd.tiny_stepper.frames.drawing import command_text
+from learnetcd.tiny_stepper.frames.drawing import MEMBER_VERBS, command_text
 from learnetcd.tiny_stepper.frames.v3_labels import logged_form, requests_in
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.simulation.state import Stall, State
@@ -22,6 +23,9 @@ if TYPE_CHECKING:
 
 STUCK_MS = 500
 """A loop that takes no input for this long is stuck, because its timer sends one every 100 ms."""
+
+current_operation: ContextVar[Request] = ContextVar("current_operation")
+"""The operator's request that a task serves."""
 
 
 class GatedInputs(trio.abc.ReceiveChannel[object]):
@@ -52,7 +56,7 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
 
     def _packet_of(self, item: object) -> Packet | None:
         for packet in self._machine.inbox:
-            if packet.message == item:
+            if (packet.original or packet.message) == item:
                 self._machine.inbox.remove(packet)
                 return packet
         return None
@@ -61,7 +65,12 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
         if not isinstance(item, str):
             return None
         label = Label(command_text(item))
-        requests = self._machine.world.requests
+        if operation := _operation_of(self._machine, item):
+            operation.command = item
+            return operation
+        if label.verb in MEMBER_VERBS:  # a member's own task has sent it
+            return None
+        requests = [request for request in self._machine.world.requests if not request.operation]
         own = [
             request
             for request in requests
@@ -93,6 +102,16 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
     async def aclose(self) -> None:
         """Close the channel."""
         await self._inputs.aclose()
+
+
+def _operation_of(machine: Machine, command: str) -> Request | None:
+    """The operation whose task waits in `Member.submit` for this command."""
+    for task in machine.tasks:
+        if operation := task.context.get(current_operation):
+            ids = (frame.f_locals.get("request_id") for frame, _ in task.iter_await_frames())
+            if any(id_ and id_ in command for id_ in ids):
+                return operation
+    return None
 
 
 def _requests_of_batch(own: list[Request], batch: Iterable[object], command: str) -> Request | None:

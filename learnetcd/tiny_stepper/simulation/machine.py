@@ -23,6 +23,7 @@ from learnetcd.tiny_stepper.simulation.activity import Activity
 from learnetcd.tiny_stepper.simulation.inbox import GatedInputs, find_stall
 from learnetcd.tiny_stepper.simulation.read_rounds import rounds_of
 from learnetcd.tiny_stepper.simulation.recovery import Recovery
+from learnetcd.tiny_stepper.simulation.rosters import client_url
 from learnetcd.tiny_stepper.simulation.state import State, state_in_memory
 from learnetcd.tiny_stepper.system.disk import DATA_ROOT, Disk, current_disk
 from learnetcd.tiny_stepper.system.threads import fsync_delay
@@ -57,6 +58,10 @@ class Gate:
     opened: trio.Event = field(default_factory=trio.Event)
 
 
+async def _without_delay(**_: object) -> None:
+    """A restore's fsyncs take no step."""
+
+
 class Machine:
     """Runs a member, and runs it again after a crash."""
 
@@ -88,6 +93,7 @@ class Machine:
         """When its loop last took an input, or else when it started."""
         self.has_run = False
         self.log_handlers = LogHandlers()
+        self._has_left = False
         self._nursery = world.nursery
         self._context = copy_context()
         self._recovery = Recovery(name, self.peers, world.sources, world.modules, world.guard)
@@ -105,6 +111,14 @@ class Machine:
         self._context.run(current_disk.set, self.disk)
         self._context.run(fsync_delay.set, partial(self.wait_at, "fsync"))
         self._context.run(self.world.nursery.start_soon, self._run)
+
+    def restore(self, backup: Any) -> None:  # noqa: ANN401 (JSON)
+        """Replace the disk of a member that is down, and write a backup to it."""
+        self.disk = Disk(self.disk.home)
+        self._context.run(current_machine.set, self)
+        self._context.run(current_disk.set, self.disk)
+        self._context.run(fsync_delay.set, _without_delay)
+        self._context.run(self.world.nursery.start_soon, self._write_backup, backup)
 
     def spawn(self, function: Callable[..., Awaitable[object]], *arguments: object) -> None:
         """Start a task in the member's process."""
@@ -135,6 +149,7 @@ class Machine:
                 if hasattr(self.member, "reads") and state.keyspace:
                     reads, leases = rounds_of(self.member, self.tasks)
                     state = replace(state, read_round=reads, lease_round=leases)
+                state = self.world.rosters.complete(state, self.member)
                 stall = find_stall(self)
                 self.state = replace(state, stall=stall) if stall else state
             except BaseException as error:  # a student's code may raise anything
@@ -143,7 +158,14 @@ class Machine:
             # If it cannot start, nothing shows that its entries are gone.
             old = self.state
             assumed = State(self.name, "down", old.term, old.voted_for, old.durable, old.durable)
-            self.state = self._recovery.state(self.disk) or assumed
+            self.state = self.world.rosters.complete(self._recovery.state(self.disk) or assumed)
+            if old.roster and old.cluster == self.state.cluster:
+                self.state = replace(
+                    self.state,
+                    roster=old.roster,
+                    roster_index=old.roster_index,
+                    has_left=self._has_left,
+                )
 
     async def wait_at(self, kind: GateKind, **subject: Any) -> None:  # noqa: ANN401 (a gate's fields)
         """Wait until the world opens a new gate."""
@@ -170,19 +192,57 @@ class Machine:
             async with trio.open_nursery() as self._nursery:
                 modules.load_process()
                 modules.load_server()
-                member = modules.new_member(
-                    self.name, self.peers, world.send, world.trace, self.random
-                )
+                member = self._new_member()
                 self._gate_inputs(member)
                 self.member = member
                 self.disk.is_starting = False
-                await member.run()
-                raise InterfaceError("`Member.run` has returned. It must loop until cancelled.")
+                if not world.sources.has_layers:
+                    await member.run()
+                    raise InterfaceError("`Member.run` has returned. It must loop until cancelled.")
+                await modules.members.serve(member, self._label(), client_url(self.name))
+                self._has_left = True
+                self.stop()
         except BaseException as error:  # a student's code may raise anything
             if self.is_caller_alive():
                 self._fail(error)
         finally:
             modules.unload()
+
+    def _new_member(self) -> Any:  # noqa: ANN401 (a student's class)
+        world = self.world
+        parts = world.send, world.trace, self.random
+        own = world.rosters.identities.get(self.name)
+        if own is None:
+            return self.modules.new_member(self.name, self.peers, *parts)
+        peers = [name for name in own.roster.urls if name != own.raft_name]
+        member = self.modules.new_member(own.raft_name, peers, *parts)
+        member.set_cluster_id(own.cluster_id)
+        member.adopt(own.roster)
+        # The first members need not publish, so that a run begins with the same log as the core's.
+        for name in () if own.cluster else world.sources.names:
+            member.apply_publish(name, name, [client_url(name)])
+        return member
+
+    def _label(self) -> str:
+        """Its `--name`, which the user has given to `member add`."""
+        own = self.world.rosters.identities[self.name]
+        url = own.roster.urls[own.raft_name]
+        additions = (one for one in reversed(self.world.requests) if one.operation == "member add")
+        labels = (
+            one.key for one in additions if one.value == url and one.response.state != "failed"
+        )
+        return self.name if own.raft_name == self.name else next(labels, self.name)
+
+    async def _write_backup(self, backup: object) -> None:
+        modules = self.world.modules.fork()
+        try:
+            modules.load_process()
+            await modules.new_wal().save(modules.layer("backup").restore(backup))
+        except BaseException as error:  # a student's code may raise anything
+            self._fail(error)
+        finally:
+            modules.unload()
+        self.stop()
 
     def _gate_inputs(self, member: object) -> None:
         channels = {

@@ -74,7 +74,7 @@ class Safety:
             self._check_leader(state)
             # A sole member raises its commit index before its fsync, but acts on it only after.
             commit_index = state.commit_index
-            if len(states) == 1:
+            if len(state.roster or states) == 1:
                 commit_index = min(commit_index, max(state.durable.last_index, state.applied_index))
             for entry in state.log.with_compacted(self._logs.get(state.name, state.log)):
                 if entry.index <= commit_index:

@@ -19,6 +19,8 @@ NAMES_BY_FUNCTION = {
     ".Machine._run": MAIN,
     ".Machine.send_tick": "timer",
     ".simulation.client.serve_request": CLIENT_HANDLER,
+    ".operations.serve_operation": CLIENT_HANDLER,
+    ".serve_health": CLIENT_HANDLER,
     ".v3.client.serve_call": CLIENT_HANDLER,
     ".v3.client.serve_watch": "watch stream",
     ".simulation.client.serve_message": "peer handler",

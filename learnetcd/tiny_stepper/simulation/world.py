@@ -15,12 +15,15 @@ from typing import Any
 import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
 
+from learnetcd.errors import UserError
 from learnetcd.tiny.member import TICK_SECONDS
 from learnetcd.tiny_stepper.frames.v3_labels import is_answer
 from learnetcd.tiny_stepper.loading.guard import Guard, InterfaceError, LoadError
 from learnetcd.tiny_stepper.loading.modules import Modules
 from learnetcd.tiny_stepper.loading.sources import Sources
+from learnetcd.tiny_stepper.members.operations import check_backup, serve_operation
 from learnetcd.tiny_stepper.outside.hiding import hidden
+from learnetcd.tiny_stepper.outside.log_handlers import hidden_process
 from learnetcd.tiny_stepper.simulation.activity import Activity
 from learnetcd.tiny_stepper.simulation.client import (
     CANCELED,
@@ -30,6 +33,7 @@ from learnetcd.tiny_stepper.simulation.client import (
     serve_request,
 )
 from learnetcd.tiny_stepper.simulation.machine import Gate, Machine, current_machine
+from learnetcd.tiny_stepper.simulation.rosters import Rosters, peer_url
 from learnetcd.tiny_stepper.simulation.safety import Safety
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.tiny_stepper.system.disk import DATA_ROOT, Node
@@ -65,6 +69,10 @@ class Packet:
     """A script has lost it, although its link is up."""
     is_planned: bool = False
     """A script will deliver it, so it is shown, and outlasts a crash of its receiver."""
+    is_refused: bool = False
+    """Its receiver's server has turned it away, because its sender is not in the roster."""
+    original: Any = None
+    """The message with the names that Raft uses, if those are not the machines'."""
 
     @property
     def key(self) -> str:
@@ -94,6 +102,7 @@ class World:
         self.nursery = nursery
         self.modules = Modules(sources, seed)
         self.machines = {name: Machine(name, self) for name in sources.names}
+        self.rosters = Rosters()
         self.pending: list[Packet | Gate] = []
         """What can happen next, in the order in which it would."""
         self.sent: list[Packet] = []
@@ -105,6 +114,8 @@ class World:
         self.copies: list[tuple[str, int]] | None = None
         """What is left of the current command's `copies`. A message that it omits is lost."""
         self.requests: list[Request] = []
+        self.forgotten = 0
+        """How many requests went to a cluster that a restore has replaced."""
         self.replayed = 0
         """How many requests of the recording have been sent."""
         self.safety = Safety()
@@ -151,10 +162,16 @@ class World:
         try:
             with self.guard.watching(self.guard.trace):
                 self.modules.load()
+            if self.sources.has_layers:
+                self._found_cluster(self.sources.names, self.sources.names)
             if self.sources.recording:
                 self._fill_disks(self.sources.recording)
         except BaseException as error:  # a student's code may raise anything
             raise LoadError(self.guard.describe(error)) from None
+
+    def _found_cluster(self, listed: Sequence[str], names: Sequence[str], id_: int = 0) -> None:
+        roster = self.modules.roster_class(0, {name: peer_url(name) for name in listed})
+        self.rosters.found(roster, list(names), id_)
 
     def _fill_disks(self, recording: Recording) -> None:
         """Give each member a snapshot of the real members' store."""
@@ -184,6 +201,25 @@ class World:
         self.machines[name].stop(loses_power=True)
         with hidden():  # a real `finally` would not run
             await self._settle()
+
+    async def restore(self, names: Sequence[str], text: str) -> None:
+        """Begin a new cluster from a backup, while all are down. The others keep their disks."""
+        backup = check_backup(text)
+        modules = self.modules.fork()
+        try:
+            with hidden_process(), self.guard.counting():
+                cluster_id = modules.layer("backup").new_cluster_id(backup=backup)
+        except Exception as error:  # a student's code may raise anything
+            raise UserError(f"The backup cannot be restored: {error!r}.") from None
+        finally:
+            modules.unload()
+        self._found_cluster(sorted({*self.rosters.members, *names}), names, cluster_id)
+        self.safety = Safety()
+        self.furthest = State("")
+        self.forgotten = len(self.requests)
+        for name in names:
+            self.machines[name].restore(backup)
+        await self._settle()
 
     def close(self) -> None:
         """End every task."""
@@ -230,7 +266,7 @@ class World:
             machine = self.machines[item.message.receiver]
             machine.inbox.append(item)
             self.arriving = item
-            machine.spawn(serve_message, machine, item.data)
+            machine.spawn(serve_message, machine, item)
         await self._settle()
         self.arriving = None
 
@@ -249,6 +285,8 @@ class World:
         machine = self.machines[request.name]
         serve_v3 = serve_watch if request.verb == "watch" else serve_call
         serve = serve_v3 if request.v3 else serve_request
+        if request.operation:
+            serve = serve_operation
         connection = self._connections[request] = trio.CancelScope()
 
         @wraps(serve)  # a task is known by its function's name
@@ -285,10 +323,21 @@ class World:
                 machine.observe()
             if any(machine.has_run for machine in stale):  # looking at a member has stopped it
                 await wait_all_tasks_blocked()
-        states = list(self.states.values())
+        self._add_machines()
+        states = [state for state in self.states.values() if state.cluster == self.rosters.cluster]
         self.safety.check(states)
         running = (state for state in states if state.is_up)
         self.furthest = max([*running, self.furthest], key=lambda state: state.applied_index)
+
+    def _add_machines(self) -> None:
+        """A member that has been added counts at once, but is down until someone starts it."""
+        for name, identity in self.rosters.identities.items():
+            if name not in self.machines:
+                self.machines[name] = Machine(name, self)
+                self.machines[name].state = State(name, cluster=identity.cluster, is_new=True)
+            machine = self.machines[name]
+            if machine.state.is_new and self.rosters.has_removed(name):  # it could never join
+                machine.state = replace(machine.state, has_left=True)
 
     # What the machines call
 
@@ -300,7 +349,8 @@ class World:
         codec = self.modules.codec
         if not isinstance(message, self.modules.raft.Message):
             raise InterfaceError(f"`outbox` holds {message!r}. Wrap it in a Message.")
-        if message.sender != name or message.receiver not in self.machines[name].peers:
+        sender, receiver = self._ends_of(message, name)
+        if sender != name or receiver not in [peer for peer in self.machines if peer != name]:
             raise InterfaceError(f"`outbox` holds {message!r}, which is not from {name} to a peer.")
         try:
             with self.guard.counting():
@@ -311,9 +361,13 @@ class World:
         if type(copy.body) is not type(message.body):
             kind = type(message.body).__name__
             raise InterfaceError(f"two classes are named {kind}. Define it once, and start again.")
-        copies = self._count_copies(message.receiver)
+        original = None
+        if (sender, receiver) != (message.sender, message.receiver):
+            original = copy
+            copy = replace(copy, sender=sender, receiver=receiver)
+        copies = self._count_copies(receiver)
         for _ in range(max(1, copies)):
-            packet = Packet(next(self._packet_numbers), copy, data)
+            packet = Packet(next(self._packet_numbers), copy, data, original=original)
             packet.due_ms = self.now_ms + self._latencies.randint(*self.sources.latency_ms)
             packet.is_planned = self.copies is not None and copies > 0
             packet.is_dropped = not copies
@@ -323,6 +377,14 @@ class World:
                 self.pending.append(packet)
             else:
                 self.lost.append(packet)
+
+    def _ends_of(self, message: Any, name: str) -> tuple[str, str]:  # noqa: ANN401 (a student's class)
+        """The machines between which a member's message travels."""
+        rosters = self.rosters
+        if self.sources.has_layers:  # it may write to a new member before anyone has looked at it
+            rosters.notice(name, self.machines[name].member.roster)
+            self._add_machines()
+        return rosters.translate(name, message.sender), rosters.translate(name, message.receiver)
 
     def _count_copies(self, receiver: str) -> int:
         if self.copies is None:

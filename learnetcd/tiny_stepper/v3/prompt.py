@@ -37,6 +37,7 @@ from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_grpc.translation import to_request
 from learnetcd.tiny_stepper.frames.v3_labels import lease_name
+from learnetcd.tiny_stepper.members.prompt import parse_member_command
 from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.tree_prompt import parse_tree_command
 from learnetcd.tiny_stepper.v3.shell import Shell, only_full_edition
@@ -96,9 +97,9 @@ def parse_input(text: str) -> Input:
         with _as_user_errors():
             for command in shell.commands():
                 name, rest = _split_verb(command.words)
-                if tree_command := parse_tree_command(name, rest):
+                if v2 := parse_tree_command(name, rest) or parse_member_command(name, rest):
                     shell.check_set(rest)
-                    result.commands.append(Parsed(tree_command, {}))
+                    result.commands.append(Parsed(v2, {}))
                     continue
                 call = _parse_call(name, rest, command, shell)
                 lines = _txn_lines(shell) if name == "txn" else []

@@ -24,7 +24,7 @@ BeatKind = Literal[
     # Anything else.
     "start", "heartbeat", "lost", "event", "routine", "violation", "walk",
     # Only in the tiny edition.
-    "tick", "idle", "wait", "message", "proposal", "fsync", "deposed", "stop",
+    "tick", "idle", "wait", "message", "proposal", "fsync", "deposed", "stop", "backup",
     # Only in the films of the Raft lab.
     "deliver", "propose", "traffic", "apply",
     # Only in the figure of a run.
@@ -48,7 +48,7 @@ Topic = Literal[
     "waiting", "stalled", "refused", "rejected", "unknown", "unchanged", "disconnect", "command",
     "apiserver", "load",
     # Stores and disks.
-    "backend", "database", "backup", "disk-fault", "lying-disk",
+    "backend", "database", "disk-fault", "lying-disk",
     # Other faults, and details.
     "client-fault", "clock", "gate", "pause", "rule", "detail",
 ]

@@ -1,0 +1,184 @@
+"""Members that join and leave, and restores, in the stepper."""
+
+import re
+import shutil
+from functools import cache
+
+import pytest
+
+from learnetcd import Cluster, TinyCluster, events
+from learnetcd.errors import RequestRejectedError, UserError
+from learnetcd.tiny_stepper import inside
+from learnetcd.tiny_stepper.loading.sources import FOLDER, read_sources
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
+from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
+from learnetcd.tiny_stepper.scenarios.catalog import MEMBER_STORIES, find_scenarios
+from learnetcd.tiny_stepper.scenarios.trial import Trial, try_scenario
+from learnetcd.view_model.facts.quorum import standing_meters
+
+
+@cache
+def played(name):
+    (scenario,) = find_scenarios(name)
+    trial = Trial(scenario, TinyRun(scenario.configure(read_sources(layers=True)), 1))
+    assert trial.finish().outcome == "passed", trial.verdict
+    return trial.run
+
+
+def beat_with(name, words):
+    return next(beat for beat in played(name).beats() if words in beat.caption)
+
+
+def etcdctl(cluster, line):
+    """Type a command at the leader, and return what it prints."""
+    cluster._run.etcdctl(cluster.wait_for_leader().name, line)
+    cluster.run_until(lambda: cluster.requests[-1].done)
+    return cluster._run.moment.responses[-1].output
+
+
+@pytest.mark.parametrize("name", [scenario.name for scenario in MEMBER_STORIES])
+def test_each_count_goes_by_its_owners_roster(name):
+    run = played(name)
+    for number, moment in enumerate(run.moments):
+        beat = moment.beat
+        assert not beat.after.violation
+        assert not re.search(r"added-\d|But entry|changes no key", beat.caption + beat.why)
+        for meter in beat.after.meters:
+            roster = moment.states[beat.after.name(meter.owner)].roster
+            assert (meter.slots, meter.needed) == (len(roster), len(roster) // 2 + 1)
+            assert not meter.reached or len(meter.yes) >= meter.needed
+        assert inside.with_inside(beat, run.moments[: number + 1], "").board
+
+
+def test_a_member_counts_before_it_starts_and_catches_up_by_snapshot():
+    beat = beat_with("join", "S1 commits the roster that adds S4")
+    assert [member.status for member in beat.after.members][3:] == ["not started"]
+    assert [(meter.needed, meter.slots) for meter in standing_meters(beat.after)] == [(3, 4)]
+    assert beat.code.function == "adopt"
+    assert beat_with("join", "S4 installs the snapshot")
+
+
+def test_a_removed_leader_leaves():
+    beat = beat_with("removed-leader", "its process ends")
+    assert (beat.after.members[0].status, beat.after.members[0].up) == ("removed", False)
+    assert not any(action.member == 1 for action in played("removed-leader").actions())
+
+
+def test_a_saved_run_keeps_a_restore_and_a_new_member(tmp_path):
+    cluster = TinyCluster(layers=True)
+    cluster.put("x", "1")
+    cluster.add_member()
+    cluster.restore(cluster.backup())
+    write_run(cluster._run, tmp_path / "run")
+    saved = read_run(tmp_path / "run")
+    run = open_run(**saved.settings)
+    assert saved.play(run) == ""
+    assert run.moment.states == cluster._run.moment.states
+
+
+def test_stepping_back_undoes_an_addition():
+    cluster = TinyCluster(layers=True)
+    cluster.put("x", "1")
+    start = cluster.trace()[-1]
+    added = cluster.add_member()
+    cluster.back(to=start)
+    with pytest.raises(UserError, match="undone"):
+        _ = added.role
+    assert cluster.get("x") == "1"
+    assert len(cluster.members) == 3
+
+
+def has_change(cluster):
+    return any(entry.command == "add member" for entry in cluster["S1"].log)
+
+
+def test_a_change_survives_a_power_failure_after_any_of_its_steps():
+    base = TinyCluster(layers=True)
+    base.put("x", "1")
+    base._run.etcdctl("S1", "member add S4 http://s4:2380")
+    while not base.requests[-1].done:
+        base._run.perform(Command("next"))
+        if base._run.moment.beat.kind not in ("commit", "fsync") or not has_change(base):
+            continue
+        cluster = base.fork()
+        for member in cluster.members[:3]:
+            member.crash()
+        for member in cluster.members[:3]:
+            member.restart()
+        assert cluster.get("x") == "1"
+        assert len(cluster.leader._state.roster) == len(cluster.members)
+        assert not cluster.violations
+
+
+def test_both_clusters_replace_a_member_with_the_same_calls():
+    def replace_member(cluster):
+        cluster.put("x", "1")
+        failed = next(member for member in cluster if not member.is_leader)
+        failed.crash()
+        cluster.remove_member(failed)
+        new = cluster.add_member()
+        cluster.run(seconds=1)
+        changes = cluster.trace(events.MembershipChanged)
+        sizes = [len(change.voters) for change in changes if change.member == cluster.leader]
+        return new.name, new.store, len(cluster.members), failed.crashed, sizes
+
+    assert replace_member(TinyCluster(layers=True)) == replace_member(Cluster())
+
+
+def test_a_restore_forgets_later_writes_and_the_old_roster():
+    cluster = TinyCluster(layers=True)
+    cluster.put("x", "1")
+    cluster.remove_member(cluster.leader)
+    backup = cluster.backup()
+    cluster.put("x", "oops")
+    cluster.add_member()
+    with pytest.raises(UserError, match="damaged"):
+        cluster.restore(backup.replace("x", "y"))
+    cluster.restore(backup)
+    assert cluster.get("x") == "1"
+    assert cluster.add_member().name == "S5"
+    assert not cluster.violations
+
+
+def test_changes_need_the_layers_and_all_members():
+    with pytest.raises(UserError, match="layers=True"):
+        TinyCluster().add_member()
+    cluster = TinyCluster(layers=True)
+    cluster.add_member(start=False)
+    with pytest.raises(RequestRejectedError, match="unhealthy"):
+        cluster.add_member()
+    cluster.remove_member("S4")
+    with pytest.raises(UserError, match="removed"):
+        cluster["S4"].restart()
+
+
+def test_the_prompt_prints_what_etcdctl_does():
+    cluster = TinyCluster(layers=True)
+    added = etcdctl(cluster, "member add spare http://spare.example:7001")
+    member_id = re.match(r"Added member named spare with ID (\w+) to cluster\n", added)[1]
+    assert f"{member_id}[unstarted]: peerURLs=http://spare" in etcdctl(cluster, "member list")
+    assert etcdctl(cluster, "cluster-health").endswith("cluster is degraded")
+    cluster["S4"].restart()
+    cluster.run(seconds=1)
+    assert etcdctl(cluster, "cluster-health").endswith("cluster is healthy")
+    assert f"etcdctl member remove {member_id}" in etcdctl(cluster, "member remove spare")
+    removed = etcdctl(cluster, f"member remove {member_id}")
+    assert removed == f"Removed member {member_id} from cluster"
+    with pytest.raises(UserError, match="NAME URL"):
+        etcdctl(cluster, "member add spare")
+
+
+def edited_copy(folder, file, old, new):
+    shutil.copytree(FOLDER, folder, ignore=shutil.ignore_patterns("__pycache__"))
+    text = (folder / file).read_text()
+    assert old in text
+    (folder / file).write_text(text.replace(old, new))
+    return folder
+
+
+def test_a_raft_that_cannot_change_its_members_skips_the_scenario(tmp_path):
+    folder = edited_copy(tmp_path / "mine", "raft.py", "self.quorum", "self.needed")
+    verdict = try_scenario(MEMBER_STORIES[0], folder)
+    assert verdict.outcome == "skipped"
+    assert "`quorum`" in verdict.reason
