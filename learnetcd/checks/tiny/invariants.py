@@ -1,5 +1,7 @@
 """Raft's safety properties (Figure 3 of the paper), checked after every step of a tiny member."""
 
+from collections import defaultdict
+
 from learnetcd.checks.tiny.cluster import NAMES, Cluster, Step
 from learnetcd.tiny.raft import Entry, Log
 
@@ -17,7 +19,7 @@ class Invariants:
         self.cluster = cluster
         self.leaders: dict[int, str] = {}
         self.applied: dict[int, Entry] = {}
-        self.acknowledged_terms = dict.fromkeys(NAMES, 0)
+        self.acknowledged_terms = defaultdict[str, int](int)
         """The latest term in which each member has replied to a leader."""
 
     def __call__(self, step: Step) -> None:
@@ -47,19 +49,23 @@ class Invariants:
             raise ViolationError(f"Election safety: {first} and {name} both won term {term}.")
 
     def check_apply(self, name: str, entry: Entry) -> None:
-        """All members apply the same entry at an index, and no future leader can lack it."""
+        """All members apply the same entry at an index."""
         if self.applied.setdefault(entry.index, entry) != entry:
             raise ViolationError(
                 f"State machine safety: {name} applied a different entry at index {entry.index} "
                 "than another member did."
             )
+        self.check_completeness(name, entry)
+
+    def check_completeness(self, name: str, entry: Entry) -> None:
+        """No future leader can lack an applied entry."""
         # Waiting for the entry to be overwritten would take many more runs. It is enough to know
         # that it could be: if all members crashed now, one that lacks it could win an election.
         logs = {member: disk.log for member, disk in self.cluster.disks.items()}
         for candidate, log in logs.items():
             voters = [voter for voter in logs if _last_position(log) >= _last_position(logs[voter])]
-            if len(voters) >= QUORUM and not _contains(log, entry):
-                holders = " and ".join(member for member in logs if _contains(logs[member], entry))
+            if len(voters) >= QUORUM and not contains(log, entry):
+                holders = " and ".join(member for member in logs if contains(logs[member], entry))
                 raise ViolationError(
                     f"Leader completeness: {name} applied entry {entry.index} of term "
                     f"{entry.term}, which is on the disk of {holders or 'no member'}. "
@@ -72,5 +78,5 @@ def _last_position(log: Log) -> tuple[int, int]:
     return log.last.term, log.last.index
 
 
-def _contains(log: Log, entry: Entry) -> bool:
+def contains(log: Log, entry: Entry) -> bool:
     return entry.index <= log.snapshot.index or log.term_at(entry.index) == entry.term

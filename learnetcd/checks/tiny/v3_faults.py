@@ -35,13 +35,10 @@ def run(edition: Edition, seed: int) -> harness.Run:
 
     async def scenario(cluster: Cluster) -> None:
         clients = Clients(cluster, import_module(f"{package}.api"))
-        cluster.observers += [result.steps.append, Invariants(cluster), clients.note_revision]
+        cluster.observers += [result.steps.append, Invariants(cluster)]
         await cluster.start()
         async with trio.open_nursery() as nursery:
-            for number in range(CLIENTS):
-                nursery.start_soon(clients.use_keys, cluster.random(f"client {number}"))
-                nursery.start_soon(clients.hold_leases, cluster.random(f"holder {number}"))
-            nursery.start_soon(clients.roam, cluster.random("watcher"))
+            clients.start(nursery)
             await trio.sleep(CALM_S)
             await harness.inject_faults(cluster)
             nursery.cancel_scope.cancel()
@@ -67,6 +64,15 @@ class Clients:
         self.values = map(str, count(1))
         self.next_revision = 1
         """Where the watcher resumes."""
+
+    def start(self, nursery: trio.Nursery) -> None:
+        """Start a task for each client."""
+        random = self.cluster.random
+        self.cluster.observers.append(self.note_revision)
+        for number in range(CLIENTS):
+            nursery.start_soon(self.use_keys, random(f"client {number}"))
+            nursery.start_soon(self.hold_leases, random(f"holder {number}"))
+        nursery.start_soon(self.roam, random("watcher"))
 
     def note_revision(self, step: Step) -> None:
         """Record when a revision is first applied."""
