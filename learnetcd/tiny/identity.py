@@ -20,7 +20,7 @@ from . import guards
 from .layers import backup
 from .layers.membership import Roster
 from .options import format_url, parse_url
-from .wal import Wal, WalError, write_and_sync
+from .wal import Wal, WalError
 
 
 @dataclass(frozen=True)
@@ -51,7 +51,7 @@ async def open_directory(options: argparse.Namespace) -> tuple[Identity, Wal]:
     await guards.check_history(directory, identity.cluster_id, identity.name, peers)
     wal = guards.open_wal(directory, options.v3)
     if is_blank:
-        save(wal, identity.cluster_id, identity if identity.roster.index else None)
+        save(directory, identity.cluster_id, identity if identity.roster.index else None)
     return identity, wal
 
 
@@ -73,11 +73,15 @@ async def join(options: argparse.Namespace) -> Identity:
     raise OSError(f"no running member knows {url}. First run `etcdctl member add`.")
 
 
-def save(wal: Wal, cluster_id: int, joined: Identity | None) -> None:
+def save(directory: Path, cluster_id: int, joined: Identity | None) -> None:
     """Write the file, before the WAL has a record. A crash in between leaves a blank directory."""
     fields = [cluster_id, joined.name, astuple(joined.roster)] if joined else [cluster_id]
-    write_and_sync(wal.path.with_name(guards.IDENTITY), "wb", json.dumps(fields).encode())
-    os.fsync(wal.directory)
+    file = directory / guards.IDENTITY
+    file.write_text(json.dumps(fields), encoding="utf-8")
+    for path in file, directory:
+        descriptor = os.open(path, os.O_RDONLY)
+        os.fsync(descriptor)
+        os.close(descriptor)
 
 
 def load(directory: Path, options: argparse.Namespace) -> Identity:
@@ -108,7 +112,7 @@ async def restore(options: argparse.Namespace) -> None:
             raise WalError(f"{directory} already has data. Choose another --data-dir.")
     for directory in directories:
         wal = guards.open_wal(directory, options.v3)
-        save(wal, backup.new_cluster_id(options.initial_cluster_token, saved), None)
+        save(directory, backup.new_cluster_id(options.initial_cluster_token, saved), None)
         (directory / guards.RESTORED).touch()
         await wal.save(backup.restore(saved))
 

@@ -79,4 +79,5 @@ def _last_position(log: Log) -> tuple[int, int]:
 
 
 def contains(log: Log, entry: Entry) -> bool:
+    """Whether a log has an applied entry, or a snapshot that covers it."""
     return entry.index <= log.snapshot.index or log.term_at(entry.index) == entry.term

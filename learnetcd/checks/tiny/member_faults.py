@@ -34,11 +34,8 @@ CALM_S = 5
 def lacking(edition: Edition) -> list[str]:
     """The attributes that a change needs, and that an edition's `Raft` does not have."""
     raft = edition.raft.Raft(NAMES[0], list(NAMES[1:]), [], Random(0))
-    return [
-        name
-        for name in _module(edition, "layers.members").NEEDED_OF_RAFT
-        if not hasattr(raft, name)
-    ]
+    needed = _module(edition, "layers.members").NEEDED_OF_RAFT
+    return [name for name in needed if not hasattr(raft, name)]
 
 
 def run(edition: Edition, seed: int, *, v3: bool = False) -> harness.Run:
@@ -207,10 +204,8 @@ class RosterInvariants(Invariants):
     def check_restart(self, name: str) -> None:
         """A member goes by the base of each change in its log, or by a later roster."""
         super().check_restart(name)
-        member, kind_of = (
-            self.cluster.members[name],
-            _module(self.cluster.edition, "layers.commands").kind_of,
-        )
+        member = self.cluster.members[name]
+        kind_of = _module(self.cluster.edition, "layers.commands").kind_of
         for entry in self.cluster.disks[name].log.entries:
             if kind_of(entry.command) == "roster":
                 *_, (base, _, _) = json.loads(entry.command)
@@ -229,9 +224,10 @@ class RosterInvariants(Invariants):
         holders = {each for each, disk in self.cluster.disks.items() if contains(disk.log, entry)}
         rosters = [roster.urls.keys() for roster in self.cluster.rosters[-2:]]
         if not any(len(holders & voters) > len(voters) // 2 for voters in rosters):
+            members = ", ".join(rosters[-1])
             raise ViolationError(
                 f"Leader completeness: {name} applied entry {entry.index}, which is only on the "
-                f"disk of {' and '.join(sorted(holders))}. The members are {', '.join(rosters[-1])}."
+                f"disk of {' and '.join(sorted(holders))}. The members are {members}."
             )
 
 
