@@ -157,11 +157,13 @@ class Narrator:
 
         if not command:
             raise UserError("Expected an etcdctl command after $, as in: $ put x 1")
-        typed = prompt.parse_input(command)
+        is_v3 = self._tiny.player.controller.run.sources.is_v3
+        parse = partial(prompt.parse_input, prefers_v2=not is_v3)
+        typed = parse(command)
         for part in prompt.TXN_PARTS if typed.open_txn is not None else ():
             self._say(f"Type the {part}, one on each line, and then an empty line.")
             command = "\n".join([command, *iter(lambda: next(self._lines, ""), ""), ""])
-        typed = prompt.parse_input(command)  # a mistake must not start v3
+        typed = parse(command)  # a mistake must not start v3
         player = self._tiny.player
         name = player.controller.frame.name(player.controller.target_member)
         self._tiny.use_api(is_v2=typed.is_v2)

@@ -26,7 +26,9 @@ from learnetcd.view_model.model.reason import join_sentences
 from learnetcd.view_model.model.sentence import MAX_LABEL_WIDTH, Noun, Sentence, Value, compose
 from learnetcd.view_model.wording import CaptionSubject
 
-KNOWN_VERBS = ("get", "delete", "txn", "compact", "grant", "renew", "revoke")
+KNOWN_VERBS = (
+    "get", "delete", "txn", "compact", "grant", "renew", "revoke", "mkdir", "setdir", "updatedir",
+)  # fmt: skip
 MAX_PAIR_LENGTH = 20
 """Two entries whose names are longer than this are only counted."""
 
@@ -189,6 +191,8 @@ def command_noun(command: str) -> str:
         return f"the delete of {short(key_label(label.key))}"
     if label.verb == "get":
         return "the read"
+    if label.verb == "sync" and not label.key:  # a copy's own `sync` may name a key
+        return "the sync"
     return f'"{short(label)}"' if is_added_command(command) else short(label)
 
 

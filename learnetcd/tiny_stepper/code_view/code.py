@@ -12,6 +12,7 @@ from learnetcd.tiny_stepper.captions.words import kind_of
 from learnetcd.tiny_stepper.code_view.folds import apply_folds
 from learnetcd.tiny_stepper.code_view.noted_code import noted_code
 from learnetcd.tiny_stepper.edits.changes import Change, with_marks
+from learnetcd.tiny_stepper.keys.code import tree_call
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.members.captions import explain
@@ -63,8 +64,9 @@ def code_of(step: Step, machine: Machine | None) -> StepCode:
     if step.gate and step.request and step.request.v3 and not step.gate.calls:
         return StepCode(GRPC)
     explanation = explain(step)
+    found = explanation.find(calls) if explanation else tree_call(step, calls)
     call: Call | None
-    if explanation and (found := explanation.find(calls)):
+    if found:
         call, line = found
         view = view_of(call, machine.name, line=line)
     elif not step.failures and (call := main_call(step, calls)):

@@ -29,6 +29,12 @@ def decode_entry(entry: raft.Entry) -> Entry:
     except ValueError:
         request = None
     match request:
+        case [_, "tree", *_, [["PUT" | "DELETE" | "GET" as method, *fields], [is_directory, *_]]]:
+            if method != "PUT" or not is_directory:
+                request = [None, method, *fields]  # as the core would have it
+    match request:
+        case [_, "tree" | "sync", *_]:
+            return Entry(entry.index, entry.term, str(command_text(entry.command)))
         case [_, "PUT", str(key), str(value), *_]:
             key = key.removeprefix("/")
             return Entry(entry.index, entry.term, f"put {key}={value}", key, value)

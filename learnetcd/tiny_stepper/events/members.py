@@ -179,6 +179,10 @@ def _store_events(step: Step, *, v3: bool) -> Iterator[Event]:
     changes = step.store_changes.get(step.name)
     if not (changes or step.restores_store):
         changes = _differences(step.old, step.new)
+    elif changes and step.new.directories is not None:  # a directory's keys go in one event
+        known = {change.key for change in changes}
+        hidden = (one for one in _differences(step.old, step.new) if one.key not in known)
+        changes = sorted([*changes, *hidden], key=attrgetter("revision"))
     store, counter = (V3_STORE, "revision") if v3 else (STORE, "index")
     for change in changes or ():
         action = "deletes {key}" if change.value is None else "sets {key} to {value!r}"

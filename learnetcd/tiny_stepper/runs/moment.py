@@ -41,6 +41,9 @@ class Command:
     """The time beyond which "next" must not run."""
     options: Mapping[str, str] = field(default_factory=dict)
     """A request's further parameters, such as `prevValue`."""
+    is_in_order: bool = False
+    words: tuple[str, ...] = ()
+    """The v2 command of etcdctl that sends the request, and prints its response."""
     delayed_links: frozenset[tuple[str, str]] = frozenset()
     """The senders and receivers whose messages "next" leaves in flight."""
     prefers_gate: bool = False
@@ -59,6 +62,7 @@ class Command:
         verb = self.verb
         assert verb in ("put", "get", "delete", "watch")
         request = Request(id_, self.name, verb, self.key, self.value, self.is_local, self.options)
+        request = replace(request, is_in_order=self.is_in_order, words=self.words)
         return replace(request, client=self.client, v3=self.v3, operation=self.operation)
 
 

@@ -15,14 +15,13 @@ from uuid import UUID
 
 import trio
 
+from learnetcd.tiny_stepper.frames.tree_labels import EPOCH_S
 from learnetcd.tiny_stepper.outside import real_files
 from learnetcd.tiny_stepper.outside.hiding import unless_hidden
 from learnetcd.tiny_stepper.system import calls, files, paths, threads
 from learnetcd.tiny_stepper.system.routing import routed
 from learnetcd.tiny_stepper.system.unsupported import Unsupported, unsupported
 
-EPOCH_S = 1_700_000_000
-"""What `time.time` returns when a run starts."""
 F_FULLFSYNC = 51
 
 LACKING = {

@@ -14,7 +14,7 @@ This loads a part of the full edition, so import it only when a command has been
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from textwrap import shorten
 from typing import Any, NamedTuple
@@ -22,9 +22,11 @@ from typing import Any, NamedTuple
 from learnetcd.errors import UserError
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.failures import CommandEnded
-from learnetcd.etcd.etcdctl.flags import UsageError
+from learnetcd.etcd.etcdctl.flags import UsageError, move_flags_first
+from learnetcd.etcd.etcdctl.flags import parse as parse_v2
 from learnetcd.etcd.etcdctl.host import CURRENT_HOST, host
 from learnetcd.etcd.etcdctl.host.real import RealHost
+from learnetcd.etcd.etcdctl.settings import GLOBAL_FLAGS
 from learnetcd.etcd.etcdctl.v3.commands import keys, txn, watch_command
 from learnetcd.etcd.etcdctl.v3.flags import parse
 from learnetcd.etcd.etcdctl.v3.lookup import split_verb
@@ -37,9 +39,10 @@ from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_grpc.translation import to_request
 from learnetcd.tiny_stepper.frames.v3_labels import lease_name
-from learnetcd.tiny_stepper.members.prompt import parse_member_command
+from learnetcd.tiny_stepper.members.prompt import ARGUMENTS, parse_member_command
+from learnetcd.tiny_stepper.keys import etcdctl
+from learnetcd.tiny_stepper.keys.prompt import REFUSALS, parse_key_command, verb_first
 from learnetcd.tiny_stepper.runs.moment import Command
-from learnetcd.tiny_stepper.runs.tree_prompt import parse_tree_command
 from learnetcd.tiny_stepper.v3.shell import Shell, only_full_edition
 from learnetcd.util.shell.pasted import Unwrapped
 from learnetcd.util.shell.syntax import ShellError
@@ -50,11 +53,13 @@ VERBS = (
     "lease grant", "lease keep-alive", "lease revoke", "lease timetolive",
 )  # fmt: skip
 EXPECTED = (
-    "Expected put, get, del, txn, watch, compact, or lease grant, keep-alive, timetolive or revoke"
+    "Expected put, get, del, txn, watch, compact, or lease grant, keep-alive, timetolive or "
+    "revoke, or one of v2's commands, such as set, mkdir or ls"
 )
 HELP = (
     "Examples: put x 1, get x --rev=2, get pods/ --prefix, del x, txn, watch x,\n"
-    "compact 3, lease grant 5, put y 1 --lease=ID, lease keep-alive ID"
+    "compact 3, lease grant 5, put y 1 --lease=ID, lease keep-alive ID.\n"
+    "In v2: set /a/x 1 --ttl 5, mk --in-order /jobs mail, ls -r, rm -r /a"
 )
 TXN_PARTS = ("compares", "success requests", "failure requests")
 OPTIONS = ("keys-only", "count-only", "keys")
@@ -89,17 +94,32 @@ class Input:
         return isinstance(self.commands[0].request, Command)
 
 
-def parse_input(text: str) -> Input:
-    """Parse any number of commands, or raise `UserError` if one of them cannot run."""
+class _OtherApiError(Exception):
+    """A command is not one of the API that is being tried."""
+
+
+def parse_input(text: str, *, prefers_v2: bool = False) -> Input:
+    """Parse any number of commands, or raise `UserError` if one of them cannot run.
+
+    Both APIs have `get` and `watch`. The preference decides if no flag or other command does.
+    """
+    for is_v2 in prefers_v2, not prefers_v2:
+        with suppress(_OtherApiError):
+            return _parse_as(text, is_v2=is_v2)
+    raise UserError("Expected commands of one API, but got both v2's and v3's.")
+
+
+def _parse_as(text: str, *, is_v2: bool) -> Input:
     shell = Shell(text)
     result = Input(notes=shell.notes)
     try:
         with _as_user_errors():
             for command in shell.commands():
                 name, rest = _split_verb(command.words)
-                if v2 := parse_tree_command(name, rest) or parse_member_command(name, rest):
-                    shell.check_set(rest)
-                    result.commands.append(Parsed(v2, {}))
+                if _needs_v2(command, name, rest) not in (None, is_v2):
+                    raise _OtherApiError
+                if is_v2:
+                    result.commands.append(Parsed(_parse_v2(name, rest, command, shell), {}))
                     continue
                 call = _parse_call(name, rest, command, shell)
                 lines = _txn_lines(shell) if name == "txn" else []
@@ -112,16 +132,14 @@ def parse_input(text: str) -> Input:
             raise
         line = shorten(shell.line, MAX_QUOTED_LENGTH, placeholder=" …")
         raise UserError(f"{error}\nNothing was sent, because of: {line}") from None
-    if any(isinstance(one.request, Command) != result.is_v2 for one in result.commands):
-        raise UserError("Expected commands of one API, but got both v2's and v3's.")
     if not result.commands:
         raise UserError("There is no command to send. A variable lasts only for its own input.")
     return result
 
 
-def parse_one(text: str) -> Parsed:
+def parse_one(text: str, *, prefers_v2: bool = False) -> Parsed:
     """Parse one command, for a caller that cannot show notes."""
-    result = parse_input(text)
+    result = parse_input(text, prefers_v2=prefers_v2)
     if len(result.commands) > 1 or set(result.notes) - {RENEWS_ONCE}:
         raise UserError("Expected one command, with no output and no flag such as --endpoints.")
     return result.commands[0]
@@ -152,10 +170,50 @@ def _as_user_errors() -> Iterator[None]:
         CURRENT_HOST.reset(token)
 
 
-def _split_verb(words: list[str]) -> tuple[str, list[str]]:
-    for program in ("learnetcd", "etcdctl"):
+def _without_program(words: list[str]) -> list[str]:
+    for program in ("learnetcd", "etcdctl", "ctl"):
         if words[:1] == [program]:
             words = words[1:]
+    return words
+
+
+def _needs_v2(command: Unwrapped, name: str, rest: list[str]) -> bool | None:
+    """Whether a command is only v2's or only v3's. None if it fits both equally well."""
+    words = verb_first(_without_program(command.words))
+    if not (name in ARGUMENTS or (words and words[0] in (*etcdctl.VERBS, *REFUSALS))):
+        return False
+    if version := command.variables.get("ETCDCTL_API"):
+        return version == "2"
+    if name in ARGUMENTS or words[0] not in VERBS:
+        return True
+    fits_v2 = fits_v3 = False
+    with suppress(UserError):
+        fits_v2 = bool(etcdctl.parse_words(words))
+    if verb := ETCDCTL.find(name):
+        with suppress(UsageError):
+            fits_v3 = bool(parse((*ETCDCTL.flags, *verb.flags), rest))
+    return None if fits_v2 == fits_v3 else fits_v2
+
+
+def _parse_v2(name: str, rest: list[str], command: Unwrapped, shell: Shell) -> Command:
+    if name in ARGUMENTS:
+        flags, arguments = parse_v2(GLOBAL_FLAGS, move_flags_first(GLOBAL_FLAGS, rest))
+        parsed = parse_member_command(name, arguments)
+        assert parsed
+    else:
+        words = verb_first(_without_program(command.words))
+        parsed = parse_key_command(words)
+        _, flags, arguments = etcdctl.parse_words(words)
+    if "username" in flags:
+        raise UserError(NO_ACCOUNTS)
+    shell.check_set(arguments)
+    ignored = {flag.name for flag in GLOBAL_FLAGS} - {"output"}
+    shell.notes += _notes("", [flag for flag in flags if flag in ignored], command.container_tool)
+    return parsed
+
+
+def _split_verb(words: list[str]) -> tuple[str, list[str]]:
+    words = _without_program(words)
     if words[:1] in (["help"], ["?"], ["-h"]) or "--help" in words:
         raise UserError(HELP)
     return split_verb(ETCDCTL, words)
@@ -200,7 +258,7 @@ def _check_count(name: str, arguments: Sequence[str]) -> None:
 
 
 def _notes(name: str, flags: Collection[str], container_tool: str) -> Iterator[str]:
-    connection = {flag.name for flag in ETCDCTL.flags} - set(OUTPUT_FLAGS)
+    connection = {flag.name for flag in (*ETCDCTL.flags, *GLOBAL_FLAGS)} - set(OUTPUT_FLAGS)
     reasons = {
         "the selected member gets each request": connection,
         "the picture shows the result": OUTPUT_FLAGS,

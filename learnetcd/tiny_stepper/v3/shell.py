@@ -12,10 +12,10 @@ from collections.abc import Iterator
 
 from learnetcd.errors import UserError
 from learnetcd.util.shell import pasted
-from learnetcd.util.shell.parser import parse
+from learnetcd.util.shell.parser import PASTED_PROMPT, parse
 from learnetcd.util.shell.syntax import Command, IncompleteInputError, Part, Script, Statement, Word
 
-PROMPT = re.compile(r"\s*\$( |$)")
+PROMPT = re.compile(rf"\s*\$( |$)|{PASTED_PROMPT}")
 
 
 def only_full_edition(feature: str) -> UserError:
@@ -43,7 +43,7 @@ class Shell:
             if PROMPT.match(self.line):
                 is_transcript = True
             elif is_transcript and self.line.partition("#")[0].strip():
-                self.notes.append("The lines without $ were skipped, as the guide's output.")
+                self.notes.append("The lines without a prompt were skipped, as the guide's output.")
                 continue
             self.notes += pasted.typography_notes(self.line)
             for statement in self._parse_line():

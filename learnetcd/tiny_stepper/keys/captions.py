@@ -1,0 +1,125 @@
+"""The words for what only the tree does. They follow from the states around a step."""
+
+from collections.abc import Collection
+
+from learnetcd.tiny_stepper.beats.step import Step
+from learnetcd.tiny_stepper.captions.words import (
+    Words,
+    entries_noun,
+    first_that_fits,
+    members,
+    short,
+    writes_among,
+)
+from learnetcd.tiny_stepper.frames.drawing import command_text, is_sync
+from learnetcd.tiny_stepper.frames.tree_labels import path_label
+from learnetcd.tiny_stepper.simulation.client import Request
+from learnetcd.tiny_stepper.simulation.world import World
+from learnetcd.util.text import count, printable_lines
+from learnetcd.view_model.labels import Label
+from learnetcd.view_model.model.sentence import compose
+
+SYNC_RULE = (
+    "No member deletes a key by its own clock. The leader puts its time into the log, as a sync, "
+    "and each member that applies it deletes the keys that are overdue by then."
+)
+TTL_RULE = "The entry holds a deadline, not a duration, so it survives an election or a restart."
+DIRECTORY_RULE = "A directory is a node without a value. A write creates the directories above it."
+REMOVAL_RULE = "A directory goes with all that it holds, in a single change."
+IN_ORDER_RULE = (
+    "An in-order key is named after the store's index when its entry is applied, so all members "
+    "choose the same name, and later keys sort after earlier ones."
+)
+
+
+def output_in(step: Step) -> str:
+    """What etcdctl has printed by the end of a step in which it gets a response."""
+    if step.cause != "response" or step.request is None:
+        return ""
+    return printable_lines(step.request.response.output)
+
+
+def with_tree(words: Words, step: Step, world: World) -> Words:
+    """Replace the words for a step that concerns a directory, an in-order key or a TTL."""
+    if step.failures:
+        return words
+    if step.cause in ("idle", "wait"):
+        return _of_wait(words, world)
+    if not step.name or step.new.directories is None:
+        return words
+    if step.proposes_sync == step.name and not step.effect:
+        template = "By {who:'s} clock, {0} is overdue, so it proposes a sync with the time."
+        caption = compose(template, _name(_first(step.new.deadlines_ms)), who=members(step.name))
+        return Words(caption, SYNC_RULE, "key is overdue", "lease")
+    if step.cause == "response" and step.request and step.request.response.state == "waiting":
+        return _of_further_event(step.request)
+    if step.effect == "commit" and step.new.role == step.old.role == "leader":
+        return _of_commit(words, step)
+    return words
+
+
+def _of_wait(words: Words, world: World) -> Words:
+    for state in world.states.values():
+        if state.role == "leader" and state.deadlines_ms:
+            key = _first(state.deadlines_ms)
+            if (left_ms := state.deadlines_ms[key] - world.now_ms) > 0:
+                caption = f"Time passes, and {_name(key)} has {left_ms / 1000:.1f} s left."
+                return words._replace(caption=caption)
+    return words
+
+
+def _of_further_event(watch: Request) -> Words:
+    template = "{who} notifies the watcher: {0}. It goes on watching."
+    caption = compose(template, short(watch.response.text), who=members(watch.name))
+    rule = (
+        "A v2 watch ends with one event, so etcdctl asks again, from the next index. "
+        "It prints nothing for a directory."
+    )
+    return Words(caption, rule, topic="notify")
+
+
+def _of_commit(words: Words, step: Step) -> Words:
+    writes = writes_among(step.applied)
+    if len(writes) != 1:
+        return words
+    outcome, rule = _outcome(step, writes[0].command)
+    if not outcome:
+        return words
+    entry, who = entries_noun(writes, [step.name]), members(step.name)
+    caption = compose("{who} commits {0}, which {1}.", entry, outcome, who=who)
+    return Words(first_that_fits(caption, words.caption), f"{words.rule} {rule}", topic=words.topic)
+
+
+def _outcome(step: Step, command: str) -> tuple[str, str]:
+    """What an entry has done to the tree, and the rule. Both are empty for a plain write."""
+    old, new = step.old, step.new
+    before, after = old.directories or frozenset(), new.directories or frozenset()
+    gone = (old.store.keys() | before) - new.store.keys() - after
+    if is_sync(command):
+        return f"expires {_names(gone)}" if gone else "expires nothing", SYNC_RULE
+    if gone & before:
+        return f"deletes {_names(gone)}", REMOVAL_RULE
+    added = new.store.keys() - old.store.keys()
+    label = Label(command_text(command))
+    if added and label.key.endswith("#") and label.key not in added:
+        return f"becomes number {min(added).rpartition('/')[2].lstrip('0')}", IN_ORDER_RULE
+    if timed := {key for key, _ in new.deadlines_ms.items() - old.deadlines_ms.items()}:
+        return f"expires at {new.deadlines_ms[min(timed)] / 1000:.1f} s", TTL_RULE
+    if created := after - before:
+        noun = "the directory" if len(created) == 1 else "the directories down to"
+        return f"creates {noun} {_name(max(created))}", DIRECTORY_RULE
+    return "", ""
+
+
+def _first(deadlines_ms: dict[str, int]) -> str:
+    return min(deadlines_ms, key=deadlines_ms.__getitem__)
+
+
+def _names(paths: Collection[str]) -> str:
+    """`a`, or `a and 2 more paths`. A directory comes before its contents."""
+    first = _name(min(paths))
+    return f"{first} and {count(len(paths) - 1, 'more path')}" if len(paths) > 1 else first
+
+
+def _name(path: str) -> str:
+    return short(path_label(path))
