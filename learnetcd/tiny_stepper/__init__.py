@@ -29,6 +29,7 @@ Using a run:
     scenarios/   the runs of `check tiny`, and the search for one that an edit breaks
     films/       fixed runs for the course
     v3/          what stepping `tiny/v3/` adds to all of these
+    keys/        what stepping directories, in-order keys and TTLs adds
     members/     what stepping a change of members, or a restore, adds
     kubectl/     a recording of Kubernetes, replayed on the v3 store
 """

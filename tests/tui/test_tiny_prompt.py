@@ -64,7 +64,7 @@ def test_an_input_is_read_as_a_shell_reads_it(text, requests):
         ("ETCDCTL_CACERT=ca.pem get tea", "--cacert"),
         ("get tea -w json --hex", "--write-out and --hex"),
         ("docker exec -it db etcdctl get tea", "docker exec"),
-        ("$ get tea\ndel tea", "without $"),
+        ("$ get tea\ndel tea", "without a prompt"),
     ],
 )
 def test_a_part_without_effect_is_named(text, part):

@@ -32,7 +32,7 @@ def tree_label(arguments: object) -> Label | None:
         case [["PUT" | "POST" as method, str(key), str(value), exists, *_], [directory, *_, end]]:
             deadline = option(f"until {run_time_ms(end) / 1000:.1f} s" if end else "")
             if method == "POST":
-                return Label(in_order_label(key, value), deadline)
+                return Label(in_order_label(key, value), deadline, verb="post")
             if directory:
                 verb = DIRECTORY_VERBS[exists]
                 return Label(f"{verb} ", path_label(key), deadline, verb=verb)

@@ -54,7 +54,7 @@ def with_tree(words: Words, step: Step, world: World) -> Words:
     if step.cause == "response" and step.request and step.request.response.state == "waiting":
         return _of_further_event(step.request)
     if step.effect == "commit" and step.new.role == step.old.role == "leader":
-        return _of_commit(words, step)
+        return _of_commit(words, step, world.now_ms)
     return words
 
 
@@ -78,11 +78,11 @@ def _of_further_event(watch: Request) -> Words:
     return Words(caption, rule, topic="notify")
 
 
-def _of_commit(words: Words, step: Step) -> Words:
+def _of_commit(words: Words, step: Step, now_ms: int) -> Words:
     writes = writes_among(step.applied)
     if len(writes) != 1:
         return words
-    outcome, rule = _outcome(step, writes[0].command)
+    outcome, rule = _outcome(step, writes[0].command, now_ms)
     if not outcome:
         return words
     entry, who = entries_noun(writes, [step.name]), members(step.name)
@@ -90,7 +90,7 @@ def _of_commit(words: Words, step: Step) -> Words:
     return Words(first_that_fits(caption, words.caption), f"{words.rule} {rule}", topic=words.topic)
 
 
-def _outcome(step: Step, command: str) -> tuple[str, str]:
+def _outcome(step: Step, command: str, now_ms: int) -> tuple[str, str]:
     """What an entry has done to the tree, and the rule. Both are empty for a plain write."""
     old, new = step.old, step.new
     before, after = old.directories or frozenset(), new.directories or frozenset()
@@ -98,13 +98,14 @@ def _outcome(step: Step, command: str) -> tuple[str, str]:
     if is_sync(command):
         return f"expires {_names(gone)}" if gone else "expires nothing", SYNC_RULE
     if gone & before:
-        return f"deletes {_names(gone)}", REMOVAL_RULE
+        contents = f", with {count(len(gone) - 1, 'path')} in it" if len(gone) > 1 else ""
+        return f"removes a directory{contents}", REMOVAL_RULE
     added = new.store.keys() - old.store.keys()
-    label = Label(command_text(command))
-    if added and label.key.endswith("#") and label.key not in added:
+    if added and Label(command_text(command)).verb == "post":
         return f"becomes number {min(added).rpartition('/')[2].lstrip('0')}", IN_ORDER_RULE
     if timed := {key for key, _ in new.deadlines_ms.items() - old.deadlines_ms.items()}:
-        return f"expires at {new.deadlines_ms[min(timed)] / 1000:.1f} s", TTL_RULE
+        left_ms = max(0, new.deadlines_ms[min(timed)] - now_ms)
+        return f"has {left_ms / 1000:.1f} s left", TTL_RULE
     if created := after - before:
         noun = "the directory" if len(created) == 1 else "the directories down to"
         return f"creates {noun} {_name(max(created))}", DIRECTORY_RULE

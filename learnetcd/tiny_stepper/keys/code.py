@@ -23,6 +23,7 @@ APPLY = (
     Landmark("expire", calls="delete"),
     Landmark("put", calls="EtcdError"),
     Landmark("delete", calls="EtcdError"),
+    Landmark("get", calls="EtcdError"),
     Landmark("missing", calls="EtcdError"),
     Landmark("apply", calls="join"),
     Landmark("put", assigns="nodes"),
