@@ -1,12 +1,17 @@
-"""Kubernetes and `etcdctl lease keep-alive` on `learnetcd tiny --v3`, through ten dead leaders."""
+"""Kubernetes and `etcdctl lease keep-alive` on `learnetcd tiny --v3`, as leaders die and pause."""
 
+import json
+import signal
 import subprocess
+from base64 import b64encode
+from contextlib import closing
+from http.client import HTTPConnection
 from itertools import count
 
 from tests.etcd.etcdctl.running import run_program
 from tests.real_kubernetes.programs import apiserver
 from tests.support.processes import environment
-from tests.support.waiting import wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tiny.cluster import TinyCluster
 
 KILLS = 10
@@ -14,7 +19,28 @@ TTL_S = 20
 """Long enough for a stall of the machine, but shorter than the test."""
 
 
-def test_neither_a_write_nor_a_lease_is_lost(tmp_path):
+def read_at_replaced_leader(cluster, value):
+    """Pause the leader, write through its successor, and return whether the first has the write."""
+    leader = cluster.leader()
+    others = ",".join(member.url for member in cluster.members if member is not leader)
+    with closing(HTTPConnection("127.0.0.1", leader.port, timeout=TIMEOUT_S)) as reader:
+        leader.process.send_signal(signal.SIGSTOP)
+        try:
+            wait_until(
+                lambda: run_program("etcdctl", f"--endpoints={others}", "put", "n", value).out
+            )
+            # The read waits in the socket, so the leader wakes up to it.
+            reader.request("POST", "/v3/kv/range", json.dumps({"key": b64encode(b"n").decode()}))
+        finally:
+            leader.process.send_signal(signal.SIGCONT)
+        response = json.load(reader.getresponse())
+    if "error" in response:
+        return False
+    assert response["kvs"][0]["value"] == b64encode(value.encode()).decode()
+    return True
+
+
+def test_no_read_is_stale_and_neither_a_write_nor_a_lease_is_lost(tmp_path):
     acknowledged = set()
     names = (f"map-{number}" for number in count())
     with (
@@ -39,12 +65,15 @@ def test_neither_a_write_nor_a_lease_is_lost(tmp_path):
         with subprocess.Popen(command, env=variables, stdout=subprocess.DEVNULL) as keep_alive:
             try:
                 etcdctl("put", "held", "yes", f"--lease={lease}")
-                for _ in range(KILLS):
+                reads = []
+                for number in range(KILLS):
+                    reads.append(read_at_replaced_leader(cluster, str(number)))
                     leader = cluster.leader()
                     leader.kill()
                     wait_until(create)
                     cluster.start(leader)
                     wait_until(create)
+                assert any(reads)
                 assert keep_alive.poll() is None
                 assert etcdctl("get", "held") == "held\nyes\n"
             finally:
