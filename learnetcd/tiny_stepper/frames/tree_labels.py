@@ -22,8 +22,8 @@ def path_label(key: str) -> Label:
 
 
 def in_order_label(directory: str, value: str) -> Label:
-    """`jobs/#=mail`. The key gets its number only when the entry is applied."""
-    return pair_label(f"{directory}/#".lstrip("/"), value)
+    """`jobs/+=mail`. The key gets its number only when the entry is applied."""
+    return pair_label(f"{directory}/+".lstrip("/"), value)
 
 
 def tree_label(arguments: object) -> Label | None:
