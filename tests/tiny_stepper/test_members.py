@@ -1,7 +1,6 @@
 """Members that join and leave, and restores, in the stepper."""
 
 import re
-import shutil
 from functools import cache
 
 import pytest
@@ -9,13 +8,16 @@ import pytest
 from learnetcd import Cluster, TinyCluster, events
 from learnetcd.errors import RequestRejectedError, UserError
 from learnetcd.tiny_stepper import inside
+from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.loading.sources import FOLDER, read_sources
 from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
 from learnetcd.tiny_stepper.scenarios.catalog import MEMBER_STORIES, find_scenarios
+from learnetcd.tiny_stepper.scenarios.search import Search
 from learnetcd.tiny_stepper.scenarios.trial import Trial, try_scenario
 from learnetcd.view_model.facts.quorum import standing_meters
+from tests.tiny_stepper.copies import copy_with
 
 
 @cache
@@ -169,16 +171,46 @@ def test_the_prompt_prints_what_etcdctl_does():
         etcdctl(cluster, "member add spare")
 
 
-def edited_copy(folder, file, old, new):
-    shutil.copytree(FOLDER, folder, ignore=shutil.ignore_patterns("__pycache__"))
-    text = (folder / file).read_text()
-    assert old in text
-    (folder / file).write_text(text.replace(old, new))
-    return folder
-
-
 def test_a_raft_that_cannot_change_its_members_skips_the_scenario(tmp_path):
-    folder = edited_copy(tmp_path / "mine", "raft.py", "self.quorum", "self.needed")
+    text = (FOLDER / "raft.py").read_text().replace("self.quorum", "self.needed")
+    folder = copy_with(tmp_path, "raft.py", text)
     verdict = try_scenario(MEMBER_STORIES[0], folder)
     assert verdict.outcome == "skipped"
     assert "`quorum`" in verdict.reason
+
+
+@pytest.mark.parametrize(
+    ("name", "file", "line"),
+    [
+        ("join", "membership", "raft.quorum = len"),
+        ("join", "membership", "raft.peers = ["),
+        ("join", "membership", "raft.next_index = {"),
+        ("join", "membership", "raft.match_index = {"),
+        ("join", "membership", "self.adopt(self.stored_roster())"),
+        ("join", "membership", 'write_note(self.store, "roster"'),
+        ("join", "membership", 'write_note(self.store, f"member'),
+        ("removed-leader", "membership", 'raft.follow("")'),
+        ("removed-leader", "membership", "nursery.start_soon(self.finish_removals)"),
+        ("missed-removal", "gossip", "self.adopt(theirs)"),
+        ("rival-changes", "membership", "raise EtcdError(101"),
+        ("removal-crash", "membership", "self.raft.commit_index = max("),
+        ("restore", "backup", "await self.catch_up_with_log()"),
+        ("restore", "backup", "self.cluster_id = cluster_id"),
+        ("restore", "backup", "self.send = lambda"),
+    ],
+)
+def test_a_scenario_fails_without_the_line_that_it_is_about(name, file, line, tmp_path):
+    file = f"layers/{file}.py"
+    (whole,) = re.findall(f"{re.escape(line)}.*", (FOLDER / file).read_text())
+    (scenario,) = find_scenarios(name)
+    verdict = try_scenario(scenario, copy_with(tmp_path, file, {whole: "pass"}))
+    assert verdict.outcome == "failed"
+
+
+def test_deleting_a_line_of_a_layer_opens_the_run_that_needed_it(tmp_path):
+    line = "        raft.quorum = len(roster.urls) // 2 + 1\n"
+    search = Search(Watcher(copy_with(tmp_path, "layers/membership.py", {line: ""})))
+    while not (search.found or search.poll()):
+        pass
+    assert "2 of 4 copies" in search.found.failure
+    assert "majorities overlap" in search.found.purpose

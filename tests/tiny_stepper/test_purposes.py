@@ -12,6 +12,7 @@ from learnetcd.util.edits import code_lines, released_texts
 from tests.tiny_stepper.copies import copy_with
 
 FILES = sorted(set(simulated_files(v3=True)) - {"raft.py", "v3/__init__.py"})
+FILES += ["layers/membership.py", "layers/backup.py"]
 
 
 @pytest.mark.parametrize("file", FILES)

@@ -43,8 +43,13 @@ def removed_leader(driver: Driver) -> Script:
     """A leader commits its own removal, steps down, and leaves once it has a successor."""
     yield from driver.elect()
     old = driver.moment.leader
-    yield from _succeed(driver, operate("member remove", old, old, old))
-    require(driver.moment.leader != old, f"{old} has been removed, but it still leads.")
+    removal = yield from _send(driver, operate("member remove", old, old, old))
+    yield from driver.wait(
+        lambda: old not in driver.moment.states[old].roster or driver.response(removal).text
+    )
+    is_listed = old in driver.moment.states[old].roster
+    require(is_listed or driver.moment.leader != old, f"{old} has been removed, but still leads.")
+    yield from _finish(driver, removal)
     yield from _see_off(driver, old)
     yield from driver.put("x", "1")
 

@@ -83,7 +83,9 @@ def find_reason(sources: Sources, earlier: Sequence[Change] = ()) -> Reason:
 
 def _compare(sources: Sources, change: Change) -> tuple[Counter[str], Counter[str]]:
     """The statements that a change has removed, and those that it has added."""
-    if file_name(change.path).startswith("v3/"):  # its classes have the names of those listed
+    if file_name(change.path).startswith(
+        ("v3/", "layers/")
+    ):  # its classes have the names of those listed
         return Counter(), Counter()
     new = statements(sources.texts[change.path])
     try:

@@ -19,6 +19,8 @@ from learnetcd.tiny_stepper.loading.sources import FOLDER, Sources, read_sources
 from learnetcd.tiny_stepper.scenarios.catalog import (
     LAB,
     LEASE_STORIES,
+    MEMBER_FILES,
+    MEMBER_STORIES,
     READ_STORIES,
     RESPONSES,
     SCENARIOS,
@@ -53,6 +55,8 @@ VERDICTS = {
 def read_edit(watcher: Watcher) -> Sources:
     """A watcher's code. If `v3/` is edited, that is included, even if its run does not use it."""
     folder = watcher.folder or FOLDER
+    if not watcher.run.sources.has_layers and editions.edited_files(folder) & MEMBER_FILES:
+        return with_changes(read_sources(folder, layers=True))
     if watcher.run.sources.is_v3 or not any(map(_is_v3, editions.edited_files(folder))):
         return watcher.run.sources
     return with_changes(read_sources(folder, v3=True))
@@ -88,7 +92,9 @@ class Search:
         with _copy_of(self.sources) as copy:
             edited = editions.edited_files(copy)
             stages = []
-            if not edited or not all(map(_is_v3, edited)):
+            if edited & MEMBER_FILES:
+                stages.append(self._play(MEMBER_STORIES, self.sources))
+            if not edited or not all(map(_is_v3, edited - MEMBER_FILES)):
                 stages.append(self._search_v2(edited))
             if any(map(_is_v3, edited)):
                 stages.append(self._search_v3(set(filter(_is_v3, edited)), copy))
