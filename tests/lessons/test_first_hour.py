@@ -156,9 +156,9 @@ def count_code_lines(source):
 
 
 def test_the_readme_has_the_size_of_the_tiny_edition():
-    count = sum(
-        count_code_lines(path.read_text("utf-8")) for path in ROOT.glob("learnetcd/tiny/*.py")
-    )
+    for_operators = "options", "guards", "identity"  # these are no part of etcd's core
+    paths = [path for path in ROOT.glob("learnetcd/tiny/*.py") if path.stem not in for_operators]
+    count = sum(count_code_lines(path.read_text("utf-8")) for path in paths)
     assert int(re.search(r"about (\d+) lines", README)[1]) == pytest.approx(count, rel=0.1)
 
 
