@@ -85,7 +85,7 @@ def _compare(sources: Sources, change: Change) -> tuple[Counter[str], Counter[st
     """The statements that a change has removed, and those that it has added."""
     if file_name(change.path).startswith(
         ("v3/", "layers/")
-    ):  # its classes have the names of those listed
+    ):  # their classes have the listed names
         return Counter(), Counter()
     new = statements(sources.texts[change.path])
     try:
