@@ -57,6 +57,8 @@ def functions(source):
             if isinstance(member, ast.FunctionDef | ast.AsyncFunctionDef):
                 classes = [decorator.args[0].id for decorator in member.decorator_list]
                 member.decorator_list = []
+                if docstring := ast.get_docstring(member):  # a cell indents it less
+                    member.body[0].value.value = docstring
                 yield ".".join(filter(None, [owner, *classes, member.name])), ast.dump(member)
 
 

@@ -67,7 +67,7 @@ def test_the_values_agree_with_the_captions():
         return [line.value for line in beat.code.lines]
 
     assert decisive(labeled("recovery")).value == "1 × HardState, 2 × Entry"
-    assert "5 >= 5 is True" in values(labeled("snapshot"))
+    assert "5 > 0 is True" in values(labeled("snapshot"))
     # S1 executes entry 2, so the comparison for entry 3 would mislead.
     (rebuild,) = [beat for beat in walk.beats() if beat.code.function == "apply_committed"]
     assert "3 > 3 is False" not in values(rebuild)
