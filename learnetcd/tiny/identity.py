@@ -19,7 +19,7 @@ from zlib import crc32
 from . import guards
 from .layers import backup
 from .layers.membership import Roster
-from .options import format_url, parse_url
+from .options import format_url
 from .wal import Wal, WalError
 
 
@@ -47,8 +47,7 @@ async def open_directory(options: argparse.Namespace) -> tuple[Identity, Wal]:
         identity = await join(options)
     else:
         identity = from_options(options, backup.new_cluster_id(options.initial_cluster_token))
-    peers = [parse_url(identity.roster.urls[peer]) for peer in identity.peers]
-    await guards.check_history(directory, identity.cluster_id, identity.name, peers)
+    await guards.check_history(directory, identity.cluster_id, identity.name, identity.roster)
     wal = guards.open_wal(directory, options.v3)
     if is_blank:
         save(directory, identity.cluster_id, identity if identity.roster.index else None)

@@ -150,6 +150,15 @@ def test_a_restored_member_refuses_an_old_one_and_keeps_v3_data(tmp_path):
         assert "has already run from this backup" in second.output()
 
 
+def test_a_member_that_was_never_added_is_told_so(tmp_path):
+    with TinyCluster(tmp_path, size=1) as cluster:
+        new = TinyMember(tmp_path, "m2")
+        for state in "new", "existing":
+            new.start(f"{cluster.flag},m2={new.peer_url}", f"--initial-cluster-state={state}")
+            assert new.process.wait(TIMEOUT_S) == 1
+            assert "etcdctl member add" in new.output()
+
+
 def test_members_with_different_tokens_refuse_each_other(tmp_path):
     cluster = TinyCluster(tmp_path, size=2)
     first, second = cluster.members

@@ -109,6 +109,7 @@ def test_a_removed_members_word_confirms_no_leader():
     async def scenario(cluster):
         leader = leader_of(cluster)
         name, (old, rest) = leader.raft.name, leader.raft.peers
+        cluster.observers.clear()  # the following rosters are in no log
         urls = dict.fromkeys([name, old, rest, "new"], "url")
         leader.adopt(Roster(50, urls))
         cluster.isolate(name)
