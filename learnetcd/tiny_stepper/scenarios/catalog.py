@@ -9,6 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from learnetcd.errors import unknown_name_error
+from learnetcd.tiny_stepper.keys import stories as tree
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.members import stories as changes
 from learnetcd.tiny_stepper.scenarios import (
@@ -113,6 +114,16 @@ V3_SCENARIOS = (
 )
 """What a copy with an edit of `v3/` must pass."""
 
+TREE_STORIES = (
+    Scenario("directories", "fill and empty a tree", tree.directories, size=1, layers=True),
+    Scenario("expiring-key", "let a key expire after a crash", tree.expiring_key, layers=True),
+    Scenario("deadlines", "replace and restore TTLs", tree.changed_deadlines, size=1, layers=True),
+)
+"""Directories, in-order keys and TTLs."""
+TREE_FILES = {
+    f"layers/{name}.py" for name in ("commands", "tree", "deadlines", "watches", "keys", "formats")
+}
+
 MEMBER_STORIES = (
     Scenario("join", "add a fourth member", changes.join, layers=True),
     Scenario("removed-leader", "remove the leader", changes.removed_leader, layers=True),
@@ -173,7 +184,7 @@ def concerns_members(edited: set[str]) -> bool:
 def find_scenarios(name: str) -> tuple[Scenario, ...]:
     """Look up a name that the user has typed: a scenario, or a project with all its parts."""
     by_name = {title: project.scenarios for title, project in PROJECTS.items()}
-    for scenario in (*SCENARIOS, *V3_SCENARIOS, *MEMBER_STORIES, *TTL_PARTS):
+    for scenario in (*SCENARIOS, *V3_SCENARIOS, *TREE_STORIES, *MEMBER_STORIES, *TTL_PARTS):
         by_name[scenario.name] = (scenario,)
     if name not in by_name:
         raise unknown_name_error(

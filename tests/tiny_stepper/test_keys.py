@@ -1,0 +1,127 @@
+"""etcdctl's v2 commands, stepped on the layers."""
+
+import pytest
+
+from learnetcd import RequestRejectedError, TinyCluster, events
+from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.loading.sources import FOLDER
+from learnetcd.tiny_stepper.runs.run import open_run
+from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
+from learnetcd.tiny_stepper.scenarios.catalog import TREE_STORIES
+from learnetcd.tiny_stepper.scenarios.search import Search
+from learnetcd.tiny_stepper.scenarios.trial import try_scenario
+from learnetcd.tiny_stepper.v3.prompt import parse_input
+from learnetcd_tui.app.etcdctl_prompt import send_input
+from learnetcd_tui.players.tiny_controller import TinyController
+from tests.tiny_stepper.copies import copy_with
+
+
+def typed(text, run=None):
+    controller = TinyController(run or open_run(size=1, layers=True))
+    send_input(controller, "S1", parse_input(text, prefers_v2=True), controller.perform)
+    return controller
+
+
+@pytest.mark.parametrize(
+    ("text", "prefers_v2", "is_v2"),
+    [
+        ("get tea", True, True),
+        ("get tea", False, False),
+        ("get tea --prefix", True, False),
+        ("get tea toast", True, False),
+        ("watch tea; put tea 1", True, False),
+        ("ETCDCTL_API=3 etcdctl get tea", True, False),
+        ("watch --recursive /", False, True),
+        ("[ann@pot ~]# etcdctl -o extended get /tea\nKey: /tea", False, True),
+        ("etcdctl --endpoints=$HOSTS ls", False, True),
+        ("etcdctl --endpoints http://pot:2379 member list", False, True),
+    ],
+)
+def test_a_run_keeps_its_api_unless_a_command_needs_the_other(text, prefers_v2, is_v2):
+    assert parse_input(text, prefers_v2=prefers_v2).is_v2 == is_v2
+
+
+@pytest.mark.parametrize(
+    ("text", "part"),
+    [
+        ("exec-watch /tea -- ls", "`exec-watch`"),
+        ("backup --data-dir d", "`backup`"),
+        ("get --consistent /tea", "--quorum"),
+        ("set /tea green hot", "'hot'"),
+        ("set /tea", "a value"),
+        ("mkdir", "key required"),
+        ("set /tea 1 --ttl soon", "soon"),
+        ("-o yaml ls", "yaml"),
+        ("ls ../..", "`..`"),
+    ],
+)
+def test_what_cannot_run_is_named(text, part):
+    with pytest.raises(UserError) as error:
+        parse_input(text, prefers_v2=True)
+    assert part in str(error.value)
+
+
+def test_a_key_counts_down_in_its_tree_and_expires_in_a_few_presses():
+    controller = typed("mkdir /shelf; set /pot/tea green --ttl 3")
+    assert controller.view().beat.aside == "green"
+    tree = ["pot/", "  tea = green  (3.0 s left)", "shelf/"]
+    assert controller.run.details("store", 1) == tree
+    for _ in range(2):
+        controller.next()
+    assert controller.run.details("store", 1) == ["pot/", "shelf/"]
+    assert controller.view().beat.code.function == "expire"
+    for _ in range(2):
+        controller.back()
+    assert controller.run.details("store", 1) == tree
+
+
+def test_a_watch_prints_each_event_also_in_a_saved_run(tmp_path):
+    run = typed("watch -r --forever /; mkdir /pot; mk --in-order /pot 1; set /tea 2").run
+    write_run(run, tmp_path / "tea.run")
+    saved = read_run(tmp_path / "tea.run")
+    assert saved.version == "4"  # which earlier releases refuse
+    again = open_run(**saved.settings)
+    assert not saved.play(again)
+    lines = ["[create] /pot/00000000000000000002", "1", "[set] /tea", "2"]
+    assert again.moment.responses[0].output.splitlines() == lines
+
+
+def test_a_run_moves_to_v3_only_if_it_has_not_written_through_v2():
+    watcher = Watcher(None, size=1, layers=True)
+    typed("watch tea", watcher.run)
+    watcher.use_v3()
+    assert watcher.run.moment.requests[0].v3
+    watcher = Watcher(None, size=1, layers=True)
+    typed("set tea 1", watcher.run)
+    with pytest.raises(UserError, match="v2"):
+        watcher.use_v3()
+
+
+def test_a_key_that_goes_with_its_directory_is_an_event_and_no_stale_read():
+    cluster = TinyCluster(size=1, layers=True)
+    for line in "mkdir /a --ttl 1", "mkdir /b --ttl 1", "set /a/x 1", "set /c/x 1", "rm -r /c":
+        cluster.etcdctl(line)
+    cluster.run(seconds=2)
+    assert cluster.get("a/x") is cluster.get("c/x") is None
+    with pytest.raises(RequestRejectedError, match="100: Key not found"):
+        cluster.etcdctl("get /b")
+    deleted = [event.key for event in cluster.trace(events.KeyChanged) if event.value is None]
+    assert deleted == ["c/x", "a/x"]
+    assert not cluster.violations
+
+
+@pytest.mark.parametrize("scenario", TREE_STORIES, ids=lambda scenario: scenario.name)
+def test_the_original_passes(scenario):
+    assert try_scenario(scenario, FOLDER).outcome == "passed"
+
+
+def test_deleting_a_line_opens_the_run_that_needed_it(tmp_path):
+    copy_with(
+        tmp_path, "layers/tree.py", "        self.link(key)\n        self.dead", "        self.dead"
+    )
+    search = Search(Watcher(tmp_path))
+    while not search.poll():
+        pass
+    assert search.found.failure
+    assert "through its directory" in search.found.purpose
