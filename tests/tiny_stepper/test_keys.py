@@ -67,10 +67,11 @@ def test_a_key_counts_down_in_its_tree_and_expires_in_a_few_presses():
     assert controller.view().beat.aside == "green"
     tree = ["pot/", "  tea = green  (3.0 s left)", "shelf/"]
     assert controller.run.details("store", 1) == tree
-    for _ in range(2):
-        controller.next()
+    assert set(controller.frame.stores.rows[0].cells) == {"pot/tea=green (3 s)", "shelf/"}
+    controller.next()
+    assert controller.view().beat.code.function == "propose_syncs"
+    controller.next()
     assert controller.run.details("store", 1) == ["pot/", "shelf/"]
-    assert controller.view().beat.code.function == "expire"
     for _ in range(2):
         controller.back()
     assert controller.run.details("store", 1) == tree
@@ -85,6 +86,13 @@ def test_a_watch_prints_each_event_also_in_a_saved_run(tmp_path):
     assert not saved.play(again)
     lines = ["[create] /pot/00000000000000000002", "1", "[set] /tea", "2"]
     assert again.moment.responses[0].output.splitlines() == lines
+
+
+def test_a_note_does_not_hide_the_output():
+    controller = typed("watch /tea")
+    text = "etcdctl --endpoints=$HOSTS set /tea green; ls"
+    note = send_input(controller, "S1", parse_input(text), controller.perform)
+    assert note.splitlines()[:-1] == ["green", "green", "/tea"]
 
 
 def test_a_run_moves_to_v3_only_if_it_has_not_written_through_v2():
@@ -117,11 +125,9 @@ def test_the_original_passes(scenario):
 
 
 def test_deleting_a_line_opens_the_run_that_needed_it(tmp_path):
-    copy_with(
-        tmp_path, "layers/tree.py", "        self.link(key)\n        self.dead", "        self.dead"
-    )
-    search = Search(Watcher(tmp_path))
+    folder = copy_with(tmp_path, "layers/tree.py", {"self.remove_contents(key)": "pass"})
+    search = Search(Watcher(folder))
     while not search.poll():
         pass
     assert search.found.failure
-    assert "through its directory" in search.found.purpose
+    assert "all that it holds" in search.found.purpose

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 from dataclasses import replace
+from math import ceil
+from posixpath import dirname
 
 from learnetcd.tiny_stepper.beats.frames import IDS
 from learnetcd.tiny_stepper.frames.v3_labels import is_read, skips_log
@@ -11,6 +13,7 @@ from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.tiny_stepper.simulation.world import Packet, World
 from learnetcd.view_model.facts.meters import with_commit_meters
+from learnetcd.view_model.labels import Label, key_label, pair_label
 from learnetcd.view_model.model import Frame, needs
 from learnetcd.view_model.model.needs import Need
 from learnetcd.view_model.model.stores import Contents, Stores, compare_stores
@@ -58,18 +61,27 @@ def _stores(world: World) -> Stores | None:
     if newest.applied_index and newest.store_index is None and not newest.store:
         return None  # a student's store may keep its keys where we cannot find them
     members = {
-        IDS[state.name]: _contents(state) if state.is_up else None
+        IDS[state.name]: _contents(state, world.now_ms) if state.is_up else None
         for state in world.states.values()
     }
     revisions = {
         _encode(key): index for key, index in newest.versions.items() if isinstance(index, int)
     }
-    return compare_stores(members, _contents(newest), revisions)
+    return compare_stores(members, _contents(newest, world.now_ms), revisions)
 
 
-def _contents(state: State) -> Contents:
-    values = {_encode(key): _encode(value) for key, value in state.store.items()}
-    return Contents(values, len(values), state.applied_index)
+def _contents(state: State, now_ms: int) -> Contents:
+    """A directory has a cell only if it is empty or has a TTL. Otherwise, its keys show it."""
+    directories = state.directories or frozenset()
+    parents = {dirname(path) for path in (*state.store, *directories)} - state.deadlines_ms.keys()
+    labels = {path: key_label(f"{path}/") for path in directories - parents}
+    pairs = dict.fromkeys(labels, "/") | state.store
+    for path in state.deadlines_ms.keys() & pairs.keys():
+        left_s = max(0, ceil((state.deadlines_ms[path] - now_ms) / 1000))
+        labels[path] = Label(labels.get(path) or pair_label(path, pairs[path]), f" ({left_s} s)")
+    values = {_encode(key): _encode(value) for key, value in pairs.items()}
+    cells = {_encode(path): label for path, label in labels.items()}
+    return Contents(values, len(values), state.applied_index, cells)
 
 
 def _encode(text: str) -> bytes:

@@ -24,6 +24,8 @@ from learnetcd.tiny_stepper.scenarios.catalog import (
     READ_STORIES,
     RESPONSES,
     SCENARIOS,
+    TREE_FILES,
+    TREE_STORIES,
     V3_RESPONSES,
     V3_SCENARIOS,
     Scenario,
@@ -38,6 +40,7 @@ from learnetcd.util.debuggers import handling_breakpoints
 from learnetcd.util.platforms import shell_command
 
 FOR_REQUESTS = {"first-write", "forward", "deposed-leader", "store", "missed-delete", "snapshot"}
+LAYER_FILES = TREE_FILES | MEMBER_FILES
 V3_STORE = {"v3/api.py", "v3/store.py", "v3/watch.py"}
 """The files whose edits the comparison of v3 stores can show."""
 STORIES_BY_FILE = {
@@ -53,9 +56,9 @@ VERDICTS = {
 
 
 def read_edit(watcher: Watcher) -> Sources:
-    """A watcher's code. If `v3/` is edited, that is included, even if its run does not use it."""
+    """A watcher's code. An edit of `v3/` or `layers/` is included, even if its run lacks it."""
     folder = watcher.folder or FOLDER
-    if not watcher.run.sources.has_layers and editions.edited_files(folder) & MEMBER_FILES:
+    if not watcher.run.sources.has_layers and editions.edited_files(folder) & LAYER_FILES:
         return with_changes(read_sources(folder, layers=True))
     if watcher.run.sources.is_v3 or not any(map(_is_v3, editions.edited_files(folder))):
         return watcher.run.sources
@@ -92,9 +95,11 @@ class Search:
         with _copy_of(self.sources) as copy:
             edited = editions.edited_files(copy)
             stages = []
+            if edited & TREE_FILES:
+                stages.append(self._play(TREE_STORIES, self.sources))
             if edited & MEMBER_FILES:
                 stages.append(self._play(MEMBER_STORIES, self.sources))
-            if not edited or not all(map(_is_v3, edited - MEMBER_FILES)):
+            if not edited or not all(map(_is_v3, edited - LAYER_FILES)):
                 stages.append(self._search_v2(edited))
             if any(map(_is_v3, edited)):
                 stages.append(self._search_v3(set(filter(_is_v3, edited)), copy))
@@ -108,7 +113,7 @@ class Search:
 
     def _search_v2(self, edited: set[str]) -> Iterator[object]:
         sources = self.sources
-        if sources.is_v3:
+        if sources.is_v3 or sources.has_layers:
             sources = with_changes(read_sources(self._folder or FOLDER))
         yield from self._play(v2_scenarios_for(edited), sources)
         if "raft.py" in edited:

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from types import MappingProxyType
 from typing import Literal, NamedTuple
 
 from learnetcd.view_model.labels import Label, key_label, pair_label, width_in_cells
@@ -30,6 +31,8 @@ class Contents(NamedTuple):
     """A large store may leave out keys, if all members leave out the same."""
     size: int
     applied_index: int
+    labels: Mapping[bytes, Label] = MappingProxyType({})
+    """What some keys show in place of `x=1`, such as a directory."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,7 +150,7 @@ def _build_row(
         state = "behind" if own.applied_index < newest.applied_index else "differs"
     if not own.size:
         return StoreRow(member, state)
-    cells = tuple(_cell(key, own.values.get(key)) for key in keys)
+    cells = tuple(own.labels.get(key) or _cell(key, own.values.get(key)) for key in keys)
     stale = tuple(own.values.get(key) != newest.values.get(key) for key in keys)
     return StoreRow(member, state, cells, stale)
 
