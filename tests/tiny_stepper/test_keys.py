@@ -62,6 +62,11 @@ def test_what_cannot_run_is_named(text, part):
     assert part in str(error.value)
 
 
+def test_a_switch_does_not_hide_the_flags_after_the_key():
+    ((command, _),) = parse_input("--no-sync mk --in-order /pot -1 --ttl 5").commands
+    assert (command.key, command.value, command.options) == ("pot", "-1", {"ttl": "5"})
+
+
 def test_a_key_counts_down_in_its_tree_and_expires_in_a_few_presses():
     controller = typed("mkdir /shelf; set /pot/tea green --ttl 3")
     assert controller.view().beat.aside == "green"

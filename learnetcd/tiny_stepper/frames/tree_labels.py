@@ -1,5 +1,7 @@
 """The labels of the requests and entries of the tree in `tiny/layers/`."""
 
+from typing import Any
+
 from learnetcd.view_model.labels import Label, key_label, option, pair_label
 
 EPOCH_S = 1_700_000_000
@@ -26,7 +28,7 @@ def in_order_label(directory: str, value: str) -> Label:
     return pair_label(f"{directory}/+".lstrip("/"), value)
 
 
-def tree_label(arguments: object) -> Label | None:
+def tree_label(arguments: list[Any]) -> Label | None:
     """The label of an entry's request and options, unless the core has one for that request."""
     match arguments:
         case [["PUT" | "POST" as method, str(key), str(value), exists, *_], [directory, *_, end]]:

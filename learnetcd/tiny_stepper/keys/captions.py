@@ -19,6 +19,8 @@ from learnetcd.util.text import count, printable_lines
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.sentence import compose
 
+MAX_OUTPUT_LINES = 9
+
 SYNC_RULE = (
     "No member deletes a key by its own clock. The leader puts its time into the log, as a sync, "
     "and each member that applies it deletes the keys that are overdue by then."
@@ -36,7 +38,16 @@ def output_in(step: Step) -> str:
     """What etcdctl has printed by the end of a step in which it gets a response."""
     if step.cause != "response" or step.request is None:
         return ""
-    return printable_lines(step.request.response.output)
+    return last_lines(step.request.response.output)
+
+
+def last_lines(output: str) -> str:
+    """As much of etcdctl's output as fits below a caption."""
+    lines = printable_lines(output).split("\n")
+    if len(lines) > MAX_OUTPUT_LINES:
+        hidden = len(lines) - MAX_OUTPUT_LINES + 1
+        lines[:hidden] = [f"… {hidden} earlier lines"]
+    return "\n".join(lines)
 
 
 def with_tree(words: Words, step: Step, world: World) -> Words:

@@ -15,12 +15,21 @@ from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.client import EndpointClient
 from learnetcd.etcd.etcdctl.exchange import Request, Response
 from learnetcd.etcd.etcdctl.failures import CommandEnded
-from learnetcd.etcd.etcdctl.flags import UsageError, Value, move_flags_first, parse
+from learnetcd.etcd.etcdctl.flags import (
+    Flag,
+    FlagKind,
+    UsageError,
+    Value,
+    matches_flag,
+    move_flags_first,
+    parse,
+)
 from learnetcd.etcd.etcdctl.host import CURRENT_HOST
 from learnetcd.etcd.etcdctl.host.real import RealHost
 from learnetcd.etcd.etcdctl.settings import GLOBAL_FLAGS, settings
 from learnetcd.etcd.etcdctl.verbs import HINTS, Verb, find
 from learnetcd.tiny_stepper.simulation.client import RawResponse
+from learnetcd.util.shell.pasted import end_of_flags
 
 VERBS = (
     "set", "mk", "update", "get", "ls", "watch", "mkdir", "setdir", "updatedir", "rm", "rmdir",
@@ -57,7 +66,8 @@ def run(words: Sequence[str], responses: Sequence[RawResponse]) -> Progress:
 def parse_words(words: Sequence[str]) -> tuple[Verb, dict[str, Value], list[str]]:
     """Return the verb, the flags and the arguments, or raise `UserError`.
 
-    Differs: etcdctl takes a global flag only before the verb, and ignores further words.
+    Differs: etcdctl takes a global flag only before the verb, and ignores further words. After a
+    switch and a key, as in `mk --in-order /jobs mail --ttl 5`, it takes `--ttl` for the value.
     """
     name, *rest = words
     verb = find(name)
@@ -67,7 +77,7 @@ def parse_words(words: Sequence[str]) -> tuple[Verb, dict[str, Value], list[str]
         if word.startswith("--") and (hint := HINTS.get((name, word.removeprefix("--")))):
             raise UserError(hint)
     try:
-        flags, arguments = parse(accepted, move_flags_first(accepted, rest))
+        flags, arguments = parse(accepted, move_flags_first(accepted, _with_values(accepted, rest)))
     except UsageError as error:
         raise UserError(f"Error: {error}") from None
     if extra := " ".join(arguments[len(verb.arguments.split()) :]):
@@ -75,6 +85,17 @@ def parse_words(words: Sequence[str]) -> tuple[Verb, dict[str, Value], list[str]
     if (output := flags.get("output", "simple")) not in FORMATS:
         raise UserError(f"Expected -o simple, extended or json, but got {output!r}.")
     return verb, flags, arguments
+
+
+def _with_values(flags: Sequence[Flag], words: list[str]) -> list[str]:
+    """Spell each switch as `--dir=true`, so that the next word is not taken for its value."""
+    switches = {name for flag in flags if flag.kind is FlagKind.SWITCH for name in flag.names}
+    end = end_of_flags(words)
+    spelled = (
+        f"{word}=true" if matches_flag(word, switches) and "=" not in word else word
+        for word in words[:end]
+    )
+    return [*spelled, *words[end:]]
 
 
 class _WaitingError(Exception):
