@@ -83,9 +83,7 @@ def find_reason(sources: Sources, earlier: Sequence[Change] = ()) -> Reason:
 
 def _compare(sources: Sources, change: Change) -> tuple[Counter[str], Counter[str]]:
     """The statements that a change has removed, and those that it has added."""
-    if file_name(change.path).startswith(
-        ("v3/", "layers/")
-    ):  # their classes have the listed names
+    if file_name(change.path).startswith(("v3/", "layers/")):  # their classes have the listed names
         return Counter(), Counter()
     new = statements(sources.texts[change.path])
     try:
