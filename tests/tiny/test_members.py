@@ -124,7 +124,7 @@ def test_a_restored_member_refuses_an_old_one_and_keeps_v3_data(tmp_path):
         file = tmp_path / "backup"
         lease = etcdctl(first, "lease", "grant", "600").out.split()[1]
         etcdctl(first, "put", "kept", "1", f"--lease={lease}")
-        file.write_text(json.dumps(request(first.port, "GET", "/backup")[1]))
+        assert "Snapshot saved" in etcdctl(first, "snapshot", "save", str(file)).out
         etcdctl(first, "put", "later", "2")
         first.kill()
         assert "already has data" in restore(cluster, first, file, "--v3").stderr

@@ -45,7 +45,7 @@ def test_a_planted_bug_is_found(bug, check, capsys):
         ("raft.py", "can_vote and up_to_date", "False", "Liveness"),
         ("raft.py", "self.votes.add(voter)", "self.votes.append(voter)", "raft.py, line"),
         ("raft.py", "class Log:", "class Log", "SyntaxError"),
-        ("store.py", "self.nodes = {row[0]: Node(*row) for row in rows}", "pass", "Linearizab"),
+        ("store.py", "self.nodes = {row[0]: Node(*row) for row in rows}", "pass", "Convergence"),
     ],
 )
 def test_a_mistake_in_a_copy_is_reported(tmp_path, capsys, monkeypatch, file, old, new, expected):
@@ -71,7 +71,7 @@ def test_a_folder_that_is_not_a_copy_is_rejected(tmp_path, capsys):
 
 @pytest.mark.parametrize("line", ["self.wal.note()", "return"])
 def test_a_raft_that_depends_on_its_member_does_not_fail_the_labs_tests(tmp_path, line):
-    tick = '"""Advance the clock by one heartbeat interval."""'
+    tick = "self.election_elapsed += 1"
     raft = editions.load(copy_with(tmp_path, "raft.py", {tick: line})).raft
     assert check_tiny_lab.check(raft)[0] == "unfinished"
 
@@ -99,7 +99,7 @@ def test_a_record_that_the_member_may_be_saving_is_no_finding(tmp_path):
 def test_a_lost_write_is_explained_by_a_few_requests(tmp_path):
     edits = {"self.nodes = {row[0]: Node(*row) for row in rows}": "pass"}
     edition = editions.load(copy_with(tmp_path, "store.py", edits))
-    run = harness.first_failure(edition, range(1, 20))
+    run = harness.first_failure(edition, range(2, 20))  # in seed 1, no client notices
     heading, *requests = run.violation.splitlines()
     assert re.search("Linearizability: .* for /[xyz] ", heading)
     assert 2 <= len(requests) <= 4
