@@ -17,6 +17,9 @@ from learnetcd.tiny_stepper.scenarios.catalog import MEMBER_STORIES, find_scenar
 from learnetcd.tiny_stepper.scenarios.search import Search
 from learnetcd.tiny_stepper.scenarios.trial import Trial, try_scenario
 from learnetcd.view_model.facts.quorum import standing_meters
+from learnetcd.view_model.pictures import INSIDE
+from learnetcd.view_model.target import Target
+from learnetcd_tui.players.tiny_controller import TinyController
 from tests.tiny_stepper.copies import copy_with
 
 
@@ -93,6 +96,19 @@ def test_stepping_back_undoes_an_addition():
 
 def has_change(cluster):
     return any(entry.command == "add member" for entry in cluster["S1"].log)
+
+
+def test_a_member_can_stay_selected_while_the_user_steps_back_past_its_addition():
+    controller = TinyController(played("rival-changes"))
+    controller.select(Target("member", member=4))
+    controller.show(INSIDE)
+    end = controller.run.number
+    for number in range(end, end - 25, -1):
+        controller.run.seek(number)
+        assert controller.view().beat.board
+        assert controller.actions()
+    assert not controller.selected_member
+    controller.run.seek(end)
 
 
 def test_a_change_survives_a_power_failure_after_any_of_its_steps():

@@ -61,7 +61,7 @@ def _stores(world: World) -> Stores | None:
     if newest.applied_index and newest.store_index is None and not newest.store:
         return None  # a student's store may keep its keys where we cannot find them
     members = {
-        IDS[state.name]: _contents(state, world.now_ms) if state.is_up else None
+        IDS[state.name]: _contents(state, world.now_ms) if state.is_up or state.is_new else None
         for state in world.states.values()
     }
     revisions = {

@@ -45,7 +45,8 @@ def with_inside(
     if unrequested := _without_request(beat, moments, member, request):
         return unrequested
     draw = partial(_draw, member=member, request_id=request.id if request else 0)
-    before = draw(moments[: beat.first] or moments)
+    earlier = moments[: beat.first] or moments
+    before = draw(moments if member and member not in earlier[-1].states else earlier)
     board = before
     if outline is None:
         board = draw(moments)

@@ -100,7 +100,7 @@ def _operation(step: Step, request: Request) -> Explanation:
     if request.operation == "member add" and request.response.state == "ok" and unstarted:
         suggestion = Suggestion(f" Now start {unstarted[-1]}.")
         words = words._replace(caption=Sentence(words.caption, suggestion))
-    return Explanation(words.given(request.response.output))
+    return Explanation(words)
 
 
 def _first_start(step: Step) -> Explanation:

@@ -11,6 +11,7 @@ import h11
 import trio
 
 from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.frames.drawing import base_of
 from learnetcd.tiny_stepper.loading.sources import MAX_SIZE
 from learnetcd.tiny_stepper.simulation.client import Request, Response, fetch
 from learnetcd.tiny_stepper.simulation.inbox import current_operation
@@ -74,10 +75,9 @@ async def _add(machine: Machine, request: Request) -> Response:
     world = machine.world
     placed = {own.roster.urls[own.raft_name] for own in world.rosters.identities.values()}
     adding = (one for one in world.requests if one.operation == request.operation)
-    # An addition that has timed out may still take effect.
-    open_urls = {one.value for one in adding if one.response.state in ("waiting", "unknown")}
+    open_urls = {one.value for one in adding if _may_take_effect(one)}
     if len(world.machines) + len(open_urls - placed | {request.value}) > MAX_SIZE:
-        raise _refusal(f"The picture has room only for S1 to S{MAX_SIZE}.")
+        raise _refusal(f"the picture has room only for S1 to S{MAX_SIZE}")
     added = await _call(machine, request, "POST", MEMBERS, {"peerURLs": [request.value]})
     cluster = ",".join(
         f"{request.key if member['id'] == added['id'] else member['name']}={url}"
@@ -92,6 +92,12 @@ async def _add(machine: Machine, request: Request) -> Response:
         'ETCD_INITIAL_CLUSTER_STATE="existing"',
     ]
     return _success("added", lines)
+
+
+def _may_take_effect(addition: Request) -> bool:
+    """One that has timed out still may, if its change has been proposed."""
+    is_proposed = base_of(addition.command) is not None
+    return addition.expects_response or (addition.response.state == "unknown" and is_proposed)
 
 
 async def _remove(machine: Machine, request: Request) -> Response:

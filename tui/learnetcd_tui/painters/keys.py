@@ -132,6 +132,9 @@ def selection_keys(state: StageState) -> list[KeyHint]:
 
 
 def _crash_or_restart(frame: Frame, target_of: Callable[[str], int]) -> KeyHint:
+    new = [member.id for member in frame.members if member.is_new and not member.membership]
+    if new and frame.voters and target_of("restart") in new:  # it counts, but has yet to run
+        return KeyHint("U", "U", f"start {_short_name(frame, target_of('restart'))}")
     has_crashed = any(member.status == "crashed" for member in frame.members)
     key, action = ("U", "restart") if has_crashed else ("K", "crash")
     return KeyHint(key, key, f"{action} {_short_name(frame, target_of(action))}")
