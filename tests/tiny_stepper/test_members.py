@@ -61,7 +61,9 @@ def test_a_member_counts_before_it_starts_and_catches_up_by_snapshot():
     assert [member.status for member in beat.after.members][3:] == ["not started"]
     assert [(meter.needed, meter.slots) for meter in standing_meters(beat.after)] == [(3, 4)]
     assert beat.code.function == "adopt"
+    assert any("commit index" in text for text in beat.differences)
     assert beat_with("join", "S4 installs the snapshot")
+    assert not any("commit index" in text for text in beat_with("join", "commits x=1").differences)
 
 
 def test_a_removed_leader_leaves():

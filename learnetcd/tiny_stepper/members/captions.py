@@ -21,7 +21,7 @@ from learnetcd.tiny_stepper.simulation.rosters import REMOVED, is_gossip
 from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.landmarks import Landmark
 from learnetcd.view_model.facts.meters import majority
-from learnetcd.view_model.model.sentence import Sentence, Suggestion, compose
+from learnetcd.view_model.model.sentence import Sentence, Suggestion, Value, compose
 
 MEMBERSHIP = "layers/membership.py"
 GOSSIP = "layers/gossip.py"
@@ -179,7 +179,7 @@ def _outside_raft(step: Step) -> Explanation | None:
         caption = compose("{who} shows its roster to {peers}.", who=who, peers=members(*peers))
         return Explanation(Words(caption, GOSSIP_RULE), GOSSIP, Landmark("gossip"))
     sender = packet.message.sender
-    values = {"who": who, "message": name_message(packet), "sender": members(sender)}
+    values: dict[str, Value] = {"who": who, "message": name_message(packet)}
     if step.after[sender].cluster != step.new.cluster and not step.shown:
         caption = compose("{who} refuses {message}, which is from another cluster.", **values)
         rule = "After a restore, two logs can have the same indexes and terms, but other entries."

@@ -17,6 +17,7 @@ from learnetcd.tiny_stepper.simulation.client import Request, Response, fetch
 from learnetcd.tiny_stepper.simulation.inbox import current_operation
 from learnetcd.tiny_stepper.simulation.machine import Machine
 from learnetcd.tiny_stepper.simulation.rosters import client_url
+from learnetcd.view_model.model import ClientState
 
 MEMBERS = "/v2/members"
 
@@ -189,5 +190,5 @@ def _success(text: str, lines: list[str]) -> Response:
 
 def _refusal(message: str, status: int = 0) -> RefusedError:
     text = message.removeprefix("etcdserver: ")
-    state = "unknown" if text == "request timed out" else "failed"
+    state: ClientState = "unknown" if text == "request timed out" else "failed"
     return RefusedError(Response(state, text, status=status, output=message))
