@@ -47,7 +47,7 @@ FOLDERS = {
     ): "Files, peer protocol and HTTP API",
     ("etcd.server",): "The server (`etcd/server/`)",
     ("etcd.net",): "TLS and outgoing connections (`etcd/net/`)",
-    ("tiny", "tiny_grpc"): "The tiny edition (`tiny/` and `tiny_grpc/`)",
+    ("tiny", "tiny_grpc", "tiny_stepper"): "The tiny edition, its gRPC and its prompt",
     ("client",): "The Python client (`client/`)",
     ("etcd.etcdctl",): "The command-line client (`etcd/etcdctl/`)",
     ("student_code",): "Your own code in a member (`student_code/`)",

@@ -11,13 +11,10 @@ behind a large snapshot, and a flood of acknowledgments can't crowd out a client
 from collections.abc import Callable
 from contextlib import suppress
 
-import h11
 import trio
 
-from .codec import encode
-from .options import parse_url
 from .raft import Message
-from .server import MAX_REQUEST_BYTES, Address, Connection, send_to_peer
+from .server import Address, send_to_peer
 
 DEFAULT_SIZE = 64
 SIZES = {
@@ -30,17 +27,14 @@ SIZES = {
 class Outboxes:
     """One member's queues. Each has a task in the given nursery."""
 
-    def __init__(self, nursery: trio.Nursery, url_of: Callable[[str], str | None]) -> None:
-        self.nursery, self.url_of = nursery, url_of
+    def __init__(self, nursery: trio.Nursery, address_of: Callable[[str], Address | None]) -> None:
+        self.nursery, self.address_of = nursery, address_of
         self.queues: dict[tuple[Address, str], trio.MemorySendChannel[Message]] = {}
 
     def send(self, message: Message) -> None:
         """Queue a message, or drop it if its receiver is not keeping up."""
-        if not (url := self.url_of(message.receiver)):  # it has been removed from the cluster
-            return
-        address, kind = parse_url(url), type(message.body).__name__
-        if kind == "ShareRoster":  # `POST /raft` accepts only the receiver's peers
-            self.nursery.start_soon(ask, address, "POST", "/gossip", encode(message))
+        address, kind = self.address_of(message.receiver), type(message.body).__name__
+        if not address:  # the receiver has been removed from the cluster
             return
         if (address, kind) not in self.queues:
             size = SIZES.get(kind, DEFAULT_SIZE)
@@ -48,15 +42,3 @@ class Outboxes:
             self.nursery.start_soon(send_to_peer, address, outbox)
         with suppress(trio.WouldBlock):
             self.queues[address, kind].send_nowait(message)
-
-
-async def ask(address: Address, method: str, target: str, data: bytes = b"") -> bytes:
-    """Make one request at a peer port. Return the response's body, or nothing if that fails."""
-    headers = [("Host", "peer"), ("Content-Length", str(len(data)))]
-    request = h11.Request(method=method, target=target, headers=headers)
-    with suppress(OSError, trio.BrokenResourceError, h11.ProtocolError), trio.move_on_after(1):
-        async with await trio.open_tcp_stream(*address) as stream:
-            connection = Connection(stream, h11.Connection(h11.CLIENT))
-            await connection.send(request, h11.Data(data), h11.EndOfMessage())
-            return await connection.receive_body(MAX_REQUEST_BYTES)
-    return b""

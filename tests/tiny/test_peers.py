@@ -93,7 +93,7 @@ def test_a_slow_peer_gets_every_proposal_but_few_copies_of_the_entries(monkeypat
 
     async def flood():
         async with trio.open_nursery() as nursery:
-            network = outboxes.Outboxes(nursery, {"m2": "http://127.0.0.1:1"}.get)
+            network = outboxes.Outboxes(nursery, {"m2": ("127.0.0.1", 1)}.get)
             for _ in range(500):
                 for body in (
                     AppendEntries(0, 0, [], 0),
