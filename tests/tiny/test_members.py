@@ -159,6 +159,14 @@ def test_a_member_that_was_never_added_is_told_so(tmp_path):
             assert "etcdctl member add" in new.output()
 
 
+def test_a_wrong_method_at_the_peer_port_stops_no_member(tmp_path):
+    with TinyCluster(tmp_path, size=1) as cluster:
+        (member,) = cluster.members
+        for target in "/report", "/gossip":
+            assert request(member.peer_port, "CONNECT", target)[0] == 400
+        member.put("/alive", "yes")
+
+
 def test_members_with_different_tokens_refuse_each_other(tmp_path):
     cluster = TinyCluster(tmp_path, size=2)
     first, second = cluster.members
