@@ -6,6 +6,7 @@ from functools import cache
 import pytest
 
 from learnetcd import Cluster, TinyCluster, events
+from learnetcd.cli.check_tiny import Breakpoints, run_scenarios
 from learnetcd.errors import RequestRejectedError, UserError
 from learnetcd.tiny_stepper import inside
 from learnetcd.tiny_stepper.edits.watcher import Watcher
@@ -21,6 +22,7 @@ from learnetcd.view_model.pictures import INSIDE
 from learnetcd.view_model.target import Target
 from learnetcd_tui.players.tiny_controller import TinyController
 from tests.tiny_stepper.copies import copy_with
+from tests.tiny_stepper.projects import PRE_VOTE_AS_FOLLOWER, copy_of
 
 
 @cache
@@ -117,6 +119,7 @@ def test_a_change_survives_a_power_failure_after_any_of_its_steps():
     base = TinyCluster(layers=True)
     base.put("x", "1")
     base._run.etcdctl("S1", "member add S4 http://s4:2380")
+    sizes = set()
     while not base.requests[-1].done:
         base._run.perform(Command("next"))
         if base._run.moment.beat.kind not in ("commit", "fsync") or not has_change(base):
@@ -129,6 +132,8 @@ def test_a_change_survives_a_power_failure_after_any_of_its_steps():
         assert cluster.get("x") == "1"
         assert len(cluster.leader._state.roster) == len(cluster.members)
         assert not cluster.violations
+        sizes.add(len(cluster.members))
+    assert 4 in sizes
 
 
 def test_both_clusters_replace_a_member_with_the_same_calls():
@@ -195,6 +200,13 @@ def test_a_raft_that_cannot_change_its_members_skips_the_scenario(tmp_path):
     verdict = try_scenario(MEMBER_STORIES[0], folder)
     assert verdict.outcome == "skipped"
     assert "`quorum`" in verdict.reason
+
+
+def test_a_finished_project_is_not_failed_for_a_change_of_members(tmp_path, capsys):
+    folder = copy_of(tmp_path, PRE_VOTE_AS_FOLLOWER)
+    outcomes = run_scenarios(folder, find_scenarios("removal-crash"), Breakpoints())
+    assert outcomes == {"removal-crash": "skipped"}
+    assert "cannot change its members" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
