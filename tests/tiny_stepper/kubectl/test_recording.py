@@ -227,6 +227,9 @@ def test_no_odd_value_stops_the_story(odd):
         "run db --image=me:hunter2@example.test/db",
         "get --raw /api?token=hunter2",
         "wait secret/db --for=jsonpath=.data.a=hunter2",
+        "logs -f --token=hunter2 web",
+        "delete pod web --cascade --token hunter2",
+        "create secret docker-registry db -n --docker-password=hunter2",
         "some-plugin hunter2",
         "hunter2",
     ],
@@ -248,6 +251,7 @@ def test_no_command_line_keeps_a_secret(line):
         "-n shop get pods,services -l app=web -owide",
         "rollout undo deployment/web",
         "apply -f ../Web.yaml",
+        "apply -f -",
     ],
 )
 def test_an_ordinary_command_line_stays_whole(line):

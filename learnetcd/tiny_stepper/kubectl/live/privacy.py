@@ -88,8 +88,8 @@ SWITCHES = {
     "--wait=false",
 }
 NAME = re.compile(r"[a-z0-9][a-z0-9./,:-]*")
-VALUE = re.compile(r"(?!.*://)[\w./,:-]+(=[\w./:-]+)?")
-"""A word, a path or a pair such as `app=web`, but no URL."""
+VALUE = re.compile(r"(?!-.|.*://)[\w./,:-]+(=[\w./:-]+)?")
+"""A word, a path or a pair such as `app=web`. No URL, and no flag, as in `logs -f --token=...`."""
 FLAG = re.compile(r"(--[\w-]+|-\w)=?(.*)", re.DOTALL)
 
 
