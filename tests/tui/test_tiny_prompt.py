@@ -43,6 +43,7 @@ etcdctl txn -i
         ("$ ETCDCTL_API=3 learnetcd etcdctl get tea\n$", [GET]),
         ("ann@host:~$ sudo /usr/local/bin/etcdctl get tea", [GET]),
         ('export E="etcdctl put" K=tea\n$E ${K} 1', [PUT]),
+        ('K="tea "; put ${K}1', [PUT]),
         ('V="a  b"; W=$V; put tea "$W"', [api.Put("tea", "a  b")]),
         (
             f"{TRANSACTION}\nget tea",
@@ -93,6 +94,7 @@ def test_a_part_without_effect_is_named(text, part):
         ("export ETCDCTL_API=2; del tea", "only the v3 API"),
         ("mkdir /tea; put tea 1", "one API"),
         ("set tea $COLOR", "COLOR} is not set"),
+        ("set tea 1 --swap-with-value $COLOR", "COLOR} is not set"),
         ("KEY=tea", "no command"),
         ("txn\n\nget tea #again", "no comments"),
         ("txn\n\nput tea 1; get tea", "no use for 'get tea'"),

@@ -206,8 +206,9 @@ def _parse_v2(name: str, rest: list[str], command: Unwrapped, shell: Shell) -> C
         _, flags, arguments = etcdctl.parse_words(words)
     if "username" in flags:
         raise UserError(NO_ACCOUNTS)
-    shell.check_set(arguments)
     ignored = {flag.name for flag in GLOBAL_FLAGS} - {"output"}
+    values = [str(value) for flag, value in flags.items() if flag not in ignored]
+    shell.check_set([*arguments, *values])
     shell.notes += _notes("", [flag for flag in flags if flag in ignored], command.container_tool)
     return parsed
 

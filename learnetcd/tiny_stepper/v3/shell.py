@@ -86,8 +86,10 @@ class Shell:
         quoted = ""
         for part in word:
             text = self._substitute(part)
-            pieces = [text] if part.is_quoted else text.split()
-            quoted += shlex.join(pieces)
+            if part.is_quoted:
+                quoted += shlex.quote(text)
+            else:
+                quoted += re.sub(r"\S+", lambda piece: shlex.quote(piece[0]), text)
         return shlex.split(quoted)
 
     def _substitute(self, part: Part) -> str:
