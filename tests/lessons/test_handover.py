@@ -12,7 +12,7 @@ import pytest
 from learnetcd.cli import main
 from learnetcd_book import exercises_in_page as site
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import exercise_by_id
+from learnetcd_lessons.content.chapter import MEMBER_FILE, exercise_by_id
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
 
@@ -101,6 +101,33 @@ def test_a_later_draft_does_not_replace_a_solution_or_undo_progress(raft: Path):
     hand_over(raft, export())
     assert versions(raft, SCENE) == ["# solved\n", "# draft\n"]
     assert Progress.read(raft).for_exercise("3.3").skipped
+
+
+def gather(lessons_dir: Path, text: str, *, saved: int) -> None:
+    folder.write(lessons_dir / MEMBER_FILE, text)
+    os.utime(lessons_dir / MEMBER_FILE, (saved, saved))
+    with (progress := Progress.read(lessons_dir)).updating():
+        progress.gathered = folder.checksum(text)
+
+
+def test_a_member_that_the_site_gathered_later_does_not_replace_an_edited_one(raft: Path):
+    gather(raft, "# gathered\n", saved=1_600_000_000)
+    folder.write(raft / MEMBER_FILE, "# edited\n")
+    os.utime(raft / MEMBER_FILE, (1_600_000_000, 1_600_000_000))
+    site.progress()
+    gather(site.LESSONS_FOLDER, "# site\n", saved=1_700_000_000)
+    hand_over(raft, export())
+    assert (raft / MEMBER_FILE).read_text() == "# edited\n"
+
+
+@pytest.mark.parametrize(("saved", "text"), [(1_500_000_000, "# mine"), (1_700_000_000, "# site")])
+def test_a_gathered_member_is_not_taken_for_an_edited_one(raft: Path, saved: int, text: str):
+    gather(raft, "# mine", saved=1_600_000_000)
+    site.progress()
+    gather(site.LESSONS_FOLDER, "# site", saved=saved)
+    hand_over(raft, export())
+    assert (raft / MEMBER_FILE).read_text() == text
+    assert Progress.read(raft).gathered == folder.checksum(text)
 
 
 def test_a_failing_draft_is_named(raft: Path, capsys):

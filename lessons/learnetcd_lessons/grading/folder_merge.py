@@ -19,7 +19,7 @@ from time import mktime
 from typing import IO
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.content.chapter import all_ids, chapters
+from learnetcd_lessons.content.chapter import MEMBER_FILE, all_ids, chapters
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
@@ -77,8 +77,8 @@ def merge_files(imported: Progress, progress: Progress) -> tuple[int, list[Path]
             if target.read_bytes() == data or _is_stub(source, id_):
                 continue
             if not _is_stub(lessons_dir, id_):
-                ours = (_is_done(progress, id_), target.stat().st_mtime - ZIP_ROUNDING_S)
-                theirs = (_is_done(imported, id_), saved)
+                ours = _rank(progress, id_, target, target.stat().st_mtime - ZIP_ROUNDING_S)
+                theirs = _rank(imported, id_, file, saved)
                 if ours > theirs or own_program in target.parents:
                     copies.append(folder.back_up(target, data=data))
                     continue
@@ -89,8 +89,19 @@ def merge_files(imported: Progress, progress: Progress) -> tuple[int, list[Path]
     return written, copies
 
 
-def _is_done(progress: Progress, id_: str | None) -> bool:
-    return id_ in progress.by_id and progress.by_id[id_].done
+def _rank(
+    progress: Progress, id_: str | None, file: Path, saved: float
+) -> tuple[bool, bool, float]:
+    """Of two versions of a file, the one with the higher rank is used."""
+    is_done = id_ in progress.by_id and progress.by_id[id_].done
+    return not _is_gathered(progress, file), is_done, saved
+
+
+def _is_gathered(progress: Progress, file: Path) -> bool:
+    """Whether this is a member without edits. The site writes one whenever its editor opens."""
+    if file != progress.folder / MEMBER_FILE or not file.is_file():
+        return False
+    return folder.checksum(file.read_text("utf-8", "replace")) == progress.gathered
 
 
 def _is_stub(lessons_dir: Path, id_: str | None) -> bool:
@@ -131,7 +142,8 @@ def merge_progress(imported: Progress, progress: Progress) -> None:
         for id_, state in imported.by_id.items():
             progress.by_id[id_] = max(state, progress.for_exercise(id_), key=progress_sort_key)
         progress.path = imported.path or progress.path
-        progress.gathered = imported.gathered or progress.gathered
+        if not _is_gathered(progress, progress.folder / MEMBER_FILE):
+            progress.gathered = imported.gathered or progress.gathered
         progress.cells |= imported.cells
         progress.incidents |= imported.incidents
         progress.skipped_endings |= imported.skipped_endings
