@@ -5,21 +5,22 @@
     blank, and it joins       a running member                a running member
     restored                  the token and the backup        --name and --initial-cluster
 
-What later starts must not take from the command line goes into the file `identity.json`.
+Later starts take all that from the file `identity.json`. If they trusted --initial-cluster, a
+member that was given a shorter list would count a smaller majority.
 """
 
 import argparse
 import json
 import os
 from contextlib import suppress
-from dataclasses import astuple, dataclass
+from dataclasses import astuple, dataclass, replace
 from pathlib import Path
 from zlib import crc32
 
 from . import guards
 from .layers import backup
 from .layers.membership import Roster
-from .options import format_url
+from .options import format_url, warn
 from .wal import Wal, WalError
 
 
@@ -40,8 +41,7 @@ class Identity:
 async def open_directory(options: argparse.Namespace) -> tuple[Identity, Wal]:
     """Open a member's data directory, or raise `WalError` if that is not safe."""
     directory = options.data_dir
-    is_blank = guards.is_blank(directory)
-    if not is_blank:
+    if not guards.is_blank(directory):
         identity = load(directory, options)
     elif options.initial_cluster_state == "existing":
         identity = await join(options)
@@ -49,8 +49,7 @@ async def open_directory(options: argparse.Namespace) -> tuple[Identity, Wal]:
         identity = from_options(options, backup.new_cluster_id(options.initial_cluster_token))
     await guards.check_history(directory, identity.cluster_id, identity.name, identity.roster)
     wal = guards.open_wal(directory, options.v3)
-    if is_blank:
-        save(directory, identity.cluster_id, identity if identity.roster.index else None)
+    save(directory, identity)  # before the WAL's first record
     return identity, wal
 
 
@@ -72,15 +71,20 @@ async def join(options: argparse.Namespace) -> Identity:
     raise OSError(f"no running member knows {url}. First run `etcdctl member add`.")
 
 
-def save(directory: Path, cluster_id: int, joined: Identity | None) -> None:
-    """Write the file, before the WAL has a record. A crash in between leaves a blank directory."""
-    fields = [cluster_id, joined.name, astuple(joined.roster)] if joined else [cluster_id]
-    file = directory / guards.IDENTITY
-    file.write_text(json.dumps(fields), encoding="utf-8")
-    for path in file, directory:
-        descriptor = os.open(path, os.O_RDONLY)
-        os.fsync(descriptor)
-        os.close(descriptor)
+def save(directory: Path, identity: Identity) -> None:
+    """Replace the file atomically."""
+    temporary = directory / f"{guards.IDENTITY}.tmp"
+    temporary.write_text(json.dumps(astuple(identity)), encoding="utf-8")
+    sync(temporary)
+    temporary.replace(directory / guards.IDENTITY)
+    sync(directory)
+
+
+def sync(path: Path) -> None:
+    """Wait until a file or a directory is on disk."""
+    descriptor = os.open(path, os.O_RDONLY)
+    os.fsync(descriptor)
+    os.close(descriptor)
 
 
 def load(directory: Path, options: argparse.Namespace) -> Identity:
@@ -90,11 +94,22 @@ def load(directory: Path, options: argparse.Namespace) -> Identity:
         return from_options(options, 0)
     with suppress(ValueError):
         match json.loads(file.read_bytes()):
-            case [int(cluster_id)]:
-                return from_options(options, cluster_id)
+            case [int(cluster_id), str(name), [0, dict(urls), _]]:
+                return with_new_urls(Identity(cluster_id, name, Roster(0, urls)), options)
             case [int(cluster_id), str(name), [int(index), dict(urls), dict(leaving)]]:
                 return Identity(cluster_id, name, Roster(index, urls, leaving))
     raise WalError(f"{file} is corrupt. Remove this member, and add a new one.")
+
+
+def with_new_urls(saved: Identity, options: argparse.Namespace) -> Identity:
+    """Let the flags move a founder's peers, but not change who they are, or the quorum."""
+    if options.name != saved.name:
+        raise WalError(f"{options.data_dir} belongs to {saved.name}. Use --name {saved.name}.")
+    given = from_options(options, saved.cluster_id).roster.urls
+    if given.keys() != saved.roster.urls.keys():
+        warn("only `member add` and `member remove` change the members, not --initial-cluster")
+    urls = {name: given.get(name, url) for name, url in saved.roster.urls.items()}
+    return replace(saved, roster=Roster(0, urls))
 
 
 # --- Restoring ------------------------------------------------------------------------------------
@@ -103,15 +118,18 @@ def load(directory: Path, options: argparse.Namespace) -> Identity:
 async def restore(options: argparse.Namespace) -> None:
     """Fill the data directory of one member, or of all, from a backup."""
     root, saved = options.data_dir, read_backup(options.restore)
-    directories = [root] if options.name else [root / name for name in options.initial_cluster]
+    directories = {name: root / name for name in options.initial_cluster}
+    if options.name:
+        directories = {options.name: root}
+    cluster_id = backup.new_cluster_id(options.initial_cluster_token, saved)
     if saved["has_v3"] and not options.v3:
         raise WalError(f"{options.restore} has v3 data. Add --v3 to restore it.")
-    for directory in directories:
+    for directory in directories.values():
         if not guards.is_blank(directory):
             raise WalError(f"{directory} already has data. Choose another --data-dir.")
-    for directory in directories:
+    for name, directory in directories.items():
         wal = guards.open_wal(directory, options.v3)
-        save(directory, backup.new_cluster_id(options.initial_cluster_token, saved), None)
+        save(directory, replace(from_options(options, cluster_id), name=name))
         (directory / guards.RESTORED).touch()
         await wal.save(backup.restore(saved))
 

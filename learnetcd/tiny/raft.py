@@ -164,7 +164,7 @@ class Raft:
 
     def __init__(self, name: str, peers: list[str], saved: list[Record], random: Random) -> None:
         self.name = name
-        self.peers = peers
+        self.peers = peers  # `layers.membership` changes these, and the quorum
         self.quorum = (len(peers) + 1) // 2 + 1  # any two majorities have a member in common
         self.random = random
 

@@ -167,6 +167,31 @@ def test_a_wrong_method_at_the_peer_port_stops_no_member(tmp_path):
         member.put("/alive", "yes")
 
 
+def test_a_restart_with_a_shorter_list_of_members_lowers_no_quorum(tmp_path):
+    with TinyCluster(tmp_path, size=2) as cluster:
+        first, second = cluster.members
+        first.kill()
+        first.start(f"m1={first.peer_url}")
+        first.wait_until_serving()
+        assert listed(first).keys() == {first.peer_url, second.peer_url}
+        first.kill()
+        first.start(f"other={first.peer_url}", "--name=other")
+        assert first.process.wait(TIMEOUT_S) == 1
+        assert "--name m1" in first.output()
+
+
+def test_a_new_disk_with_other_files_is_no_wal(tmp_path):
+    with TinyCluster(tmp_path, size=2) as cluster:
+        member = cluster.members[0]
+        member.kill()
+        shutil.rmtree(member.data)
+        (member.data / "lost+found").mkdir(parents=True)
+        (member.data / "README").write_text("A new disk")
+        member.start(cluster.flag)
+        assert member.process.wait(TIMEOUT_S) == 1
+        assert "has no WAL" in member.output()
+
+
 def test_members_with_different_tokens_refuse_each_other(tmp_path):
     cluster = TinyCluster(tmp_path, size=2)
     first, second = cluster.members

@@ -1,6 +1,6 @@
 """The tree's requests and responses in etcd's formats. A first reading can skip this module.
 
-Each function adds to its namesake in `server.py`.
+It adds directories and TTLs to the formats in `server.py`.
 """
 
 import re

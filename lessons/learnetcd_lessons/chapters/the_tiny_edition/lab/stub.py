@@ -11,9 +11,9 @@ This module does no I/O. After each call of `tick`, `step` or `propose`, its cal
     2. sends the messages in `outbox`, and empties that list
     3. applies the entries up to `commit_index`
 
-A message may be lost, delayed, reordered or duplicated. The tests use only the records, `Message`,
-and what `Log` and `Raft` declare below. Keep these names, and add any attributes and methods that
-you like. You may also add messages and fields, of the types int, str, bool, a record, or a list of
+A message may be lost, delayed, reordered or duplicated. The tests use only the records, `Body`,
+`Message`, and what `Log` and `Raft` declare below. Keep these names, and add any attributes and
+methods. You may also add messages and fields, of the types int, str, bool, a record, or a list of
 one of these. Keep all your code in this file, read no clock, and take random numbers only from
 `self.random`.
 """
