@@ -9,6 +9,7 @@ import pytest
 
 from learnetcd.hooks.guesses.python_errors import hint_for
 from learnetcd.stepping.simulator.language.scene_runner import play
+from learnetcd.util.edits import FOLDER, RELEASED
 from learnetcd.views.widgets.stage_script import build_poster
 from learnetcd_lessons.content import claims
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
@@ -156,10 +157,11 @@ def count_code_lines(source):
 
 
 def test_the_readme_has_the_size_of_the_tiny_edition():
-    for_operators = "options", "guards", "identity"  # these are no part of etcd's core
-    paths = [path for path in ROOT.glob("learnetcd/tiny/*.py") if path.stem not in for_operators]
-    count = sum(count_code_lines(path.read_text("utf-8")) for path in paths)
-    assert int(re.search(r"about (\d+) lines", README)[1]) == pytest.approx(count, rel=0.1)
+    core = [FOLDER / name for name in RELEASED]
+    parts = core, FOLDER.glob("layers/*.py"), FOLDER.glob("v3/*.py")
+    counts = [sum(count_code_lines(path.read_text("utf-8")) for path in part) for part in parts]
+    stated = [int(number) for number in re.findall(r"in about (\d+) (?:lines|more)", README)]
+    assert stated == pytest.approx(counts, rel=0.1)
 
 
 def test_the_first_scene_opens_at_its_start_but_is_saved_at_its_point():
