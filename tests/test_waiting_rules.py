@@ -26,6 +26,7 @@ VIRTUAL_TIME = re.compile(r"\b(MockClock|run_program|run_on_cluster|heal_all)\b"
 VIRTUAL_TIME_FILES = (
     "client/faults.py",
     "recipes/",
+    "tiny/test_membership.py",
     "tiny/test_v3_member.py",
     "tiny/test_v3_promises.py",
     "tiny/test_v3_without_log.py",
