@@ -65,6 +65,9 @@ async def join(options: argparse.Namespace) -> Identity:
     reports = await guards.ask_for_reports(list(options.initial_cluster.values()))
     if reports:
         latest = max(reports, key=lambda report: report.roster.index)
+        if latest.has_v3 != options.v3:
+            word = "with" if latest.has_v3 else "without"
+            raise OSError(f"the other members run {word} --v3. Start this one {word} it too.")
         for name, listed_url in latest.roster.urls.items():
             if listed_url == url:
                 return Identity(latest.cluster_id, name, latest.roster)
@@ -112,6 +115,28 @@ def with_new_urls(saved: Identity, options: argparse.Namespace) -> Identity:
     return replace(saved, roster=Roster(0, urls))
 
 
+def token_flags(options: argparse.Namespace) -> list[str]:
+    """Give a new cluster its own token, or a member that was added to an old one could lead it."""
+    root = options.data_dir
+    file = root / "token"
+    if all(guards.is_blank(root / name) for name in options.initial_cluster):
+        root.mkdir(parents=True, exist_ok=True)
+        file.write_text(os.urandom(8).hex(), encoding="utf-8")
+    return [f"--initial-cluster-token={file.read_text('utf-8')}"] if file.exists() else []
+
+
+def added_members(options: argparse.Namespace) -> dict[str, list[str]]:
+    """The flags that restart each member that has joined, and has its directory beside ours."""
+    flags = {}
+    for file in options.data_dir.glob(f"*/{guards.IDENTITY}"):
+        label = file.parent.name
+        with suppress(ValueError):  # a member that has this fault reports it
+            _, name, (index, urls, _) = json.loads(file.read_bytes())
+            if index and label not in options.initial_cluster:
+                flags[label] = [f"--initial-cluster={label}={urls[name]}"]
+    return flags
+
+
 # --- Restoring ------------------------------------------------------------------------------------
 
 
@@ -121,7 +146,9 @@ async def restore(options: argparse.Namespace) -> None:
     directories = {name: root / name for name in options.initial_cluster}
     if options.name:
         directories = {options.name: root}
-    cluster_id = backup.new_cluster_id(options.initial_cluster_token, saved)
+    # Members that are restored one by one can agree only through their flags.
+    token = options.initial_cluster_token if options.name else os.urandom(8).hex()
+    cluster_id = backup.new_cluster_id(token, saved)
     if saved["has_v3"] and not options.v3:
         raise WalError(f"{options.restore} has v3 data. Add --v3 to restore it.")
     for directory in directories.values():

@@ -80,15 +80,17 @@ async def run_cluster(options: argparse.Namespace) -> None:
     async def run_process(name: str) -> None:
         directory = Path.cwd() / options.data_dir / name
         if guards.is_lost(directory):
-            return log(guards.LOST.format(name, directory))
-        command = [sys.executable, "-m", str(__package__), *options.arguments]
+            return log(f"{guards.LOST.format(name, directory)} Ignore this if you have removed it.")
+        command = [sys.executable, "-m", str(__package__), *token, *options.arguments]
+        command += added.get(name, [])
         command += [f"--name={name}", f"--data-dir={directory}"]
         await trio.run_process(command, check=False)
         if not (directory / guards.REMOVED).exists():
             log(f"{name} has exited. To restart it: {shlex.join(command)}")
 
+    token, added = identity.token_flags(options), identity.added_members(options)
     async with trio.open_nursery() as nursery:
-        for name in options.initial_cluster:
+        for name in [*options.initial_cluster, *added]:
             nursery.start_soon(run_process, name)
     raise OSError("all members have exited")
 

@@ -5,11 +5,12 @@ import shutil
 import signal
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from http.client import HTTPException
 from itertools import count
 from threading import Event
 
+from tests.support.processes import free_port_range, url_of
 from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tiny.cluster import TINY, TinyCluster, TinyMember, request
 from tests.tiny.test_v3_server import etcdctl
@@ -190,6 +191,54 @@ def test_a_new_disk_with_other_files_is_no_wal(tmp_path):
         member.start(cluster.flag)
         assert member.process.wait(TIMEOUT_S) == 1
         assert "has no WAL" in member.output()
+
+
+def test_a_member_that_joins_without_v3_is_told_before_it_has_data(tmp_path):
+    with TinyCluster(tmp_path, size=1, options=["--v3"]) as cluster:
+        new = TinyMember(tmp_path, "m2")
+        assert add(cluster.members[0], new)[0] == 201
+        new.start(f"{cluster.flag},m2={new.peer_url}", "--initial-cluster-state=existing")
+        assert new.process.wait(TIMEOUT_S) == 1
+        assert "with --v3" in new.output()
+        assert not new.data.exists()
+
+
+@contextmanager
+def whole_cluster(founder, directory):
+    """Run the command without --name, and yield a function that reads its output."""
+    log = founder.log
+    command = [*TINY, f"--initial-cluster=m1={founder.peer_url}", f"--data-dir={directory}"]
+    with log.open("wb") as file, subprocess.Popen(command, stdout=file, stderr=file) as process:
+        try:
+            wait_until(lambda: "m1 serves clients" in log.read_text(), log.read_text)
+            yield log.read_text
+        finally:
+            process.terminate()
+
+
+def test_one_command_restarts_an_added_member_which_takes_over_no_other_cluster(tmp_path):
+    founder, new = TinyMember(tmp_path, "m1"), TinyMember(tmp_path / "old", "m2")
+    port = free_port_range(4)  # without flags, a client port is the peer port - 1
+    for member, first in (founder, port), (new, port + 2):
+        member.port, member.url, member.peer_url = first, url_of(first), url_of(first + 1)
+    flags = f"m1={founder.peer_url},m2={new.peer_url}", "--initial-cluster-state=existing"
+    with whole_cluster(founder, tmp_path / "old"):
+        founder.put("/old", "1")
+        assert add(founder, new)[0] == 201
+        new.start(*flags)
+        try:
+            new.wait_until_serving()
+        finally:
+            new.kill()
+    with whole_cluster(founder, tmp_path / "old"):
+        founder.put("/old", "2")  # this needs both
+    new.start(*flags)
+    try:
+        with whole_cluster(founder, tmp_path / "new") as output:
+            wait_until(lambda: "ID mismatch" in output(), output)
+            assert founder.request("GET", "/old?quorum=true")[0] == 404
+    finally:
+        new.kill()
 
 
 def test_members_with_different_tokens_refuse_each_other(tmp_path):

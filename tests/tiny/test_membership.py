@@ -1,8 +1,9 @@
 """Changes of members on a simulated network, at moments that random faults seldom hit."""
 
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from functools import partial
 from itertools import count
+from unittest.mock import patch
 
 import pytest
 import trio
@@ -89,6 +90,25 @@ def test_a_member_that_has_missed_a_join_follows_the_new_member():
         assert await cluster.wait_until(lambda: member.raft.leader == "new")
 
     play(scenario)
+
+
+def test_a_founders_restart_does_not_depose_a_leader_that_has_joined():
+    async def scenario(cluster):
+        name = await members.add(leader_of(cluster), "url")
+        await trio.sleep(0.5)
+        await cluster.start()
+        await trio.sleep(2)
+        cluster.members[name].raft.start_election()
+        await trio.sleep(2)
+        before = cluster.leader(), leader_of(cluster).raft.term
+        cluster.crash("m1")
+        await cluster.start()
+        await trio.sleep(6)
+        assert (name, leader_of(cluster).raft.term) == before
+        assert cluster.members["m1"].raft.leader == name
+
+    with patch.object(harness, "small_limits", lambda *_: nullcontext()):  # no snapshot yet
+        play(scenario)
 
 
 def test_with_a_member_down_only_that_one_can_be_removed_and_none_added():

@@ -58,7 +58,8 @@ class Member(membership.Member):
         raft = self.raft
         while True:
             await trio.sleep(GOSSIP_SECONDS)
-            if raft.role == "candidate" or not self.is_listed():
+            has_lost_leader = raft.term > 0 and not raft.leader  # it may be one that we ignore
+            if has_lost_leader or not self.is_listed():
                 self.share_roster(raft.peers)
             elif raft.role == "leader" and (index := self.roster.index):
                 self.share_roster([peer for peer in raft.peers if raft.match_index[peer] < index])

@@ -48,7 +48,7 @@ def test_an_example_runs_on_the_tiny_edition_or_says_what_to_use(title):
     code = RECIPES[title].replace(*TINY_EDITS.get(title, ("", "")))
     variables = {"Cluster": TinyCluster, "events": events}
     if title in FULL_EDITION_ONLY:
-        with pytest.raises(UserError, match="learnetcd.Cluster"):
+        with pytest.raises(UserError, match="full edition"):
             exec(code, variables)
     elif title in V3_ONLY:
         with pytest.raises(UserError, match="v3=True"):
