@@ -30,6 +30,7 @@ Verb = Literal[
     "partition",
     "heal",
     "snapshot",
+    "cancel",
 ]
 Topic = Literal["store", "disk", "tasks"]
 

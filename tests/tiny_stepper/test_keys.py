@@ -97,7 +97,55 @@ def test_a_note_does_not_hide_the_output():
     controller = typed("watch /tea")
     text = "etcdctl --endpoints=$HOSTS set /tea green; ls"
     note = send_input(controller, "S1", parse_input(text), controller.perform)
-    assert note.splitlines()[:-1] == ["green", "green", "/tea"]
+    assert note.splitlines()[:-1] == ["watch tea: green", "green", "/tea"]
+
+
+@pytest.mark.parametrize(
+    ("line", "code", "rule"),
+    [
+        ("get /cup", 100, "a key that exists"),
+        ("rm /cup", 100, "a key that exists"),
+        ("set /pot/tea 2 --swap-with-value 3", 101, "condition"),
+        ("set /pot 1", 102, "is a directory"),
+        ("setdir /pot", 102, "`updatedir`"),
+        ("set /pot/tea/leaf 1", 104, "below it"),
+        ("mk /pot/tea 2", 105, "only create"),
+        ("rmdir /", 107, "root"),
+        ("rmdir /pot", 108, "empty directory"),
+    ],
+)
+def test_an_error_is_explained_by_the_rule_that_failed(line, code, rule):
+    beat = typed(f"set /pot/tea 1; {line}").view().beat
+    assert beat.aside.startswith(f"Error:  {code}")
+    assert rule in beat.why
+
+
+def test_an_ended_watch_prints_no_more_also_in_a_saved_run(tmp_path):
+    controller = typed("watch --forever /tea; set /tea 1")
+    (ending,) = controller.run.watch_endings()
+    controller.perform(ending)
+    write_run(typed("set /tea 2", controller.run).run, tmp_path / "tea.run")
+    saved = read_run(tmp_path / "tea.run")
+    again = open_run(**saved.settings)
+    assert not saved.play(again)
+    assert [response.text for response in again.moment.responses[::2]] == ["canceled", "200 OK"]
+
+
+def test_a_leaders_removal_names_the_catch_up_and_the_successor_and_skips_idle_gossip():
+    controller = typed("set /tea 1", open_run(layers=True))
+    run = controller.run
+    assert run.moment.leader == "S1"
+    note = send_input(controller, "S1", parse_input("member remove 81911c52"), controller.perform)
+    assert f"{run.moment.leader} has become the leader" in note
+    assert [tile.text for tile in controller.frame.members[1].log][2] == "catch-up"
+    for _ in range(3):
+        controller.next()
+    assert run.moment.states["S1"].has_left
+    captions = "\n".join(beat.caption for beat in run.beats())
+    assert "S1 appends a catch-up read" in captions
+    assert "commits the catch-up read" in captions
+    # Once for the operator's request, and once to learn that the removal is complete.
+    assert captions.count("S2 receives S1's roster") == 2
 
 
 def test_a_run_moves_to_v3_only_if_it_has_not_written_through_v2():

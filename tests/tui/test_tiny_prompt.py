@@ -1,5 +1,7 @@
 """What is typed or pasted after `$` in the tiny edition runs, or the prompt says what does not."""
 
+import asyncio
+
 import pytest
 
 from learnetcd.errors import UserError
@@ -191,5 +193,45 @@ def test_pasted_lines_run_after_enter_and_a_refused_block_stays_in_the_field():
         await user.type("enter", "enter")
         assert "Ignored --endpoints" in user.screen
         assert set(app.controller.run.moment.states["S1"].keyspace.current) == {"a", "b", "tea"}
+
+    use(app, scenario, SMALL)
+
+
+def test_a_paste_opens_the_prompt_and_typing_replaces_a_refused_line():
+    watcher = Watcher(None, size=1)
+
+    async def scenario(user):
+        # As in a terminal, where a field is therefore mounted as soon as it opens.
+        asyncio.get_running_loop().set_task_factory(asyncio.eager_task_factory)
+        await user.paste("$ etcdctl mk /tea 1\r")
+        await user.type("enter")
+        assert "$ etcdctl" in user.screen.splitlines()[-1]
+        await user.type("/")
+        assert "type etcdctl commands" in user.screen
+        await user.type("escape", "$", "brew", "enter", "set /tea 2", "enter")
+        await user.type("$", "set /tea 3 4", "enter", "right", "backspace", "enter")
+        await user.type("$", "up", "up", "up", "down", "up", "enter")
+
+    use(TinyApplication(watcher.run, watcher, animates=False), scenario, SMALL)
+    assert [request.value for request in watcher.run.moment.requests] == ["1", "2", "3", "2"]
+
+
+@pytest.mark.parametrize(
+    ("mode", "line", "keys"),
+    [
+        ("layers", "watch --forever /tea", ["ctrl+c"]),
+        ("layers", "watch --forever /tea", ["/", "enter"]),
+        ("v3", "watch tea", ["ctrl+c"]),
+    ],
+)
+def test_a_watch_can_be_ended(mode, line, keys):
+    app = TinyApplication(open_run(size=1, **{mode: True}), animates=False)
+
+    async def scenario(user):
+        await user.type("$", line, "enter")
+        assert "Ctrl+C end watch" in user.screen
+        await user.type(*keys)
+        assert app.controller.run.moment.responses[0].text == "canceled"
+        assert "Ctrl+C" not in user.screen
 
     use(app, scenario, SMALL)

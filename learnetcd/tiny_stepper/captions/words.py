@@ -14,6 +14,7 @@ from learnetcd.tiny_stepper.frames.drawing import (
     command_text,
     message_kind_and_label,
 )
+from learnetcd.tiny_stepper.frames.tree_labels import CATCH_UP
 from learnetcd.tiny_stepper.frames.v3_labels import question_name
 from learnetcd.tiny_stepper.simulation.world import Packet
 from learnetcd.view_model import wording
@@ -190,7 +191,7 @@ def command_noun(command: str) -> str:
     if label.verb == "delete":
         return f"the delete of {short(key_label(label.key))}"
     if label.verb == "get":
-        return "the read"
+        return "the catch-up read" if label == CATCH_UP else "the read"
     if label.verb == "sync" and not label.key:  # a copy's own `sync` may name a key
         return "the sync"
     return f'"{short(label)}"' if is_added_command(command) else short(label)

@@ -7,6 +7,9 @@ from learnetcd.view_model.labels import Label, key_label, option, pair_label
 EPOCH_S = 1_700_000_000
 """What `time.time` returns when a run starts."""
 
+CATCH_UP = Label("catch-up", verb="get")
+"""The entry of `catch_up_with_log`, which is a read of the root."""
+
 DEADLINE_NOTE = "deadline "
 """With a key, the name of the note that holds its deadline."""
 DIRECTORY_VERBS = {False: "mkdir", None: "setdir", True: "updatedir"}
@@ -31,6 +34,8 @@ def in_order_label(directory: str, value: str) -> Label:
 def tree_label(arguments: list[Any]) -> Label | None:
     """The label of an entry's request and options, unless the core has one for that request."""
     match arguments:
+        case [["GET", "/", *_], _]:
+            return CATCH_UP
         case [["PUT" | "POST" as method, str(key), str(value), exists, *_], [directory, *_, end]]:
             deadline = option(f"until {run_time_ms(end) / 1000:.1f} s" if end else "")
             if method == "POST":

@@ -1,6 +1,7 @@
 """The words for what only the tree does. They follow from the states around a step."""
 
 from collections.abc import Collection
+from textwrap import indent
 
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.captions.words import (
@@ -12,7 +13,7 @@ from learnetcd.tiny_stepper.captions.words import (
     writes_among,
 )
 from learnetcd.tiny_stepper.frames.drawing import command_text, is_sync
-from learnetcd.tiny_stepper.frames.tree_labels import path_label
+from learnetcd.tiny_stepper.frames.tree_labels import CATCH_UP, path_label
 from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.tiny_stepper.simulation.world import World
 from learnetcd.util.text import count, printable_lines
@@ -32,13 +33,37 @@ IN_ORDER_RULE = (
     "An in-order key is named after the store's index when its entry is applied, so all members "
     "choose the same name, and later keys sort after earlier ones."
 )
+CATCH_UP_RULE = (
+    "A quorum read, a change of members and a backup begin with `catch_up_with_log`. It puts a "
+    "read of / into the log: a member that has applied that has every earlier write."
+)
+ERROR_RULES = {
+    100: "A read, an update, a comparison or a delete needs a key that exists.",
+    101: "A write with a condition takes effect only if the key still has that value or index.",
+    102: "This path is a directory, which has no value to write or compare. `rmdir` deletes it.",
+    104: "A key holds a value, so no path can continue below it. Only a directory holds keys.",
+    105: "`mk` and `mkdir` (prevExist=false) only create, so they fail if the path exists.",
+    107: "The root directory always exists. No request can write or delete it.",
+    108: "Only an empty directory can be deleted, unless the request is recursive (`rm -r`).",
+    401: "The store keeps only its latest events. Read the key, and watch from the index after it.",
+}
+"""The rule that a request has broken, by etcd's error code."""
+NOT_A_FILE = 102
+SETDIR_RULE = "`setdir` can replace a key, but not a directory. `updatedir` changes one's TTL."
 
 
 def output_in(step: Step) -> str:
     """What etcdctl has printed by the end of a step in which it gets a response."""
     if step.cause != "response" or step.request is None:
         return ""
-    return last_lines(step.request.response.output)
+    return last_lines(with_source(step.request.response.output, step.request))
+
+
+def with_source(output: str, request: Request) -> str:
+    """Mark a watcher's lines, which a shell would show in another terminal."""
+    if request.verb != "watch":
+        return output
+    return indent(output, f"{short(request.label.without_options)}: ")
 
 
 def last_lines(output: str) -> str:
@@ -56,8 +81,13 @@ def with_tree(words: Words, step: Step, world: World) -> Words:
         return words
     if step.cause in ("idle", "wait"):
         return _of_wait(words, world)
+    if step.cause == "response" and step.request and step.request.response.error_code:
+        return _of_error(words, step.request)
     if not step.name or step.new.directories is None:
         return words
+    if words.topic == "quorum-read" and _appends_catch_up(step):
+        template = "{who} appends a catch-up read, so that the request sees all earlier writes."
+        return words._replace(caption=compose(template, who=members(step.name)), rule=CATCH_UP_RULE)
     if step.proposes_sync == step.name and not step.effect:
         template = "By {who:'s} clock, {0} is overdue, so it proposes a sync with the time."
         caption = compose(template, _name(_first(step.new.deadlines_ms)), who=members(step.name))
@@ -67,6 +97,20 @@ def with_tree(words: Words, step: Step, world: World) -> Words:
     if step.effect == "commit" and step.new.role == step.old.role == "leader":
         return _of_commit(words, step, world.now_ms)
     return words
+
+
+def _of_error(words: Words, request: Request) -> Words:
+    code = request.response.error_code
+    rule = ERROR_RULES.get(code, words.rule)
+    if code == NOT_A_FILE and request.words[:1] == ("setdir",):
+        rule = SETDIR_RULE
+    elif code in ERROR_RULES and request.is_local:  # its own rule says that it may be stale
+        rule = f"{rule} {words.rule}".strip()
+    return words._replace(rule=rule)
+
+
+def _appends_catch_up(step: Step) -> bool:
+    return [command_text(entry.command) for entry in step.appended] == [CATCH_UP]
 
 
 def _of_wait(words: Words, world: World) -> Words:

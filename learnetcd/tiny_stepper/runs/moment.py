@@ -25,7 +25,7 @@ from learnetcd.view_model.run import Verb
 class Command:
     """What the user has done. A run is determined by its sources, its seed and its commands."""
 
-    verb: Verb | Literal["start", "next", "delete", "watch", "duplicate", "cancel", "restore"]
+    verb: Verb | Literal["start", "next", "delete", "watch", "duplicate", "restore"]
     name: str = ""
     message: str = ""
     """The ID that the stage has for it."""

@@ -187,6 +187,8 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
             return "it is for other members"
         case "restart" if now.states[name].has_left:
             return f"{name} has been removed"
+        case "cancel" if not _is_still_open(action.request, before, now):
+            return "that request is not open"
         case "deliver" | "drop" if not same_message(action, before, now):
             return "that message is not sent"
         case "restart" if now.states[name].is_up:
@@ -202,6 +204,13 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
         case "snapshot" if not now.can_take_snapshot(name):
             return f"{name} is busy, or has nothing to compact"
     return ""
+
+
+def _is_still_open(request_id: int, before: Moment, now: Moment) -> bool:
+    """If a replay has skipped a request, another one may have this ID."""
+    labels = [one.label for one in before.requests if one.id == request_id]
+    waiting = (one for one in now.requests if one.response.state == "waiting")
+    return any(one.id == request_id and one.label in labels for one in waiting)
 
 
 def same_message(action: Command, before: Moment, now: Moment) -> str:

@@ -5,7 +5,7 @@ put at S2: type key=value, or just Enter for x=1              Enter OK  Esc canc
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from textual.binding import Binding
 from textual.containers import Horizontal
@@ -22,7 +22,11 @@ from learnetcd_tui.shell_input import ShellInput
 class Question(ShellInput):
     """The answer so far, in a row between its question and two buttons."""
 
-    BINDINGS = [Binding("escape", "app.close_question", show=False)]
+    BINDINGS = [
+        Binding("escape", "app.close_question", show=False),
+        Binding("up", "recall(1)", show=False),
+        Binding("down", "recall(-1)", show=False),
+    ]
 
     CONFIRM = Target("press", name="confirm")
     CANCEL = Target("press", name="cancel")
@@ -37,7 +41,11 @@ class Question(ShellInput):
         self._label = f" {question}: "
         self._advice = advice.strip()
         self._note = note
-        self._initial_text = text
+        self._initial_text = self._draft = text
+        self.selects_text = False
+        """Whether typing replaces the initial text."""
+        self.history: Sequence[str] = ()
+        self._recalled = 0
         self._row = Horizontal(classes="question")
         self._buttons = Line(" ")
         for key, action, target in ("Enter", verb, self.CONFIRM), ("Esc", "cancel", self.CANCEL):
@@ -69,3 +77,12 @@ class Question(ShellInput):
     def on_mount(self) -> None:
         """Begin with any text that has been typed already."""
         self.set_text(self._initial_text)
+        if self.selects_text:
+            self.select_all()
+
+    def action_recall(self, by: int) -> None:
+        """Move through the earlier answers, at whose end is the unfinished one."""
+        if not self._recalled:
+            self._draft = self.value
+        self._recalled = max(0, min(len(self.history), self._recalled + by))
+        self.set_text(self.history[-self._recalled] if self._recalled else self._draft)
