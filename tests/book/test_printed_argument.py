@@ -117,7 +117,7 @@ def test_no_two_references_to_the_appendix_follow_each_other():
 
 
 def test_code_that_solves_an_exercise_moves_to_the_appendix_with_its_introduction():
-    for text in ("checks only the two conditions", "def _compare"):
+    for text in ("in one place", "def compare"):
         assert text in files()["10_keys_revisions_and_transactions_v2_answers.typ"]
         assert text not in files()["10_keys_revisions_and_transactions_v2.typ"]
 

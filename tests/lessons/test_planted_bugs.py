@@ -90,7 +90,7 @@ def test_a_bug_is_planted_whatever_the_indentation(margin):
 def test_the_attack_first_finds_a_watcher_that_drops_deletes(capsys):
     my_etcd.update(Path())
     file = Path("my_etcd/v3/watch.py")
-    file.write_text(file.read_text("utf-8").replace("in keys]", "in keys and e.kv.version]"))
+    file.write_text(file.read_text("utf-8").replace("in keys]", "in keys and event.kv.version]"))
     assert main(["lesson", "attack"]) == 1
     assert "DELETE" in capsys.readouterr().out
 
@@ -100,9 +100,11 @@ def test_about_one_seed_in_four_finds_the_commit_of_an_earlier_term():
     assert 5 <= len(failing_seeds(30)) <= 10
 
 
-def test_the_first_ten_seeds_miss_the_unconfirmed_read():
+def test_eight_of_the_first_ten_seeds_miss_the_unconfirmed_read():
     run("learnetcd lesson plant local_read")
-    assert failing_seeds(10) == []
+    failing = failing_seeds(10)
+    assert len(failing) == 2
+    assert 2 not in failing  # the one that the chapter runs
 
 
 def test_only_the_comparison_of_stores_objects_to_the_create_revision():

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field, replace
 from textwrap import shorten
 from typing import Any, NamedTuple
 
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, did_you_mean
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.failures import CommandEnded
 from learnetcd.etcd.etcdctl.flags import UsageError, move_flags_first
@@ -227,7 +227,8 @@ def _parse_call(name: str, rest: list[str], command: Unwrapped, shell: Shell) ->
     if verb and name not in VERBS:
         raise only_full_edition(f"`{name}`")
     if verb is None:
-        raise UserError(f"{EXPECTED}, but got {name or shell.line.strip()!r}.")
+        hint = did_you_mean(name, [*VERBS, *etcdctl.VERBS])
+        raise UserError(f"{EXPECTED}, but got {name or shell.line.strip()!r}. {hint}".strip())
     if (version := command.variables.get("ETCDCTL_API") or "3") != "3":
         raise UserError(f"Here, `{name}` has only the v3 API, but ETCDCTL_API is {version}.")
     flags, arguments = parse((*ETCDCTL.flags, *verb.flags), rest)

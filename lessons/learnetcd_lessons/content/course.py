@@ -85,7 +85,7 @@ CLUSTER_ROUTE = Route(
     "Running a cluster",
     (13, 14, 15, 16),
     "This part is for those who will set up a cluster, or write programs that rely on one. "
-    "It needs chapters 1, 3 to 6 and 10 to 12.",
+    "It needs chapters 1, 3 to 6 and 10 to 12, and in places 9.",
 )
 RAFT_ROUTE = Route(
     "Writing Raft",

@@ -36,10 +36,11 @@ EMPTY_HEARTBEATS = {
     )
 }
 """Two correct variations. The reference's own design happens to mask some mistakes."""
+INDEX_COMMENT = "  # the last entry known to match; after a rejection, the `previous_index` to try"
 AS_IN_ETCD = {
     "    last_term: int\n": "    last_term: int\n    pre: bool = False\n",
     "    granted: bool\n": "    granted: bool\n    pre: bool = False\n",
-    "    success: bool\n    index: int\n": """    rejected: bool
+    f"    success: bool\n    index: int{INDEX_COMMENT}\n": """    rejected: bool
     index: int
     success = property(lambda self: not self.rejected)
 
