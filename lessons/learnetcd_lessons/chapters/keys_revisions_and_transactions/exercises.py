@@ -292,7 +292,7 @@ means that the client did not set that condition.
         "command that passes these checks either writes or removes the key.",
     ),
     part="apply",
-    reference_symbols=("learnetcd.etcd.store_v2.store:Store._compare",),
+    reference_symbols=("learnetcd.tiny.store:Store.compare",),
 )
 
 # --- client programs ------------------------------------------------------------------------------
