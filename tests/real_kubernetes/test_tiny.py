@@ -8,7 +8,6 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from learnetcd.tiny.member import SNAPSHOT_COUNT
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.story import tell
 from learnetcd.util.edits import write_released
@@ -18,6 +17,7 @@ from tests.support.waiting import TIMEOUT_S, wait_until
 
 NAMES = ("m1", "m2", "m3")
 SECRET = "hunter2"
+SNAPSHOT_COUNT = 50
 
 
 class Command:
@@ -83,7 +83,8 @@ class Command:
 def set_snapshot_count(folder, count):
     """Edit the copy. A member loads the edit when it restarts."""
     file = folder / "member.py"
-    file.write_text(re.sub(r"SNAPSHOT_COUNT = \d+", f"SNAPSHOT_COUNT = {count}", file.read_text()))
+    text = re.sub(r"SNAPSHOT_COUNT = \d+", f"SNAPSHOT_COUNT = {count}", file.read_text())
+    file.write_text(re.sub(r"CATCH_UP_ENTRIES = \d+", f"CATCH_UP_ENTRIES = {count // 2}", text))
 
 
 def use(command, folder):
