@@ -89,8 +89,10 @@ def with_tree(words: Words, step: Step, world: World) -> Words:
         template = "{who} appends a catch-up read, so that the request sees all earlier writes."
         return words._replace(caption=compose(template, who=members(step.name)), rule=CATCH_UP_RULE)
     if step.proposes_sync == step.name and not step.effect:
-        template = "By {who:'s} clock, {0} is overdue, so it proposes a sync with the time."
-        caption = compose(template, _name(_first(step.new.deadlines_ms)), who=members(step.name))
+        template = "By {who:'s} clock, {key} is overdue, so it proposes a sync with the time."
+        caption = compose(
+            template, key=_name(_first(step.new.deadlines_ms)), who=members(step.name)
+        )
         return Words(caption, SYNC_RULE, "key is overdue", "lease")
     if step.cause == "response" and step.request and step.request.response.state == "waiting":
         return _of_further_event(step.request)
@@ -124,8 +126,8 @@ def _of_wait(words: Words, world: World) -> Words:
 
 
 def _of_further_event(watch: Request) -> Words:
-    template = "{who} notifies the watcher: {0}. It goes on watching."
-    caption = compose(template, short(watch.response.text), who=members(watch.name))
+    template = "{who} notifies the watcher: {event}. It goes on watching."
+    caption = compose(template, event=short(watch.response.text), who=members(watch.name))
     rule = (
         "A v2 watch ends with one event, so etcdctl asks again, from the next index. "
         "It prints nothing for a directory."
@@ -141,7 +143,9 @@ def _of_commit(words: Words, step: Step, now_ms: int) -> Words:
     if not outcome:
         return words
     entry, who = entries_noun(writes, [step.name]), members(step.name)
-    caption = compose("{who} commits {0}, which {1}.", entry, outcome, who=who)
+    caption = compose(
+        "{who} commits {entry}, which {outcome}.", entry=entry, outcome=outcome, who=who
+    )
     return Words(first_that_fits(caption, words.caption), f"{words.rule} {rule}", topic=words.topic)
 
 
