@@ -25,7 +25,7 @@ def words(user):
 
 def test_each_press_is_one_request_that_fits_a_small_screen():
     async def scenario(user):
-        assert "That is the object's resourceVersion." in words(user)
+        assert "which kubectl shows as the resourceVersion." in words(user)
         for beat in user.app.story.beats():
             assert beat.caption in words(user)
             assert "enlarge the terminal" not in user.screen

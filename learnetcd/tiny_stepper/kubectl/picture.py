@@ -30,6 +30,7 @@ from learnetcd.tiny_stepper.kubectl.story import (
     name_of,
     resource_of,
 )
+from learnetcd.tiny_stepper.kubectl.vocabulary import Term
 from learnetcd.util.text import count, printable, shorten
 from learnetcd.view_model.facts.boards import TILE_LENGTH, build_board
 from learnetcd.view_model.model.board import (
@@ -85,6 +86,19 @@ def with_fault(board: Board, *, is_in_events: bool) -> Board:
     rows = (replace(row, card=card) if row.id == victim else row for row in board.rows)
     arrows = (replace(one, tone="bad") if one.target == victim else one for one in board.arrows)
     return replace(board, rows=tuple(rows), arrows=tuple(arrows))
+
+
+def with_terms(board: Board, known: Container[Term]) -> Board:
+    """Leave out the watch cache and the condition until the story has introduced them."""
+    if "watch" not in known:
+        rows = tuple(row for row in board.rows if row.id != CACHE)
+        lines = tuple(line for line in board.lines if line.row != CACHE)
+        arrows = tuple(arrow for arrow in board.arrows if arrow.target != CACHE)
+        board = replace(board, rows=rows, lines=lines, arrows=arrows)
+    if "condition" not in known:
+        writes = (replace(a, label="write") if a.source == CLIENT else a for a in board.arrows)
+        board = replace(board, arrows=tuple(writes))
+    return board
 
 
 def _is_after(revision: int) -> Callable[[api.Event], bool]:
@@ -184,7 +198,7 @@ def _client(step: Step, subjects: list[Version]) -> Iterator[Part]:
             lines = [Text("for itself")]
         if outcome.error or (outcome.response and not outcome.response.succeeded):
             is_old = outcome.error == api.COMPACTED
-            lines.append(Text("too old" if is_old else "txn failed", style="refusal"))
+            lines.append(Text("too old" if is_old else "condition fails", style="refusal"))
         yield BoardRow(CLIENT, APISERVER, Card(tuple(lines)))
         label = ""
     match message:
@@ -192,7 +206,7 @@ def _client(step: Step, subjects: list[Version]) -> Iterator[Part]:
             label = printable(f"if {target} {relation} {operand}")
         case api.Range():
             for version in subjects[:1] if outcome.response else ():
-                yield BoardArrow(f"read {step.number}", _tile_id(version), CLIENT, "range")
+                yield BoardArrow(f"read {step.number}", _tile_id(version), CLIENT, "read")
             return
     for version in subjects[:1]:
         yield BoardArrow(f"write {step.number}", CLIENT, _tile_id(version), label)

@@ -11,12 +11,11 @@ RESOURCE_VERSION = (
 
 REASONS: dict[Kind, tuple[str, str]] = {
     "create": (
-        "Each write gets the store's next revision. That is the object's resourceVersion.",
-        "A missing key has mod_revision 0, so the condition says that the name is free. kubectl "
-        "and the controllers never contact etcd. kube-apiserver is its only client.",
+        "kubectl and the controllers never contact etcd. Only kube-apiserver does.",
+        "A missing key has mod_revision 0, so the condition says that the name is free.",
     ),
     "exists": (
-        "The key exists, so its mod_revision is not 0. Nothing is written.",
+        "The key exists, so its mod_revision is not 0.",
         "kube-apiserver reports this as AlreadyExists.",
     ),
     "stale": (

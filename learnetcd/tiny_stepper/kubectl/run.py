@@ -18,18 +18,18 @@ from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.kubectl.calls import Tracer
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
 from learnetcd.tiny_stepper.kubectl.implementation import Implementation
-from learnetcd.tiny_stepper.kubectl.picture import draw_boards, with_fault
+from learnetcd.tiny_stepper.kubectl.picture import draw_boards, with_fault, with_terms
 from learnetcd.tiny_stepper.kubectl.reasons import RESOURCE_VERSION, reasons_for
 from learnetcd.tiny_stepper.kubectl.recording import Recording
 from learnetcd.tiny_stepper.kubectl.replay import Step, play
 from learnetcd.tiny_stepper.kubectl.story import (
     Fold,
-    Line,
     describe,
     describe_folded,
     fold_after,
     heading_parts,
 )
+from learnetcd.tiny_stepper.kubectl.vocabulary import Vocabulary
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards
@@ -84,7 +84,7 @@ class KubectlRun(Film):
             boards[-1] = with_fault(
                 boards[-1], is_in_events=ours == replace(theirs, events=ours.events)
             )
-        explained: set[str] = set()
+        vocabulary = Vocabulary(knows_code=bool(self.implementation.edited))
         for number, step in enumerate(self.steps):
             line = describe(step)
             is_first = number == 0 or step.command is not self.steps[number - 1].command
@@ -97,7 +97,8 @@ class KubectlRun(Film):
             is_wrong = difference and step is difference.expected
             caption = f"{difference.request if difference and is_wrong else line.text}."
             animation.add("response", caption, frame, why=why.strip(), label=label, focus="")
-            beat = replace(animation.beats[-1], aside=_aside(step, line, explained))
+            beat = replace(animation.beats[-1], aside=vocabulary.explain(step))
+            boards[number] = with_terms(boards[number], vocabulary.known)
             yield with_boards(beat, boards[max(0, number - 1)], boards[number])
 
     @property
@@ -158,11 +159,3 @@ class KubectlRun(Film):
 def _label(step: Step) -> str:
     """A command's verb, for the timeline."""
     return " ".join(step.command.line.split()[1:2]) or "wait" if step.command else ""
-
-
-def _aside(step: Step, line: Line, explained: set[str]) -> str:
-    """What the store does, and for the first request of its kind, why."""
-    reason = reasons_for(step)[0]
-    is_new = reason not in explained
-    explained.add(reason)
-    return f"{line.detail}\n{reason}".strip() if is_new else line.detail

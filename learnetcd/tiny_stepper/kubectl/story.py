@@ -11,7 +11,7 @@ Two thirds of the requests are Events, status updates and retries. They are *fol
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
 from http import HTTPStatus
@@ -69,7 +69,9 @@ def tell(recording: Recording, code: Implementation | None = None) -> Iterator[s
 class Narrator:
     """Tells a story one request at a time."""
 
-    def __init__(self) -> None:
+    def __init__(self, explain: Callable[[Step], str] | None = None) -> None:
+        """`explain` gives the lines below a request, in place of its `detail`."""
+        self._explain = explain
         self._command: Command | None = None
         self._previous: Line | None = None
         self._folded: Counter[Fold] = Counter()
@@ -86,7 +88,8 @@ class Narrator:
         else:
             self._previous = line
             yield line.text
-            yield f"    {line.detail}"
+            below = self._explain(step) if self._explain else line.detail
+            yield from (f"    {text}" for text in below.splitlines())
 
     def count_folded(self) -> Iterator[str]:
         """Yield a line about the folded requests since the last such line, if there are any."""

@@ -9,7 +9,6 @@ from learnetcd.tiny_stepper.kubectl.implementation import released
 from learnetcd.tiny_stepper.kubectl.live import command
 from learnetcd.tiny_stepper.kubectl.live.session import Tape
 from learnetcd.tiny_stepper.kubectl.recording import Recording, read_recording
-from learnetcd.tiny_stepper.kubectl.story import tell
 from learnetcd.util.edits import FOLDER
 
 
@@ -41,4 +40,5 @@ def test_requests_are_recorded_while_the_tui_is_open(tmp_path, monkeypatch):
     console = console_for(read_recording().items, drained.touch)
     program = f"import os, time\nwhile not os.path.exists({str(drained)!r}): time.sleep(0.01)"
     held = console._follow_during([sys.executable, "-c", program])
-    assert list(held) == list(tell(read_recording()))[-4:]
+    assert list(held) == list(console_for(read_recording().items)._follow())[-4:]
+    assert held[-1].startswith("    etcd responds that its mod_revision is")

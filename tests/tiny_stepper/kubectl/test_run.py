@@ -13,9 +13,10 @@ from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.kubectl.story import describe
+from learnetcd.tiny_stepper.kubectl.vocabulary import DEFINITIONS
 from learnetcd.tiny_stepper.runs.moment import Command, v3_command
 from learnetcd.tiny_stepper.runs.run import open_run
-from tests.tiny_stepper.kubectl.bugs import copy_with
+from tests.tiny_stepper.kubectl.bugs import BUGS, copy_with
 
 RECORDING = read_recording()
 
@@ -138,3 +139,20 @@ def test_only_a_list_at_a_revision_is_explained_as_an_old_one():
         if describe(step).kind == "list"
     }
     assert lists == {(True, True), (False, False)}
+
+
+def test_each_term_is_defined_on_a_screen_of_its_own_before_it_is_used():
+    beats = list(KubectlRun(RECORDING, released()).beats())
+    screens = [f"{beat.caption} {beat.aside} {beat.board.parts}" for beat in beats]
+
+    def first_with(text):
+        return next(number for number, screen in enumerate(screens) if text in screen)
+
+    assert [first_with(text) for text in DEFINITIONS.values()] == [0, 1, 2]
+    assert [first_with(word) for word in ("revision", "watch", "mod_revision")] == [0, 1, 2]
+    assert not any(f"{name}:" in beat.aside for beat in beats for name in ("txn", "poll", "range"))
+
+
+def test_an_edited_store_is_described_by_its_methods(tmp_path):
+    run = KubectlRun(RECORDING, load(copy_with(tmp_path, BUGS["no-limit"])))
+    assert run.seek(0).beat.aside.startswith(describe(run.step).detail)

@@ -31,6 +31,7 @@ from learnetcd.tiny_stepper.kubectl.implementation import load
 from learnetcd.tiny_stepper.kubectl.live.session import Session
 from learnetcd.tiny_stepper.kubectl.recording import read_recording, write_recording
 from learnetcd.tiny_stepper.kubectl.story import Narrator
+from learnetcd.tiny_stepper.kubectl.vocabulary import Vocabulary
 from learnetcd.util.edits import FOLDER
 from learnetcd.util.platforms import shell_command
 
@@ -124,7 +125,8 @@ class Console:
         self._source = session.members.source
         self.name = self._source.name
         self.ending = ""
-        self._narrator = Narrator()
+        vocabulary = Vocabulary(knows_code=bool(load(self._source).edited))
+        self._narrator = Narrator(vocabulary.explain)
         self._path = user_state_path("learnetcd") / RECORDING_FILE.format(datetime.now())
         self._has_story = False
         self._has_news = False
