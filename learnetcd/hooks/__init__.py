@@ -5,6 +5,7 @@
     stepping/cluster  --+
 
     common/   the base classes of a cluster, a member and a request
+    programs/ the clock and the network of `run_program`
     guesses/  the errors that answer a wrong guess at the API
 
 Modules, in reading order: `hooks`, `notebook`; the values `entry`, `literals` and `results`;

@@ -19,7 +19,7 @@ FULL_EDITION = "learnetcd.Cluster, which runs the full edition"
 EDITED_COPY = "an edited copy of the folder, or a class of your own as raft="
 
 CLUSTER_ATTRIBUTES = {
-    "act client run_program": "cluster.put, cluster.get and a member's methods",
+    "act": "cluster.put, cluster.get and a member's methods",
     "configure RULES": EDITED_COPY,
     "show": "print(cluster), or `cluster` as the last line of a notebook's cell",
     "save load": "cluster.fork(), or the same seed and the same calls",

@@ -9,8 +9,8 @@ import trio
 
 from learnetcd import Cluster, OutcomeUnknownError, RequestError, TimeLimitError, UserError, events
 from learnetcd.client import v3
+from learnetcd.hooks.programs import program as program_module
 from learnetcd.recipes.lock import locked
-from learnetcd.stepping.cluster.programs import program as program_module
 
 
 @pytest.fixture

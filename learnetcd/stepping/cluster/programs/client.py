@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 
 from learnetcd.client import v3
 from learnetcd.errors import UserError
 from learnetcd.hooks import arguments
 from learnetcd.hooks.arguments import Duration
+from learnetcd.hooks.programs.transport import URL_PREFIX, check_name
 from learnetcd.stepping.cluster.programs.links import NamedClient
-from learnetcd.stepping.cluster.programs.transport import URL_PREFIX, SimulatedTransport
+from learnetcd.stepping.cluster.programs.transport import SimulatedTransport
 from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.simulator import load
 from learnetcd.stepping.simulator.decisions import (
@@ -21,9 +21,6 @@ from learnetcd.stepping.simulator.decisions import (
     StartClient,
 )
 
-MAX_NAME_LENGTH = 20
-"""A longer name would not fit in the pictures."""
-
 
 class SimulatedClient(v3.Client, NamedClient):
     """A `learnetcd.client.v3.Client` that can be paused or crashed. `Cluster.client` creates it."""
@@ -32,7 +29,7 @@ class SimulatedClient(v3.Client, NamedClient):
         self, runner: Runner, name: str, members: Sequence[int], latency_ms: Duration
     ) -> None:
         """Start a client that tries these members in order."""
-        self.name = _check_name(name)
+        self.name = check_name(name, load.CLIENT)
         self._runner = runner
         latency = arguments.duration_range("latency_ms", latency_ms)
         self._transport = SimulatedTransport(runner, name, latency)
@@ -65,14 +62,3 @@ class SimulatedClient(v3.Client, NamedClient):
 
     def __repr__(self) -> str:
         return f"<Client {self.name}: {self._transport.state.status}>"
-
-
-def _check_name(name: str) -> str:
-    arguments.text("A client's name", name)
-    if not name.strip() or not name.isprintable() or len(name) > MAX_NAME_LENGTH:
-        raise UserError(
-            f"A client's name must have 1 to {MAX_NAME_LENGTH} printable characters, not {name!r}."
-        )
-    if re.fullmatch(r"[Ss]\d+", name) or name == load.CLIENT:
-        raise UserError(f"The name {name!r} is reserved. Try cluster.client('Ann', 'S1').")
-    return name

@@ -1,182 +1,51 @@
-"""A trio program that takes turns with a cluster, on the cluster's clock.
+"""A trio program that takes turns with a `Cluster`."""
 
-The program's code takes no time. Once all of its tasks wait, the cluster runs until one of them can
-continue: a response has arrived, a sleep or a timeout has ended, or a hook has woken it.
-"""
+from collections.abc import Awaitable, Callable
 
-from __future__ import annotations
-
-from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager
-from inspect import isawaitable
-from math import ceil, inf
-
-import trio
-from trio.testing import wait_all_tasks_blocked
-
-from learnetcd.errors import RequestError, TimeLimitError, UserError
-from learnetcd.hooks.determinism import deterministic
+from learnetcd.hooks.programs.program import CommonProgram
 from learnetcd.stepping.cluster import leaders
-from learnetcd.stepping.cluster.runner import MAX_STEPS_AT_ONE_TIME, Runner
+from learnetcd.stepping.cluster.runner import Runner
 from learnetcd.stepping.simulator.programs import client_faults
 
-STEPS_PER_TURN = 100
-"""After this many steps, trio gets a turn even if no task is ready, so that it notices Ctrl+C."""
-ROUNDING_MS = 1e-6
-"""A deadline may exceed a whole millisecond by this much, as 0.1 + 0.2 exceeds 0.3."""
 
-
-class Program(trio.abc.Clock, trio.abc.Instrument):
-    """One call of `run_program`. It is also the clock of its trio run."""
+class Program(CommonProgram):
+    """One call of `Cluster.run_program`."""
 
     def __init__(self, runner: Runner, limit_ms: int) -> None:
-        self.has_ended = False
-        """Once this is true, the cluster stays as it is, even if tasks are still cleaning up."""
         self._runner = runner
-        self._limit_ms = limit_ms
-        self._ends_at_ms = runner.world.now + limit_ms
-        self._scope = trio.CancelScope()
-        self._failure: BaseException | None = None
-        self._waiters: dict[trio.Event, Callable[[], object]] = {}
-        self._reached_deadline = 0.0
-        self._turns_at_this_time = 0
+        super().__init__(limit_ms)
 
     def run[Value](self, function: Callable[[], Awaitable[Value]]) -> Value:
         """Run the function as one move, and return its result."""
         runner = self._runner
         runner.forbid_running()
-        if trio.lowlevel.in_trio_run():
-            raise UserError("run_program() replaces trio.run(), so call it outside of trio.")
-        with runner.move(), deterministic(f"{runner.world.setup.seed} {runner.world.step}"):
+        outer = runner.program  # it goes on after a nested call has been refused
+        with runner.move():
             runner.program = self
             try:
-                return trio.run(self._main, function, clock=self, instruments=[self])
+                return self.run_seeded(function, f"{runner.world.setup.seed} {runner.world.step}")
             finally:
-                runner.program = None
+                runner.program = outer
 
-    async def _main[Value](self, function: Callable[[], Awaitable[Value]]) -> Value:
-        # A system task is not cancelled with the program, whose cleanup still needs the cluster.
-        trio.lowlevel.spawn_system_task(self._run_cluster)
-        try:
-            with self._scope:
-                coroutine = function()
-                if not isawaitable(coroutine):
-                    raise UserError("run_program() needs a function defined with `async def`.")
-                result = await coroutine
-        except Exception:
-            if self._failure is None:  # otherwise, it is only a consequence of being stopped
-                raise
-        finally:
-            self._end()
-        if self._failure is not None:
-            raise self._failure
-        return result
+    @property
+    def now_ms(self) -> int:
+        """The time on the cluster's clock."""
+        return self._runner.world.now
 
-    def _end(self, failure: BaseException | None = None) -> None:
-        """Stop the cluster, and cancel whatever remains of the program."""
-        if self.has_ended:
-            return
-        self.has_ended = True
-        self._failure = failure
-        self._scope.cancel()
-        for event in self._waiters:
-            event.set()
+    def step(self, until_ms: int) -> bool:
+        """Execute the next decision, if there is one before this time."""
+        decision = self._runner.next_decision(until_ms)
+        if decision is not None:
+            self._runner.stepper.execute(decision)
+        return decision is not None
 
-    # -- for the transport ------------------------------------------------------------------------
-
-    async def wait_until(self, predicate: Callable[[], object]) -> None:
-        """Wait until something is true of the cluster."""
-        await trio.lowlevel.checkpoint_if_cancelled()
-        while not self.has_ended and not predicate():
-            event = trio.Event()
-            self._waiters[event] = predicate
-            try:
-                await event.wait()
-            finally:
-                del self._waiters[event]
-        if self.has_ended:
-            raise RequestError("The program has ended.")
-
-    @contextmanager
-    def ending_on_failure(self) -> Iterator[None]:
-        """Pass a hook's exception to the caller of `run_program`, past the program's handlers."""
-        try:
-            yield
-        except BaseException as error:  # `pytest.fail` and `sys.exit` raise no `Exception`
-            self._end(error)
-
-    # -- running the cluster ----------------------------------------------------------------------
-
-    async def _run_cluster(self) -> None:
-        while not self.has_ended:
-            await wait_all_tasks_blocked()
-            with self.ending_on_failure():
-                self._take_turn()
-
-    @trio.lowlevel.disable_ki_protection  # or Ctrl+C could not interrupt a hook
-    def _take_turn(self) -> None:
-        """Take steps until a task can continue."""
-        runner = self._runner
-        for _ in range(STEPS_PER_TURN):
-            for event, predicate in self._waiters.items():
-                if predicate():
-                    event.set()
-            tasks = trio.lowlevel.current_statistics()
-            if tasks.tasks_runnable or self.has_ended:
-                return
-            deadline = self.current_time() + max(0, tasks.seconds_to_next_deadline)
-            deadline_ms = deadline * 1000 - ROUNDING_MS
-            now_ms = runner.world.now
-            if deadline_ms <= now_ms:
-                self._reached_deadline = deadline
-                return
-            decision = runner.next_decision(ceil(min(deadline_ms, self._ends_at_ms)))
-            if decision is None:
-                raise self._time_limit_error()
-            runner.stepper.execute(decision)
-            self._count_turn()
-            if runner.world.now != now_ms:
-                self._turns_at_this_time = 0
-
-    def _time_limit_error(self) -> TimeLimitError:
+    def describe_obstacles(self) -> list[str]:
+        """Who leads, and the faults of the clients."""
         world = self._runner.world
-        sentences = [
-            f"The program did not end within {self._limit_ms:,} ms.",
-            leaders.describe_leadership(world),
-        ]
+        sentences = [leaders.describe_leadership(world)]
         for client, state in world.clients.states.items():
             if state.status == "crashed":
                 sentences.append(f"{client} has crashed, so its calls never return.")
             elif fault := client_faults.describe_fault(world, client):
                 sentences.append(f"{client} is {fault}.")
-        sentences.append("Cancel the tasks that never end, or raise limit_ms.")
-        return TimeLimitError(" ".join(sentences))
-
-    def _count_turn(self) -> None:
-        """End a program that keeps the clock from advancing, which its time limit cannot do."""
-        self._turns_at_this_time += 1
-        if self._turns_at_this_time > MAX_STEPS_AT_ONE_TIME:
-            message = (
-                f"The program keeps running at {self._runner.world.now:,} ms, and no time passes. "
-                "A loop must wait for something, as in `await trio.sleep(0.01)`."
-            )
-            self._end(TimeLimitError(message))
-
-    # -- called by trio ---------------------------------------------------------------------------
-
-    def before_io_wait(self, timeout: float) -> None:
-        """Count one round of trio's scheduler."""
-        self._count_turn()
-
-    def start_clock(self) -> None:
-        """Do nothing: the cluster's clock has already started."""
-
-    def current_time(self) -> float:
-        """Return the cluster's time in seconds."""
-        return max(self._runner.world.now / 1000, self._reached_deadline)
-
-    def deadline_to_sleep_time(self, deadline: float) -> float:
-        """Say how long to wait in real time, which never brings a deadline closer."""
-        if self.has_ended and deadline < inf:  # let the cleanup finish without the cluster
-            self._reached_deadline = max(self._reached_deadline, deadline)
-        return 0 if deadline <= self.current_time() else inf
+        return sentences
