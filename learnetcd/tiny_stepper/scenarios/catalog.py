@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from functools import partial
 
 from learnetcd.errors import unknown_name_error
 from learnetcd.tiny_stepper.keys import stories as tree
@@ -23,7 +24,7 @@ from learnetcd.tiny_stepper.scenarios import (
 )
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.v3 import scenario as v3
-from learnetcd.tiny_stepper.v3 import stories
+from learnetcd.tiny_stepper.v3 import store_stories, stories, watch_stories
 
 
 @dataclass(frozen=True)
@@ -86,6 +87,7 @@ READ_STORIES = (
     Scenario("deposed-read", "read at a replaced leader", stories.deposed_read, v3=True),
     Scenario("early-read", "read at a leader that has just won", stories.early_read, v3=True),
     Scenario("lagging-read", "read twice at a slow follower", stories.lagging_read, v3=True),
+    Scenario("stale-read", "read at a member that is cut off", stories.stale_read, v3=True),
 )
 LEASE_STORIES = (
     Scenario("forwarded-renewal", "renew at a follower", stories.forwarded_renewal, v3=True),
@@ -94,14 +96,31 @@ LEASE_STORIES = (
     Scenario("overdue-renewal", "renew during a revocation", stories.overdue_renewal, v3=True),
     Scenario("outliving-lease", "crash a leader during a lease", stories.outliving_lease, v3=True),
 )
-STORIES = (
-    *READ_STORIES,
-    Scenario("racing-transactions", "let two updates race", stories.racing_transactions, v3=True),
-    Scenario("stale-read", "read at a member that is cut off", stories.stale_read, v3=True),
-    Scenario("silent-watcher", "cut off a watcher's member", stories.silent_watcher, v3=True),
-    Scenario("compacted-watcher", "compact past a watcher", stories.compacted_watcher, v3=True),
-    *LEASE_STORIES,
+_v3 = partial(Scenario, v3=True)
+_v3_alone = partial(Scenario, v3=True, size=1)
+STORE_STORIES = (
+    _v3_alone("key-history", "write a key, and read its past", store_stories.key_history),
+    _v3_alone("key-ranges", "read and delete ranges of keys", store_stories.key_ranges),
+    _v3_alone("atomic-txn", "take a branch, or fail in one", store_stories.atomic_transaction),
+    _v3_alone("compacted-history", "read after a compaction", store_stories.compacted_history),
+    _v3_alone("revoked-lease", "revoke one of two leases", store_stories.revoked_lease),
+    _v3_alone("restored-history", "restart from a snapshot", store_stories.restored_history, 2),
 )
+WATCH_STORIES = (
+    _v3_alone("watched-keys", "watch some of the keys", watch_stories.watched_keys),
+    _v3_alone("compacted-delete", "watch from a compaction", watch_stories.compacted_deletion),
+    _v3("moving-watcher", "resume a watch at a member that lags", watch_stories.moving_watcher),
+    _v3_alone("future-watcher", "watch from a future revision", watch_stories.future_watcher),
+    _v3_alone("watch-progress", "ask for a slow watch's progress", watch_stories.watch_progress),
+    _v3_alone("slow-watcher", "write and compact past a slow watcher", watch_stories.slow_watcher),
+    _v3("compacted-watcher", "compact past a watcher", watch_stories.compacted_watcher),
+    _v3("silent-watcher", "cut off a watcher's member", watch_stories.silent_watcher),
+)
+WRITE_STORIES = (
+    _v3("retried-put", "put at a follower that hears nothing back", stories.retried_put),
+    _v3("racing-transactions", "let two updates race", stories.racing_transactions),
+)
+STORIES = (*STORE_STORIES, *WRITE_STORIES, *READ_STORIES, *WATCH_STORIES, *LEASE_STORIES)
 """The hard parts of v3, which are meant to be watched."""
 
 V3_SCENARIOS = (

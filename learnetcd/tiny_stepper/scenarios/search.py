@@ -24,10 +24,13 @@ from learnetcd.tiny_stepper.scenarios.catalog import (
     READ_STORIES,
     RESPONSES,
     SCENARIOS,
+    STORE_STORIES,
+    STORIES,
     TREE_FILES,
     TREE_STORIES,
     V3_RESPONSES,
-    V3_SCENARIOS,
+    WATCH_STORIES,
+    WRITE_STORIES,
     Scenario,
     find_scenarios,
 )
@@ -44,6 +47,11 @@ LAYER_FILES = TREE_FILES | MEMBER_FILES
 V3_STORE = {"v3/api.py", "v3/store.py", "v3/watch.py"}
 """The files whose edits the comparison of v3 stores can show."""
 STORIES_BY_FILE = {
+    "v3/api.py": (*STORE_STORIES, *WATCH_STORIES),
+    "v3/store.py": (*STORE_STORIES, *WATCH_STORIES),
+    "v3/watch.py": WATCH_STORIES,
+    "v3/streams.py": WATCH_STORIES,
+    "v3/writes.py": (*STORE_STORIES, *WRITE_STORIES),
     "v3/reads.py": READ_STORIES,
     "v3/peers.py": READ_STORIES,
     "v3/leases.py": LEASE_STORIES,
@@ -129,6 +137,7 @@ class Search:
             yield from self._open(comparison.found)
 
     def _search_v3(self, edited: set[str], copy: Path) -> Iterator[object]:
+        yield from self._play(v3_scenarios_for(edited), self.sources)
         if edited & V3_STORE:
             # Lazy: its reference is the full edition's store.
             from learnetcd.tiny_stepper.scenarios.v3_comparison import StoreComparison
@@ -138,7 +147,6 @@ class Search:
             yield from comparison.play()
             yield from self._open(comparison.found)
             self.problem = comparison.problem or self.problem
-        yield from self._play(v3_scenarios_for(edited), self.sources)
 
     def _make_exchanges(self, copy: Path) -> Iterator[object]:
         from learnetcd.checks.tiny import exchanges  # lazy: few searches get this far
@@ -190,11 +198,9 @@ def v2_scenarios_for(edited: set[str]) -> list[Scenario]:
 
 
 def v3_scenarios_for(edited: set[str]) -> list[Scenario]:
-    """An edit of the store needs only one member. Any other begins with its own stories."""
-    if edited <= V3_STORE:
-        return [each for each in V3_SCENARIOS if each.size == 1]
-    own = [each for file, stories in STORIES_BY_FILE.items() if file in edited for each in stories]
-    return list(dict.fromkeys([*own, *V3_SCENARIOS]))
+    """The stories that can show an edit of these files."""
+    stories = [each for file in sorted(edited) for each in STORIES_BY_FILE.get(file, STORIES)]
+    return list(dict.fromkeys(stories))
 
 
 def _is_v3(name: str) -> bool:

@@ -146,9 +146,13 @@ class World:
     def next_pending(self, delayed_links: frozenset[tuple[str, str]]) -> Packet | Gate | None:
         """What happens next, if the messages on some links stay in flight."""
         for item in self.pending:
-            if isinstance(item, Gate):
+            if isinstance(item, Packet):
+                link = item.message.sender, item.message.receiver
+            elif item.kind == "response" and item.request:
+                link = item.name, item.request.client
+            else:
                 return item
-            if (item.message.sender, item.message.receiver) not in delayed_links:
+            if link not in delayed_links:
                 return item
         return None
 

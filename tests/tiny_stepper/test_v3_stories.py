@@ -1,0 +1,80 @@
+"""An edit of `v3/` opens a story, whose failure says what a named client saw."""
+
+import pytest
+
+from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.scenarios.search import Search, v3_scenarios_for
+from learnetcd.tiny_stepper.scenarios.trial import try_scenario
+from learnetcd.util.edits import write_released
+
+RETRY = """await self.member.stepped.wait()
+            if self.in_flight:
+                await self.member.inbox.send(pack(self.in_flight.values()))
+            await self.wait_for_leader()  #"""
+EDITS = {
+    "retried-put": (
+        "v3/writes.py",
+        "await self.member.stepped.wait()\n            await self.wait_for_leader()  #",
+        RETRY,
+        "gets version 2, but should get 1",
+    ),
+    "moving-watcher": (
+        "v3/watch.py",
+        "max(since, self.store.revision + 1)",
+        "self.store.revision + 1",
+        "has received revisions 2 and 3, but should have received no change",
+    ),
+    "compacted-delete": (
+        "v3/store.py",
+        "if event.kv.mod_revision >= revision]",
+        "if event.kv.mod_revision + bool(event.kv.version) > revision]",
+        "has received no change, but should have received revision 3",
+    ),
+    "watch-progress": (
+        "v3/watch.py",
+        "[*self.poll(), Notice",
+        "[Notice",
+        "every change up to revision 3, but the last that it had received was 2",
+    ),
+    "future-watcher": (
+        "v3/watch.py",
+        "return watcher.next_revision <= self.store.revision + 1",
+        "return True",
+        "progress up to revision 2",
+    ),
+    "slow-watcher": ("v3/member.py", "self.streams.save_events()", "pass", "a cancellation"),
+    "revoked-lease": (
+        "v3/store.py",
+        "if kv.lease == lease.id]",
+        "if kv.lease]",
+        "gets no key, but should get c=Bob",
+    ),
+}
+
+
+def edited_copy(folder, name):
+    file, old, new, _ = EDITS[name]
+    write_released(folder)
+    text = (folder / file).read_text("utf-8")
+    assert text.count(old) == 1
+    (folder / file).write_text(text.replace(old, new), "utf-8")
+    return folder
+
+
+@pytest.mark.parametrize("name", EDITS)
+def test_a_story_says_what_its_client_saw(name, tmp_path):
+    file, *_, words = EDITS[name]
+    (story,) = find_scenarios(name)
+    verdict = try_scenario(story, edited_copy(tmp_path, name))
+    assert verdict.outcome == "failed"
+    assert words in verdict.reason
+    assert story in v3_scenarios_for({file})
+
+
+def test_an_edit_of_the_store_opens_a_story_and_not_random_requests(tmp_path):
+    search = Search(Watcher(edited_copy(tmp_path, "revoked-lease")))
+    while not search.poll():
+        pass
+    assert search.found.failure.startswith("Bob's `get")
+    assert "lease" in search.found.purpose
