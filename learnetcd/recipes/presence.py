@@ -84,7 +84,12 @@ class Presence:
     @property
     def is_valid(self) -> bool:
         """Whether the owner knows that the key exists."""
-        return self._renewal.seconds_left > 0
+        return self.seconds_left > 0
+
+    @property
+    def seconds_left(self) -> float:
+        """For how much longer the owner knows that."""
+        return self._renewal.seconds_left
 
     async def create(self) -> None:
         """Create the key. Raise `KeyExistsError` if it belongs to another owner."""

@@ -18,7 +18,7 @@ second, but not for a hundred thousand.
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncGenerator
 
 from learnetcd.client import AnyClient, HistoryCompactedError, Node
 from learnetcd.client.failover import retry_through_outage
@@ -43,7 +43,7 @@ async def next_message_naively(client: AnyClient, name: str) -> Node:
     return (await anext(client.watch(topic(name), after=await client.now()))).node
 
 
-async def messages(client: AnyClient, name: str, *, after: int) -> AsyncIterator[Node]:
+async def messages(client: AnyClient, name: str, *, after: int) -> AsyncGenerator[Node]:
     """Yield each message after the index `after` once and in order, indefinitely."""
     while True:
         try:

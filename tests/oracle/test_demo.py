@@ -32,7 +32,7 @@ def test_demo_on_a_real_etcd_leaves_no_keys(folder, start_etcd, api):
     etcd = start_etcd(folder / "data")
     result = run_demo("lock", *api, "--fault", "paused", "--endpoint", etcd.url)
     assert (result.returncode, result.stderr) == (0, "")
-    assert "a       | is rejected: " in result.stdout
+    assert "Alice | is rejected: " in result.stdout
     assert etcd.request("GET", "/").body["node"].get("nodes", []) == []
     assert etcdctl_v3(etcd.port, "get", "--prefix", "") == ""
 

@@ -109,6 +109,35 @@ def test_a_naive_recipe_breaks_under_exactly_the_listed_faults(name, fault, api)
     assert verdict.held == (fault not in DEMOS[name].breaks_naive), verdict
 
 
+@pytest.mark.parametrize("name", DEMOS)
+def test_the_default_fault_breaks_the_naive_version(name):
+    assert DEMOS[name].default_fault in DEMOS[name].breaks_naive
+
+
+@pytest.mark.parametrize("fault", [Program.kill, Program.pause, Program.cut])
+@pytest.mark.parametrize("name", DEMOS)
+def test_a_demo_ends_and_blames_no_recipe_whichever_program_gets_another_fault(name, fault):
+    async def program(cluster, nursery, victim, delay_s):
+        async def interfere():
+            await trio.sleep(delay_s)
+            fault(list(runner.programs.values())[victim])
+
+        runner = DemoRunner(
+            partial(SimulatedConnection, cluster),
+            nursery,
+            log=lambda name, text: None,
+            kill_leader=trio.lowlevel.checkpoint,
+            fault=DEMOS[name].default_fault,
+        )
+        nursery.start_soon(interfere)
+        with trio.fail_after(60):
+            return await DEMOS[name].run(runner, False)
+
+    for victim, delay_s in [(0, 0.001), (1, 5), (-1, 0.001)]:
+        verdict = run_on_cluster(partial(program, victim=victim, delay_s=delay_s), size=1)
+        assert verdict.held, (victim, verdict)
+
+
 def test_presence_survives_an_unresponsive_member():
     async def program(cluster, nursery: trio.Nursery) -> None:
         mute = next(member for member in cluster.members if member != cluster.leader)
@@ -187,10 +216,10 @@ def test_queue_verdict_distinguishes_pending_jobs_from_lost_ones():
     kept = [Node(jobs[1].key, "done by w1", created_index=2, modified_index=9), jobs[2]]
     late = check_queue_result(jobs[:3], [jobs[0].key], kept)
     assert late.held
-    assert late.observed == "done: job 1, job 2; not done yet: job 3"
+    assert late.observed == "Done: job 1, job 2; not done yet: job 3"
     lost = check_queue_result(jobs, [jobs[0].key], kept)
     assert not lost.held
-    assert lost.observed == "done: job 1, job 2; not done yet: job 3; lost: job 4"
+    assert lost.observed == "Done: job 1, job 2; not done yet: job 3; lost: job 4"
     assert not check_queue_result(jobs[:1], [jobs[0].key] * 2, []).held
 
 
@@ -230,7 +259,7 @@ def test_recipes_keep_their_guarantees_under_random_faults(name, fault, seed, ap
     fault = fault if fault in DEMOS[name].faults else None
     verdict = run_demo(name, False, fault, seed, inject_random_faults, api)
     assert verdict.held, verdict
-    assert "not done yet" not in verdict.observed
+    assert "not done yet" not in verdict.observed.lower()
 
 
 def test_reelection_after_a_pause_is_not_a_violation():

@@ -11,10 +11,10 @@ from learnetcd.recipes.demo.simulated_demo import COLUMNS, outcome_table, simula
 
 def test_a_simulated_demo_logs_each_programs_actions_with_times():
     naive = str(simulate_demo("lock", "paused", naive=True))
-    assert " s  b       acquires the lock with fencing token 4\n" in naive
-    assert naive.endswith("BROKEN: each program gets its turn, and none writes after a later lock "
-                          "holder. b (token 4), then a (token 2).")  # fmt: skip
-    assert "a       is rejected: fencing token 2 is stale" in str(simulate_demo("lock", "paused"))
+    assert " s  Bob     holds the lock, with token 4\n" in naive
+    assert naive.splitlines()[-1].startswith("BROKEN: ")
+    assert naive.endswith("Bob (token 4), then Alice (token 2).")
+    assert "Alice   is rejected: " in str(simulate_demo("lock", "paused"))
 
 
 def test_a_simulated_demo_is_deterministic():
@@ -41,7 +41,8 @@ def test_an_unknown_demo_or_fault_is_named():
 
 def test_a_saved_demo_has_three_members_and_ends_in_the_state_of_its_verdict(tmp_path, capsys):
     assert main(["demo", "discovery", "--save", str(tmp_path / "run")]) == 0
-    assert "listed: a, b" in capsys.readouterr().out
+    assert "Listed: web1 and web2" in capsys.readouterr().out
     cluster = Cluster.load(tmp_path / "run")
     assert len(cluster) == 3
-    assert list(cluster.get("/services/", prefix=True)) == ["/services/web/a", "/services/web/b"]
+    listed = list(cluster.get("/services/", prefix=True))
+    assert listed == ["/services/web/web1", "/services/web/web2"]

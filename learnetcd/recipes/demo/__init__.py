@@ -2,14 +2,14 @@
 
     learnetcd demo lock --naive --fault paused
 
-    a       | acquires the lock with fencing token 12
-    a       | is paused in the middle of its work
-    b       | acquires the lock with fencing token 15
-    b       | writes
-    a       | resumes
-    a       | writes
+    Alice | holds the lock, with token 12
+    Alice | is paused, without knowing it
+    Bob   | holds the lock, with token 15
+    Bob   | writes to the storage with token 15
+    Alice | resumes, unaware of the pause
+    Alice | writes with the old token 12, and overwrites Bob's newer data
     BROKEN: each program gets its turn, and none writes after a later lock holder.
-    b (token 15), then a (token 12).
+    The storage accepted Bob (token 15), then Alice (token 12).
 
 A demo runs several programs, each with its own connection to the cluster. Three of the faults
 affect a program, and the fourth kills the cluster's leader. They break these naive versions:
@@ -17,12 +17,12 @@ affect a program, and the fourth kills the cluster's leader. They break these na
     killed    discovery, balance, queue
     paused    all except queue
     cut       all except lock and queue
-    leader    pubsub, which like coordinate fails even without a fault
+    leader    none, but pubsub and coordinate fail even without a fault
 
-The tests and the lessons run the same demos on a simulated cluster, in simulated time.
+`learnetcd tui --scenario lock` and the lessons step the same demos, in simulated time.
 
-Modules, in reading order: `access` (the API that the programs use), `demo_runner` (programs and
-faults), `demos` (the seven demos and their verdicts), `command` (the command), `link` (faults on
-real connections), `external_cluster` (a demo on the user's own cluster), `simulated_demo` (a demo
-on a simulated cluster).
+Modules, in reading order: `reports` (what the programs do), `demo_runner` (programs and faults),
+`demos` (the seven demos and their verdicts), `command` (the command), `access` (the API that the
+programs use), `link` (faults on real connections), `external_cluster` (a demo on the user's own
+cluster), `simulated_demo` (a demo on a simulated cluster).
 """

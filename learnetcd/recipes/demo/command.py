@@ -50,7 +50,7 @@ from learnetcd.recipes.demo.simulated_demo import simulate_demo
 from learnetcd.util.platforms import STOP_SIGNALS, shell_command
 
 SIZE = 3
-NAMES = ("", "caller", "paper", "reader", "starter", "worker", "boss", "w1", "w2", "a", "b", "c")
+NAMES = ("", "Alice", "Bob", "Carol", "web1", "web2", "proxy")
 """The programs that print lines, in the order of their colors."""
 
 
@@ -78,7 +78,7 @@ def run(args: Namespace) -> int:
         exit_with_signal(verdict)
         return 128 + verdict
     print(verdict)
-    if args.naive and args.fault not in demo.breaks_naive:
+    if args.naive and verdict.held and args.fault not in demo.breaks_naive:
         print(suggest_fault(demo, args.fault))
     return 0 if verdict.held else 1
 

@@ -1,12 +1,12 @@
 """The seven demos: each runs a recipe or its naive version under a fault, and checks the result.
 
-    discovery    a and b serve; the fault hits a. Which of them is listed afterwards?
-    pubsub       ten messages; the fault hits the subscriber. Does it get all ten, in order?
-    balance      three instances; the fault hits one. Does the caller still send requests to it?
-    coordinate   a worker waits for a start signal; the fault hits it as it begins. Does it start?
-    lock         a and b write the same value in turn; the fault hits a during its work
-    queue        two workers, four jobs; the fault hits one worker during a job
-    election     three candidates; the fault hits the leader
+    discovery    web1 and web2 serve; the fault hits web1. Does Carol still find it in the list?
+    pubsub       Alice publishes three messages; the fault hits Bob. Does he get them all?
+    balance      a proxy calls web1 and web2 in turn; the fault hits web1. Do its calls stop?
+    coordinate   Bob waits for Alice's signal; the fault hits him as he begins. Does he start?
+    lock         Alice and Bob write to a storage in turn; the fault hits Alice during her work
+    queue        Bob and Carol wait for Alice's job; the fault hits Bob while he works on it
+    election     Alice and Bob are candidates; the fault hits Alice, who leads
 
 Each demo ends with a verdict that states the guarantee and whether it held. The tests verify that
 the recipe upholds it under every fault, and that the naive version violates it under the faults in
@@ -16,17 +16,18 @@ waits until the cluster has been healthy for a while (`DemoRunner.settle`).
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable
+from contextlib import aclosing
 from dataclasses import dataclass
 from functools import partial
-from itertools import pairwise
 
 import trio
 
 from learnetcd.client import Mirror, Node
 from learnetcd.recipes import balance, coordinate, discovery, election, lock, pubsub, queue
-from learnetcd.recipes.demo.demo_runner import FAULTS, DemoRunner, Program, retry
+from learnetcd.recipes.demo.demo_runner import FAULTS, DemoRunner, Program
+from learnetcd.recipes.demo.reports import Action, select
+from learnetcd.recipes.presence import in_background
 
 TTL_S = 4
 """A short TTL, to keep the demos quick."""
@@ -34,8 +35,12 @@ EXPIRY_S = TTL_S + 1.5
 """The time by which an unrefreshed key is gone. The leader expires keys every half second."""
 FAULT_DURATION_S = 2 * TTL_S
 """How long a fault lasts, which is longer than any key's TTL."""
-SPARES_PROGRAMS = (None, "leader")
-"""The choices of fault under which every program keeps running and stays connected."""
+WORK_S = 1
+"""How long a program needs for a job, a message or a write."""
+ORDER_S = 0.3
+"""How long a leader needs for an order. It starts one only if its lease will outlast it."""
+ADDRESSES = {"web1": "10.0.0.1", "web2": "10.0.0.2"}
+QUEUE_GUARANTEE = "each job is done once, and none is lost"
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +64,10 @@ class Demo:
 
     run: Callable[[DemoRunner, bool], Awaitable[DemoResult]]
     """Runs the demo. The second argument selects the naive version."""
+    summary: str
+    """What it shows under its default fault."""
+    default_fault: str
+    """The fault that best shows why the naive version is not enough."""
     breaks_naive: tuple[str | None, ...]
     """The faults under which the naive version fails. None means that it fails without any
     fault."""
@@ -66,249 +75,270 @@ class Demo:
     """The faults that this demo can run with."""
 
 
-async def wait_for_instances(caller: Program, count: int) -> Mirror:
-    """Wait until this many instances of the service `web` are listed."""
-    client = caller.client
-    service = discovery.service("web")
-    return await retry(
-        partial(coordinate.wait_until, client, service, lambda mirror: len(mirror.files) == count)
-    )
+def list_names(names: Iterable[str]) -> str:
+    """Join names for a sentence."""
+    return " and ".join(sorted(names)) or "nothing"
+
+
+async def serve(program: Program, naive: bool = False) -> None:
+    """Be an instance of the service `web`."""
+    address = ADDRESSES[program.name]
+    if naive:
+        await discovery.register_naively(program.client, "web", program.name, address)
+        program.report(Action.SERVES, address)
+        await trio.sleep_forever()
+    async with discovery.registered(program.client, "web", program.name, address, TTL_S):
+        program.report(Action.SERVES, address)
+        await trio.sleep_forever()
 
 
 async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
     """Are the running services listed, and no others?"""
-    addresses = {"a": "10.0.0.1:80", "b": "10.0.0.2:80"}
-    instances = {name: runner.program(name) for name in addresses}
+    servers = [runner.program(name) for name in ADDRESSES]
+    carol = runner.program("Carol")
 
-    async def serve(program: Program) -> None:
-        address = addresses[program.name]
-        if naive:
-            await discovery.register_naively(program.client, "web", program.name, address)
-            await trio.sleep_forever()
-        async with discovery.registered(program.client, "web", program.name, address, TTL_S):
-            program.log(f"serves at {address}")
-            await trio.sleep_forever()
+    async def look_up(program: Program) -> None:
+        # Use a linearizable read, since a member that just rejoined could return a stale list.
+        files, _ = await program.client.files(discovery.service("web"), quorum=True)
+        program.report(Action.FINDS, list_names(file.name for file in files))
 
-    for program in instances.values():
-        program.start(serve)
-    caller = runner.program("caller")
-    mirror = await wait_for_instances(caller, len(instances))
-    caller.log(f"finds {', '.join(mirror.values())}")
-    await runner.inject_fault(instances["a"])
+    for server in servers:
+        server.start(partial(serve, naive=naive))
+        await server.reach(Action.SERVES)
+    await carol.run(look_up)
+    await runner.inject_fault(servers[0])
     await runner.settle(EXPIRY_S)
-    # Use a linearizable read, since a member that just rejoined could return a stale list.
-    files, _ = await retry(partial(caller.client.files, discovery.service("web"), quorum=True))
-    listed = {file.name for file in files}
-    caller.log(f"finds {', '.join(file.value or '' for file in files)}")
-    expected = {"a", "b"} if runner.fault in SPARES_PROGRAMS else {"b"}
-    return DemoResult(
-        listed == expected,
-        "exactly the services that are alive and reachable are listed",
-        f"listed: {', '.join(sorted(listed))}; alive and reachable: {', '.join(sorted(expected))}",
-    )
+    guarantee = "exactly the services that are alive and reachable are listed"
+    alive = list_names(server.name for server in servers if not server.faults)
+    if not await carol.run(look_up):
+        return DemoResult(True, guarantee, "Carol could not check the list")
+    listed = select(runner.reports, Action.FINDS)[-1].subject
+    return DemoResult(listed == alive, guarantee, f"Listed: {listed}; alive and reachable: {alive}")
 
 
 async def demo_pubsub(runner: DemoRunner, naive: bool) -> DemoResult:
     """Does the subscriber get all messages, in order?"""
-    publisher = runner.program("paper")
-    subscriber = runner.program("reader")
+    alice = runner.program("Alice")
+    bob = runner.program("Bob")
     received: list[str] = []
-    begin = await retry(publisher.client.now)
 
-    async def listen(program: Program) -> None:
+    async def publish(program: Program, text: str) -> None:
+        await pubsub.publish(program.client, "news", text)
+        program.report(Action.PUBLISHES, text)
+
+    async def subscribe(program: Program) -> None:
+        begin = await program.client.now()
+        program.report(Action.SUBSCRIBES)
         if naive:
             while True:
-                message = await pubsub.next_message_naively(program.client, "news")
-                await receive(program, message.value)
-        async for message in pubsub.messages(program.client, "news", after=begin):
-            await receive(program, message.value)
+                await receive(program, await pubsub.next_message_naively(program.client, "news"))
+        async with aclosing(pubsub.messages(program.client, "news", after=begin)) as messages:
+            async for message in messages:
+                await receive(program, message)
 
-    async def receive(program: Program, text: str | None) -> None:
-        if text in received:
-            return  # the publisher got no response and retried
-        received.append(text or "")
-        program.log(f"receives {text}")
-        await program.simulate_work(0.5)
+    async def receive(program: Program, message: Node) -> None:
+        text = message.value or ""
+        if text not in received:  # a publisher that gets no response sends it again
+            received.append(text)
+            program.report(Action.RECEIVES, text)
+            await program.simulate_work(WORK_S)
 
-    subscriber.start(listen)
+    bob.start(subscribe)
+    await bob.reach(Action.SUBSCRIBES)
+    has_subscribed = bool(select(runner.reports, Action.SUBSCRIBES))
     await trio.sleep(0.5)
-    sent = [f"news {number}" for number in range(1, 11)]
-    for number, text in enumerate(sent):
-        if number == 4:
-            await runner.inject_fault(subscriber)
-        if number == 8:
-            runner.clear_fault(subscriber)
-        await retry(partial(pubsub.publish, publisher.client, "news", text))
-        await trio.sleep(0.2)
-    await runner.settle(FAULT_DURATION_S)
-    missed = [text for text in sent if text not in received]
-    observed = f"missed: {', '.join(missed)}" if missed else "it received them all"
-    return DemoResult(
-        received == sent,
-        "the subscriber receives each message once, in order",
-        observed,
-    )
+    await alice.run(partial(publish, text="news 1"))
+    await trio.sleep(0.2)
+    await runner.inject_fault(bob)
+    await alice.run(partial(publish, text="news 2"))
+    await runner.run_for(2 * WORK_S)
+    runner.clear_fault(bob)
+    await runner.run_for(2 * WORK_S)
+    await alice.run(partial(publish, text="news 3"))
+    await runner.settle(EXPIRY_S)
+    guarantee = "the subscriber receives each message once, in order"
+    if bob.faults or not has_subscribed:
+        return DemoResult(True, guarantee, "Bob could not keep a subscription")
+    sent = [report.subject for report in select(runner.reports, Action.PUBLISHES)]
+    if missed := set(sent) - set(received):
+        return DemoResult(False, guarantee, f"Bob missed {list_names(missed)}")
+    is_in_order = [text for text in received if text in sent] == sent
+    return DemoResult(is_in_order, guarantee, f"Bob received {', '.join(received) or 'nothing'}")
 
 
 async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
-    """Does the caller stop sending requests to a dead instance?"""
-    instances = {
-        f"10.0.0.{number}:80": runner.program(name) for number, name in enumerate("abc", 1)
-    }
-    is_alive = dict.fromkeys(instances, True)
-
-    async def serve(program: Program) -> None:
-        address = next(address for address, server in instances.items() if server is program)
-        async with discovery.registered(program.client, "web", program.name, address, TTL_S):
-            await trio.sleep_forever()
-
-    for program in instances.values():
-        program.start(serve)
-    caller = runner.program("caller")
-    mirror = await wait_for_instances(caller, len(instances))
-    if not naive:
-        runner.nursery.start_soon(retry, mirror.follow)
+    """Does the proxy stop sending requests to a dead instance?"""
+    servers = {address: runner.program(name) for name, address in ADDRESSES.items()}
+    proxy = runner.program("proxy")
+    mirror = Mirror(proxy.client, discovery.service("web"))
     balancer = balance.Balancer(mirror)
-    requests: Counter[str] = Counter()
-    unanswered = 0
 
-    async def send_requests(caller: Program) -> None:
-        nonlocal unanswered
-        while True:
-            backend = balancer.choose()
-            if backend is not None:  # None: without a leader, keys could not be refreshed in time
-                requests[backend.address] += 1
-                if not is_alive[backend.address]:
-                    caller.log(f"calls {backend.address}: no response")
-                    unanswered += 1
-                    if not naive:
-                        balancer.mark_failed(backend)
-            await trio.sleep(0.1)
+    async def track_servers(program: Program) -> None:
+        await mirror.read(quorum=True)
+        async with in_background(trio.sleep_forever if naive else mirror.follow):
+            while True:
+                program.report(Action.FINDS, list_names(one.name for one in mirror.files.values()))
+                await mirror.changed()
 
-    caller.start(send_requests)
-    await trio.sleep(0.65)
-    totals = ", ".join(f"{address} {count} times" for address, count in requests.items())
-    caller.log(f"called {totals}")
-    victim = "10.0.0.2:80"
-    await runner.inject_fault(instances[victim])
-    is_alive[victim] = runner.fault in SPARES_PROGRAMS
+    async def send_requests(program: Program) -> None:
+        for _ in servers:
+            if backend := balancer.choose():
+                server = servers[backend.address]
+                program.report(Action.CALLS_IN_VAIN if server.faults else Action.CALLS, server.name)
+                if server.faults and not naive:
+                    balancer.mark_failed(backend)
+            await program.simulate_work(0.1)
+
+    for server in servers.values():
+        server.start(serve)
+        await server.reach(Action.SERVES)
+    proxy.start(track_servers)
+    await proxy.reach(Action.FINDS)
+    await proxy.run(send_requests)
+    await runner.inject_fault(runner.programs["web1"])
     await runner.settle(EXPIRY_S)
-    requests_before = requests[victim]
-    unanswered_before = unanswered
-    await runner.run_for(EXPIRY_S)
-    late = unanswered - unanswered_before
-    is_wrongly_excluded = is_alive[victim] and requests[victim] == requests_before
-    return DemoResult(
-        late == 0 and not is_wrongly_excluded,
-        "only live instances receive requests once a dead instance's TTL has expired",
-        f"{unanswered} requests got no response, {late} of them after the TTL",
-    )
+    guarantee = "only live instances receive requests once a dead instance's TTL has expired"
+    alive = list_names(server.name for server in servers.values() if not server.faults)
+    earlier = len(runner.reports)
+    if not await proxy.run(send_requests):
+        return DemoResult(True, guarantee, "The proxy could not send requests")
+    calls = select(runner.reports[earlier:], Action.CALLS, Action.CALLS_IN_VAIN)
+    called = list_names({call.subject for call in calls})
+    return DemoResult(called == alive, guarantee, f"Called: {called}; alive: {alive}")
 
 
 async def demo_coordinate(runner: DemoRunner, naive: bool) -> DemoResult:
     """Does a worker start if the start signal comes just as it begins to wait?"""
-    starter = runner.program("starter")
-    worker = runner.program("worker")
-    started = trio.Event()
-    await retry(partial(starter.client.set, "/config/start", "no"))
+    alice = runner.program("Alice")
+    bob = runner.program("Bob")
+
+    async def prepare(program: Program) -> None:
+        await program.client.set("/config/start", "no")
+
+    async def signal(program: Program) -> None:
+        await program.client.set("/config/start", "yes")
+        program.report(Action.SIGNALS)
 
     async def wait(program: Program) -> None:
+        program.report(Action.AWAITS_SIGNAL)
         if naive:
             await coordinate.wait_until_naively(
-                program.client, "/config/start", "yes", lambda: program.simulate_work(1)
+                program.client, "/config/start", "yes", lambda: program.simulate_work(WORK_S)
             )
         else:
             await coordinate.wait_until(
                 program.client, "/config/start", lambda current: current.values() == ["yes"]
             )
-        program.log("starts")
-        started.set()
+        program.report(Action.STARTS)
 
-    worker.start(wait)
-    await trio.sleep(0.5)
-    worker.log("sees no start signal yet, and is about to watch for it")
-    await runner.inject_fault(worker)
-    await retry(partial(starter.client.set, "/config/start", "yes"))
-    starter.log("sends the start signal")
+    is_prepared = await alice.run(prepare)
+    bob.start(wait)
+    await trio.sleep(WORK_S / 2)
+    await runner.inject_fault(bob)
+    has_signaled = is_prepared and await alice.run(signal)
     await runner.run_for(EXPIRY_S)
-    runner.clear_fault(worker)
+    runner.clear_fault(bob)
     await runner.settle(EXPIRY_S)
     guarantee = "a program that waits for a condition continues once it is true"
-    if started.is_set():
-        return DemoResult(True, guarantee, "the worker has started")
-    return DemoResult(False, guarantee, "the worker is still waiting for the start signal")
+    if select(runner.reports, Action.STARTS):
+        return DemoResult(True, guarantee, "Bob has started")
+    if bob.faults or not has_signaled:
+        return DemoResult(True, guarantee, "Bob could not get a signal")
+    return DemoResult(False, guarantee, "Bob still waits for a signal that has already been sent")
 
 
 async def demo_lock(runner: DemoRunner, naive: bool) -> DemoResult:
     """Does a program write after a later holder of the lock has written?"""
+    alice = runner.program("Alice")
+    bob = runner.program("Bob")
     storage = lock.Storage()
-    write_to_storage = storage.write_naively if naive else storage.write
-    turns: list[Program] = []
-    first = runner.program("a")
-    second = runner.program("b")
 
-    async def write(program: Program) -> None:
+    async def take_turn(program: Program) -> None:
+        program.report(Action.AWAITS_LOCK)
         async with lock.locked(program.client, "/locks/db", program.name, TTL_S) as held:
-            program.log(f"acquires the lock with fencing token {held.token}")
-            await program.simulate_work(1)
-            turns.append(program)
-            try:
-                write_to_storage(program.name, held.token)
-            except lock.StaleTokenError as error:
-                program.log(f"is rejected: {error}")
-            else:
-                program.log("writes")
+            program.report(Action.HOLDS_LOCK, token=held.token)
+            await program.simulate_work(WORK_S)
+            write(program, held.token)
 
-    first.start(write)
-    await trio.sleep(0.5)
-    second.start(write)
-    await runner.inject_fault(first)
+    def write(program: Program, token: int) -> None:
+        last_writer = storage.value
+        action = Action.OVERWRITES if token < storage.fence else Action.WRITES
+        try:
+            if naive:
+                storage.write_naively(program.name, token)
+            else:
+                storage.write(program.name, token)
+        except lock.StaleTokenError:
+            action = Action.IS_REJECTED
+        program.report(action, last_writer, token)
+
+    alice.start(take_turn)
+    await alice.reach(Action.HOLDS_LOCK)
+    bobs_turn = bob.start(take_turn)
+    await trio.sleep(WORK_S / 2)
+    await runner.inject_fault(alice)
     await runner.run_for(FAULT_DURATION_S)
-    runner.clear_fault(first)
+    runner.clear_fault(alice)
     await runner.settle(EXPIRY_S)
-    fences = [fence for fence, _ in storage.writes]
-    return DemoResult(
-        fences == sorted(fences) and second in turns,
-        "each program gets its turn, and none writes after a later lock holder",
-        ", then ".join(f"{name} (token {fence})" for fence, name in storage.writes),
-    )
+    guarantee = "each program gets its turn, and none writes after a later lock holder"
+    tokens = [token for token, _ in storage.writes]
+    is_starved = not bobs_turn.is_set() and not bob.faults
+    writes = ", then ".join(f"{name} (token {token})" for token, name in storage.writes)
+    held = tokens == sorted(tokens) and not is_starved
+    return DemoResult(held, guarantee, f"The storage accepted {writes or 'no write'}")
 
 
 async def demo_queue(runner: DemoRunner, naive: bool) -> DemoResult:
     """Is each job done once?"""
-    boss = runner.program("boss")
-    jobs = [
-        await retry(partial(queue.put, boss.client, "mail", f"job {number}"))
-        for number in range(1, 5)
-    ]
+    alice = runner.program("Alice")
+    bob = runner.program("Bob")
+    carol = runner.program("Carol")
+    jobs: list[Node] = []
     done: list[str] = []
+    remaining: list[Node] = []
+    taken: dict[Program, Node] = {}
+
+    async def add_job(program: Program) -> None:
+        jobs.append(await queue.put(program.client, "mail", "job 1"))
+        program.report(Action.ADDS, "job 1")
 
     async def work(program: Program) -> None:
-        while True:
-            if naive:
-                job = await queue.take_naively(program.client, "mail")
-                program.log(f"takes {job.value}")
-                await program.simulate_work(1)
-                done.append(job.key)
-                continue
+        while jobs[0].key not in done:
+            program.report(Action.AWAITS_JOB)
             async with queue.claimed(program.client, "mail", program.name, TTL_S) as claim:
-                program.log(f"claims {claim.job.value}")
-                await program.simulate_work(1)
+                text = claim.job.value or ""
+                program.report(Action.CLAIMS, text)
+                await program.simulate_work(WORK_S)
                 if await claim.mark_done():
                     done.append(claim.job.key)
-                    program.log(f"finishes {claim.job.value}")
+                    program.report(Action.FINISHES, text)
                 else:
-                    program.log(f"discards its work on {claim.job.value}, which is already done")
+                    program.report(Action.DISCARDS, text)
 
-    workers = [runner.program(name) for name in ("w1", "w2")]
-    for worker in workers:
-        worker.start(work)
-    await trio.sleep(0.6)
-    await runner.inject_fault(workers[0])
-    await runner.run_for(FAULT_DURATION_S)
-    runner.clear_fault(workers[0])
-    await runner.settle(FAULT_DURATION_S)
-    remaining, _ = await retry(partial(boss.client.files, queue.jobs("mail"), quorum=True))
+    async def work_naively(program: Program) -> None:
+        program.report(Action.AWAITS_JOB)
+        job = taken[program] = await queue.take_naively(program.client, "mail")
+        program.report(Action.TAKES, job.value or "")
+        await program.simulate_work(WORK_S)
+        done.append(job.key)
+        program.report(Action.FINISHES, job.value or "")
+
+    async def read_queue(program: Program) -> None:
+        files, _ = await program.client.files(queue.jobs("mail"), quorum=True)
+        remaining.extend(files)
+
+    if await alice.run(add_job):
+        bob.start(work_naively if naive else work)
+        await bob.reach(Action.TAKES if naive else Action.CLAIMS)
+        carol.start(work_naively if naive else work)
+        await trio.sleep(WORK_S / 2)
+        await runner.inject_fault(bob)
+        await runner.run_for(FAULT_DURATION_S)
+        runner.clear_fault(bob)
+        await runner.settle(EXPIRY_S)
+    if not await alice.run(read_queue):
+        return DemoResult(True, QUEUE_GUARANTEE, "Alice could not check the queue")
+    remaining += [job for worker, job in taken.items() if Action.KILLED not in worker.faults]
     return check_queue_result(jobs, done, remaining)
 
 
@@ -328,74 +358,82 @@ def check_queue_result(jobs: list[Node], done: list[str], remaining: list[Node])
             names = ", ".join(job.value or "" for job in matching)
             clauses.append(f"{outcome}: {names}")
     held = not outcomes["done twice"] and not outcomes["lost"]
-    return DemoResult(held, "each job is done once, and none is lost", "; ".join(clauses))
-
-
-@dataclass(frozen=True, slots=True)
-class _Action:
-    """A command that a program issued while it believed that it was the leader."""
-
-    term: int
-    program: str
+    return DemoResult(held, QUEUE_GUARANTEE, "; ".join(clauses).capitalize())
 
 
 async def demo_election(runner: DemoRunner, naive: bool) -> DemoResult:
-    """Does a former leader issue a command after its successor has?"""
-    actions: list[_Action] = []
-    leaders: list[Program] = []
-    has_leader = trio.Event()
+    """Does a former leader give an order after its successor has?"""
+    alice = runner.program("Alice")
+    bob = runner.program("Bob")
 
     async def campaign(program: Program) -> None:
         while True:
-            async with election.leading(
-                program.client, "/elections/web", program.name, TTL_S
-            ) as leadership:
-                program.log(f"becomes the leader, term {leadership.token}")
-                leaders.append(program)
-                has_leader.set()
-                while naive or leadership.is_valid:
-                    actions.append(_Action(leadership.token, program.name))
-                    await program.simulate_work(0.2)
-                program.log("can no longer be sure that it is the leader, and stops")
+            program.report(Action.CAMPAIGNS)
+            client = program.client
+            async with election.leading(client, "/elections/web", program.name, TTL_S) as leader:
+                program.report(Action.LEADS, token=leader.token)
+                while naive or leader.seconds_left > ORDER_S:
+                    give_order(program, leader.token)
+                    await program.simulate_work(ORDER_S)
+                program.report(Action.STEPS_DOWN)
 
-    for name in "abc":
-        runner.program(name).start(campaign)
-    await has_leader.wait()
-    await trio.sleep(1)
-    victim = leaders[-1]
-    elected = len(leaders)
-    await runner.inject_fault(victim)
+    def give_order(program: Program, token: int) -> None:
+        latest = max(select(runner.reports, Action.LEADS), key=lambda report: report.token)
+        if token < latest.token and not select(runner.reports, Action.COMMANDS_LATE):
+            program.report(Action.COMMANDS_LATE, latest.program, token)
+
+    alice.start(campaign)
+    await alice.reach(Action.LEADS)
+    bob.start(campaign)
+    await trio.sleep(WORK_S)
+    await runner.inject_fault(alice)
     await runner.run_for(FAULT_DURATION_S)
-    runner.clear_fault(victim)
+    runner.clear_fault(alice)
     await runner.settle(EXPIRY_S)
     guarantee = "there is a leader, and no former leader acts after its successor"
-    for earlier, later in pairwise(actions):
-        if later.term < earlier.term:
-            observed = (
-                f"{later.program} acted in term {later.term} "
-                f"after {earlier.program} in {earlier.term}"
-            )
-            return DemoResult(False, guarantee, observed)
-    # The victim may be its own successor: a new etcd leader gives its lease more time.
-    has_new_term = len(leaders) > elected
-    has_successor = runner.fault in SPARES_PROGRAMS or has_new_term
-    names = ", ".join(program.name for program in leaders)
-    return DemoResult(has_successor, guarantee, f"leaders: {names}")
+    if late := select(runner.reports, Action.COMMANDS_LATE):
+        return DemoResult(False, guarantee, f"{late[0].program} and {late[0].subject} both led")
+    changes = select(runner.reports, Action.LEADS, Action.STEPS_DOWN)
+    roles = {report.program: report.action for report in changes}
+    candidates = [program.name for program in (alice, bob) if not program.faults]
+    has_leader = any(roles.get(name) is Action.LEADS for name in candidates)
+    leaders = ", then ".join(report.program for report in select(changes, Action.LEADS))
+    return DemoResult(has_leader or not candidates, guarantee, f"Leaders: {leaders or 'none'}")
 
 
 DEMOS = {
-    "discovery": Demo(demo_discovery, breaks_naive=("killed", "paused", "cut")),
+    "discovery": Demo(
+        demo_discovery,
+        "a dead service leaves the list",
+        "killed",
+        breaks_naive=("killed", "paused", "cut"),
+    ),
     "pubsub": Demo(
         demo_pubsub,
-        breaks_naive=(None, "paused", "cut", "leader"),
+        "a paused subscriber misses no message",
+        "paused",
+        breaks_naive=(None, "paused", "cut"),
         faults=("paused", "cut", "leader"),
     ),
-    "balance": Demo(demo_balance, breaks_naive=("killed", "paused", "cut")),
-    "coordinate": Demo(
-        demo_coordinate, breaks_naive=(None, "paused", "cut"), faults=("paused", "cut", "leader")
+    "balance": Demo(
+        demo_balance,
+        "a proxy stops calling a dead server",
+        "killed",
+        breaks_naive=("killed", "paused", "cut"),
     ),
-    "lock": Demo(demo_lock, breaks_naive=("paused",)),
-    "queue": Demo(demo_queue, breaks_naive=("killed",)),
-    "election": Demo(demo_election, breaks_naive=("paused", "cut")),
+    "coordinate": Demo(
+        demo_coordinate,
+        "a paused worker still gets its start signal",
+        "paused",
+        breaks_naive=(None, "paused", "cut"),
+        faults=("paused", "cut", "leader"),
+    ),
+    "lock": Demo(
+        demo_lock, "a fencing token stops a paused holder", "paused", breaks_naive=("paused",)
+    ),
+    "queue": Demo(demo_queue, "a job outlives its worker", "killed", breaks_naive=("killed",)),
+    "election": Demo(
+        demo_election, "a leader that is cut off steps down", "cut", breaks_naive=("paused", "cut")
+    ),
 }
 """By name, in the order of the recipes."""

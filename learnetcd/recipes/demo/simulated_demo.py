@@ -2,9 +2,9 @@
 
     print(simulate_demo("lock", "paused", naive=True))
 
-     0.0 s  a       acquires the lock with fencing token 2
-     0.5 s  a       is paused in the middle of its work, without knowing it
-     4.0 s  b       acquires the lock with fencing token 4
+     0.0 s  Alice   holds the lock, with token 2
+     0.5 s  Alice   is paused, without knowing it
+     4.0 s  Bob     holds the lock, with token 4
      ...
     BROKEN: each program gets its turn, and none writes after a later lock holder. ...
 
@@ -101,7 +101,7 @@ def simulate_demo(
     # The programs delete their keys when they are cancelled, which the verdict does not describe.
     cluster.back(cluster._runner.world.step - verdict_step)
     cluster._runner.execute(
-        Note(f"The guarantee is {'kept' if result.held else 'broken'}: {result.observed}.")
+        Note(f"The guarantee is {'kept' if result.held else 'broken'}. {result.observed}.")
     )
     return SimulatedDemo(tuple(lines), result, cluster)
 

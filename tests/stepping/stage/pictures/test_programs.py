@@ -131,9 +131,9 @@ def test_only_a_request_that_fails_is_drawn_as_rejected():
 @pytest.mark.parametrize(("name", "fault"), [("lock", "paused"), ("election", "cut")])
 def test_a_demo_shows_two_clients_that_both_believe_in_their_lock(name, fault):
     beats = stage_of(simulate_demo(name, fault, naive=True).cluster).beats()
-    takeover = next(beat for beat in beats if beat.caption.startswith(("b acquires", "b becomes")))
-    assert "a: thinks it has the lock" in takeover.board.description
-    assert "b: holds the lock" in takeover.board.description
+    takeover = next(beat for beat in beats if beat.caption.startswith(("Bob holds", "Bob leads")))
+    assert "Alice: thinks it has the lock" in takeover.board.description
+    assert "Bob: holds the lock" in takeover.board.description
     assert "broken" in beats[-1].caption
 
 
