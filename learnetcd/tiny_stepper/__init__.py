@@ -31,5 +31,6 @@ Using a run:
     v3/          what stepping `tiny/v3/` adds to all of these
     keys/        what stepping directories, in-order keys and TTLs adds
     members/     what stepping a change of members, or a restore, adds
+    uses/        what stepping the programs of a lock, a queue and five other uses adds
     kubectl/     a recording of Kubernetes, replayed on the v3 store
 """
