@@ -64,4 +64,6 @@ def outermost_loop(locations: Sequence[Location], texts: Mapping[str, str]) -> L
 
 def error_text(error: BaseException) -> str:
     """An exception's type and message: `KeyError: 'x'`."""
+    if isinstance(error, EndlessLoop):
+        return "this loop never ends"
     return f"{type(error).__name__}: {error}".removesuffix(": ")

@@ -11,8 +11,8 @@ from tempfile import TemporaryDirectory
 
 from animation import AnimationFrame, animate
 
+from learnetcd.tiny_judge.implementation import load
 from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.kubectl.implementation import load
 from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.scenarios.search import Search

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.tiny_stepper.kubectl.implementation import load
+from learnetcd.tiny_judge.implementation import load
 from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.util.edits import FOLDER, write_released

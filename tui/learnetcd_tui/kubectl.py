@@ -10,7 +10,7 @@ from functools import partial
 
 from learnetcd.checks.tiny.editions import FOLDER, find_copy
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.kubectl.implementation import load
+from learnetcd.tiny_judge.implementation import load
 from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.util.text import user_path

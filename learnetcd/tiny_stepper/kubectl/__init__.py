@@ -7,7 +7,7 @@ r"""What kubectl does to etcd, line by line: `learnetcd tui --scenario kubectl`.
 The requests are those of a real control plane. They go straight to a store and its watchers, so
 none of this needs Kubernetes, Raft or trio.
 
-Modules, in reading order: `recording`, `validation`, `implementation` (the code under test),
+Modules, in reading order: `recording`, `validation`, `implementation` (a copy's edits),
 `replay`, `story`, `reasons`, `vocabulary`, `comparison`, `symptoms`; for the TUI, `picture`,
 `calls`, `run`, `excerpt` and `fate`; `live` makes recordings.
 """

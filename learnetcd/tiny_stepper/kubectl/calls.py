@@ -8,10 +8,12 @@ from pathlib import Path
 from types import CodeType
 
 from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_judge.recording import Recording
+from learnetcd.tiny_judge.replay import Replay, Step
 from learnetcd.tiny_stepper.code_view.folds import apply_folds, read_folds
-from learnetcd.tiny_stepper.kubectl.implementation import Implementation
-from learnetcd.tiny_stepper.kubectl.recording import Recording
-from learnetcd.tiny_stepper.kubectl.replay import Replay, Step
+from learnetcd.tiny_stepper.edits.changes import with_marks
+from learnetcd.tiny_stepper.kubectl.implementation import changes_of
 from learnetcd.tiny_stepper.kubectl.story import key_of
 from learnetcd.view_model.code import Call, CodeLine, CodeView, record, view_of
 from learnetcd.view_model.code.tracer import own_lines
@@ -36,6 +38,7 @@ class Tracer:
     def __init__(self, recording: Recording, code: Implementation) -> None:
         self._recording, self._code = recording, code
         self._replay = Replay(recording.snapshot, code)
+        self._changes = changes_of(code)
         folders = {Path(path).parents[1] for path in code.texts}
         self._folds = [fold for folder in folders for fold in read_folds(folder, code.texts)]
 
@@ -61,13 +64,14 @@ class Tracer:
             seen[name] += 1
             return seen[name] - 1 == wanted.get(name)
 
-        with replay.guard(), record(self._code.texts, only=is_wanted) as calls:
+        with record(self._code.texts, only=is_wanted) as calls:
             replay.take(step.record)
         if step.outcome.error and not first:
             first = POLL, 0  # it is what refuses a watch
         if first:
             calls.sort(key=lambda call: not first[0].endswith(f".{call.function}"))
-        return [apply_folds(_whole_view(call), self._folds) for call in calls]
+        views = (with_marks(_whole_view(call), call, self._changes) for call in calls)
+        return [apply_folds(view, self._folds) for view in views]
 
 
 def _whole_view(call: Call) -> CodeView:

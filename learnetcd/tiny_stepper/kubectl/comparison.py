@@ -1,116 +1,38 @@
-"""The first response that some code gets wrong, and the method that is to blame for it.
+"""The judge's verdict on a recording of Kubernetes, in the words of its story."""
 
-The request does not tell which method that is: `txn` calls `range`, and a wrong `compact` shows
-only in a later read. So each released method is swapped in, until the difference disappears.
-"""
-
-from __future__ import annotations
-
-from bisect import bisect_left
-from collections.abc import Iterable
-from dataclasses import dataclass
 from functools import cached_property
-from pathlib import Path
 from textwrap import fill
-from typing import NamedTuple
 
-from learnetcd.tiny_stepper.kubectl.implementation import Implementation, released
-from learnetcd.tiny_stepper.kubectl.recording import Recording
-from learnetcd.tiny_stepper.kubectl.replay import UNWRITTEN, Replay, Step, play
+from learnetcd.tiny_judge import comparison
+from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_judge.recording import Recording
 from learnetcd.tiny_stepper.kubectl.story import describe, heading
 from learnetcd.tiny_stepper.kubectl.symptoms import Symptom, symptom_of
-from learnetcd.util.text import join_with_and
 
 WIDTH = 76
 TELL_RESPONSE = ("exists", "conflict", "retried", "stale", "read", "missing", "too old", "missed")
 """The kinds of request whose line in the story depends on the response."""
 
 
-class Cause(NamedTuple):
-    """One call of the guilty method."""
-
-    number: int
-    """That of its step."""
-    call: int
-    """Its position among the method's calls in that step."""
+def find_difference(recording: Recording, code: Implementation) -> WrongResponse | None:
+    """Find the first response that some code gets wrong."""
+    found = comparison.find_difference(recording, code)
+    return found and WrongResponse(recording, code, found.steps, found.found)
 
 
-def find_difference(recording: Recording, code: Implementation) -> Difference | None:
-    """Play a recording on some code and on the released code, until their outcomes differ."""
-    agreed = []
-    for expected, found in zip(play(recording), play(recording, code), strict=True):
-        agreed.append(expected)
-        if found.outcome != expected.outcome:
-            return Difference(recording, code, agreed, found)
-    return None
-
-
-@dataclass(frozen=True, repr=False)
-class Difference:
-    """A wrong response. As text, it is the whole report."""
-
-    recording: Recording
-    code: Implementation
-    steps: list[Step]
-    """Those of the released code, up to and including the one that differs."""
-    found: Step
-
-    @property
-    def expected(self) -> Step:
-        """What the released code does in place of `found`."""
-        return self.steps[-1]
-
-    @property
-    def is_unwritten(self) -> bool:
-        """Whether the code has only reached a method that is still an exercise."""
-        return self.found.outcome.crash.endswith(UNWRITTEN)
-
-    @property
-    def has_other_snapshots(self) -> bool:
-        """Whether the code only stores its data in another form, and so may well be right."""
-        return self.found.number == 0 and "Store.snapshot" in self.code.edited
+class WrongResponse(comparison.Difference):
+    """As text, it is the whole report."""
 
     @cached_property
     def symptom(self) -> Symptom:
         """Both responses, and what follows from the wrong one."""
         return symptom_of(self.expected, self.found)
 
-    @cached_property
-    def methods(self) -> list[str]:
-        """The guilty method, such as `Watcher.poll`. Two bugs may share one response."""
-        suspects = [name for name in self.code.edited if name in released().methods]
-        for name in suspects:
-            if self._is_fixed_by([name]):
-                return [name]
-        if len(suspects) < 2 or not self._is_fixed_by(suspects):
-            return []
-        return [name for name in suspects if not self._is_fixed_by(set(suspects) - {name})]
-
-    @cached_property
-    def cause(self) -> Cause | None:
-        """The call that does the damage: after it, the released method no longer helps."""
-        if not self.methods or self.found.outcome.crash:
-            return None
-        _, calls = self._play_with_switch(None)
-        fails = bisect_left(range(len(calls)), True, key=lambda n: not self._play_with_switch(n)[0])
-        return calls[fails - 1]
-
     @property
     def request(self) -> str:
         """The story's line, which must not pass for what the wrong code does."""
         line = describe(self.expected)
         return f"With a correct store, {line.text}" if line.kind in TELL_RESPONSE else line.text
-
-    @property
-    def blame(self) -> str:
-        """Where to look."""
-        places = []
-        for name in self.methods:
-            file = Path(self.code.methods[name].__code__.co_filename).name
-            places.append(f"{name} (v3/{file})" if self.code.texts else name)
-        if not places:
-            return "No single method is to blame. Check what the methods share."
-        return f"The bug is in {join_with_and(places)}: with ours, the response is right."
 
     def __str__(self) -> str:
         command, symptom = self.found.command, self.symptom
@@ -124,28 +46,3 @@ class Difference:
         if not self.is_unwritten:
             lines.append(fill(self.blame, WIDTH))
         return "\n".join(lines)
-
-    def _is_fixed_by(self, names: Iterable[str]) -> bool:
-        code = self.code.with_methods({name: self.code.borrow(name) for name in names})
-        return self._agrees(Replay(self.recording.snapshot, code))
-
-    def _agrees(self, replay: Replay) -> bool:
-        steps = filter(None, map(replay.take, self.recording.items))
-        pairs = zip(self.steps, steps, strict=False)
-        return all(ours.outcome == theirs.outcome for ours, theirs in pairs)
-
-    def _play_with_switch(self, own_calls: int | None) -> tuple[bool, list[Cause]]:
-        """Switch to the released method after some calls. Return whether that is soon enough."""
-        name, *others = self.methods
-        theirs, ours = self.code.methods[name], self.code.borrow(name)
-        calls: list[Cause] = []
-
-        def switch(*arguments: object, **options: object) -> object:
-            method = theirs if own_calls is None or len(calls) < own_calls else ours
-            is_same_step = calls and calls[-1].number == replay.number
-            calls.append(Cause(replay.number, calls[-1].call + 1 if is_same_step else 0))
-            return method(*arguments, **options)
-
-        methods = {name: switch} | {other: self.code.borrow(other) for other in others}
-        replay = Replay(self.recording.snapshot, self.code.with_methods(methods))
-        return self._agrees(replay), calls

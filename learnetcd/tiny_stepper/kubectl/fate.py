@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.kubectl.replay import Step
+from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.kubectl.story import KUBECTL, WRITES, describe, key_of
 from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.client import Response

@@ -15,10 +15,10 @@ from dataclasses import replace
 from itertools import takewhile
 
 from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.implementation import released
+from learnetcd.tiny_judge.recording import Recording
+from learnetcd.tiny_judge.replay import Replay, Step
 from learnetcd.tiny_stepper.frames.v3_keyspace import Version, version_of
-from learnetcd.tiny_stepper.kubectl.implementation import released
-from learnetcd.tiny_stepper.kubectl.recording import Recording
-from learnetcd.tiny_stepper.kubectl.replay import Replay, Step
 from learnetcd.tiny_stepper.kubectl.story import (
     APISERVER,
     DELETION,

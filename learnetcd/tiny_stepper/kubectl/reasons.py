@@ -1,7 +1,7 @@
 """Why Kubernetes sends each kind of request. A run says the first sentence only once."""
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.kubectl.replay import Step
+from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.kubectl.story import Kind, describe, is_event
 
 RESOURCE_VERSION = (

@@ -16,14 +16,12 @@ import json
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
-from functools import cached_property
 from pathlib import Path
 from tempfile import NamedTemporaryFile
 
 from learnetcd.errors import UserError
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny.v3.store import Store
+from learnetcd.tiny_judge.recording import Command, Record, Recording
 from learnetcd.tiny_stepper.kubectl.validation import build, check, decode_checked
 from learnetcd.util.input_limits import KUBECTL_RECORDING
 
@@ -37,44 +35,6 @@ SNAPSHOT = {
     "history": list[api.Event],
     "leases": list[api.Lease],
 }
-
-
-@dataclass(frozen=True)
-class Command:
-    """What the user typed. The records up to the next command follow from it."""
-
-    line: str
-    """Empty if the user only waits."""
-    purpose: str = ""
-    """What it asks for, if the line does not make that plain."""
-
-
-@dataclass(frozen=True)
-class Record:
-    """One request from kube-apiserver to etcd."""
-
-    request: str
-    """The JSON of `v3/api.py`, because each copy of that module has its own classes."""
-    watcher: str = ""
-    """The name of the watcher that a `Watch` creates, or a `Cancel` removes."""
-    actor: str = ""
-    """The program for which kube-apiserver sent it. Empty if several could have been the cause."""
-    status: int = 0
-    """The HTTP status that this program got, if it is known."""
-
-    @cached_property
-    def message(self) -> api.Request | api.Watch | api.Cancel:
-        """The request, in our classes."""
-        message: api.Request | api.Watch | api.Cancel = api.decode(self.request)
-        return message
-
-
-@dataclass
-class Recording:
-    """A store, and what happened to it next. The records of its watchers come first."""
-
-    snapshot: str = field(default_factory=lambda: Store().snapshot(), repr=False)
-    items: list[Command | Record] = field(default_factory=list, repr=False)
 
 
 def write_recording(recording: Recording, path: Path) -> None:

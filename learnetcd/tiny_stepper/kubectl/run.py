@@ -14,14 +14,15 @@ from dataclasses import replace
 
 from learnetcd.errors import UserError
 from learnetcd.tiny.raft import Log
+from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_judge.recording import Recording
+from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.kubectl.calls import Tracer
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
-from learnetcd.tiny_stepper.kubectl.implementation import Implementation
 from learnetcd.tiny_stepper.kubectl.picture import draw_boards, with_fault, with_terms
 from learnetcd.tiny_stepper.kubectl.reasons import RESOURCE_VERSION, reasons_for
-from learnetcd.tiny_stepper.kubectl.recording import Recording
-from learnetcd.tiny_stepper.kubectl.replay import Step, play
+from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.story import (
     Fold,
     describe,

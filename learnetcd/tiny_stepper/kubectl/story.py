@@ -21,9 +21,10 @@ from learnetcd.etcd.kubernetes.keys import parse_key
 from learnetcd.etcd.kubernetes.objects import flatten_main_fields
 from learnetcd.etcd.kubernetes.values import decode
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.kubectl.implementation import Implementation
-from learnetcd.tiny_stepper.kubectl.recording import Command, Recording
-from learnetcd.tiny_stepper.kubectl.replay import Step, play
+from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_judge.recording import Command, Recording
+from learnetcd.tiny_judge.replay import Step
+from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.util.text import count, join_truncated, printable, shorten
 
 APISERVER = "kube-apiserver"

@@ -8,7 +8,7 @@ from itertools import chain
 from typing import NamedTuple
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.kubectl.replay import UNWRITTEN, Outcome, Step
+from learnetcd.tiny_judge.replay import UNWRITTEN, Outcome, Step
 from learnetcd.tiny_stepper.kubectl.story import describe, is_event, key_of, name_of
 from learnetcd.util.text import count, join_truncated, printable
 

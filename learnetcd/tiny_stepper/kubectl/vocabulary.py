@@ -9,8 +9,8 @@ A story introduces *revision*, *watch* and *condition* one at a time, and uses n
 
 from typing import Literal
 
+from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.kubectl.reasons import reasons_for
-from learnetcd.tiny_stepper.kubectl.replay import Step
 from learnetcd.tiny_stepper.kubectl.story import WRITES, Kind, describe
 from learnetcd.util.text import count
 

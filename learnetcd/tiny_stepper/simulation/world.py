@@ -38,7 +38,7 @@ from learnetcd.tiny_stepper.simulation.safety import Safety
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.tiny_stepper.system.disk import DATA_ROOT, Node
 from learnetcd.tiny_stepper.v3.client import serve_call, serve_watch
-from learnetcd.tiny_stepper.v3.recording import Recording
+from learnetcd.tiny_stepper.v3.recording import RecordedRequests
 
 TICK_MS = round(1000 * TICK_SECONDS)
 ROUNDING_S = 1e-9
@@ -177,7 +177,7 @@ class World:
         roster = self.modules.roster_class(0, {name: peer_url(name) for name in listed})
         self.rosters.found(roster, list(names), id_)
 
-    def _fill_disks(self, recording: Recording) -> None:
+    def _fill_disks(self, recording: RecordedRequests) -> None:
         """Give each member a snapshot of the real members' store."""
         known = self.sources.recovered
         guard = self.guard

@@ -17,7 +17,7 @@ RECORDED_CLIENT = "apiserver"
 
 
 @dataclass(frozen=True)
-class Recording:
+class RecordedRequests:
     """A v3 store, and the requests to step through. Each is the JSON of `v3/api.py`."""
 
     title: str

@@ -29,7 +29,7 @@ from learnetcd.checks.tiny.v3_store import (
 from learnetcd.errors import UserError
 from learnetcd.etcd.wire.rpcpb import kv
 from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.tiny_stepper.kubectl import implementation
+from learnetcd.tiny_judge import implementation
 from learnetcd.util.edits import released_texts
 from learnetcd.view_model.code import Call, record
 from learnetcd.view_model.model import Beat

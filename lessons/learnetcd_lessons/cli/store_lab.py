@@ -28,7 +28,8 @@ def run_store_lab(_: Namespace) -> int:
     """Create the lab's folder the first time. From then on, test it."""
     from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
     from learnetcd.checks.tiny.v3_store import play
-    from learnetcd.tiny_stepper.kubectl import comparison, implementation, recording
+    from learnetcd.tiny_judge import implementation
+    from learnetcd.tiny_stepper.kubectl import comparison, recording
     from learnetcd_lessons.checks import store_lab
 
     copy = _find_copy()

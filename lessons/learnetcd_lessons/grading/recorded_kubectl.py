@@ -7,8 +7,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.errors import UserError
+from learnetcd.tiny_judge.implementation import load
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
-from learnetcd.tiny_stepper.kubectl.implementation import load
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun

@@ -5,10 +5,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from learnetcd.tiny_stepper.kubectl.implementation import released
+from learnetcd.tiny_judge.implementation import released
+from learnetcd.tiny_judge.recording import Recording
 from learnetcd.tiny_stepper.kubectl.live import command
 from learnetcd.tiny_stepper.kubectl.live.session import Tape
-from learnetcd.tiny_stepper.kubectl.recording import Recording, read_recording
+from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.util.edits import FOLDER
 
 

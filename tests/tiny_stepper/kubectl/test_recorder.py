@@ -12,9 +12,9 @@ import pytest
 from learnetcd.etcd.server.local.tiny_kubernetes import find_leader
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
 from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.recording import Recording
 from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
 from learnetcd.tiny_stepper.kubectl.live.recorder import Note, Recorder
-from learnetcd.tiny_stepper.kubectl.recording import Recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.util.edits import FOLDER
 from tests.etcd.etcdctl.running import run_program

@@ -13,17 +13,11 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.kubernetes.values import encode
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
-from learnetcd.tiny_stepper.kubectl.implementation import released
+from learnetcd.tiny_judge.implementation import released
+from learnetcd.tiny_judge.recording import Command, Record, Recording
 from learnetcd.tiny_stepper.kubectl.live import session
 from learnetcd.tiny_stepper.kubectl.live.privacy import abridge, censor
-from learnetcd.tiny_stepper.kubectl.recording import (
-    FORMAT,
-    Command,
-    Record,
-    Recording,
-    read_recording,
-    write_recording,
-)
+from learnetcd.tiny_stepper.kubectl.recording import FORMAT, read_recording, write_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.kubectl.story import tell

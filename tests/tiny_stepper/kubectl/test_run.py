@@ -5,10 +5,10 @@ import json
 import pytest
 
 from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.implementation import load, released
 from learnetcd.tiny_stepper.code_view.folds import FOLDS_FILE
 from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
 from learnetcd.tiny_stepper.kubectl.fate import describe_fate, fate_below_caption
-from learnetcd.tiny_stepper.kubectl.implementation import load, released
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun

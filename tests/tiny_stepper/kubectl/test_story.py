@@ -7,8 +7,9 @@ import pytest
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
-from learnetcd.tiny_stepper.kubectl.implementation import Implementation
-from learnetcd.tiny_stepper.kubectl.recording import Command, Record, Recording, read_recording
+from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_judge.recording import Command, Record, Recording
+from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.story import describe, resource_of, tell
 from tests.tiny_stepper.kubectl.bugs import assert_is_whole_story

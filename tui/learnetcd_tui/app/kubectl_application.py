@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.kubectl.implementation import FILES, load
+from learnetcd.tiny_judge.implementation import FILES, load
 from learnetcd.tiny_stepper.kubectl.recording import BUNDLED
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.view_model.run import Run

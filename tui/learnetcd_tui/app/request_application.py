@@ -7,11 +7,12 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
 from learnetcd.tiny_stepper.kubectl.fate import fate_below_caption
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
-from learnetcd.tiny_stepper.kubectl.replay import Step, play
+from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.tiny_application import TinyApplication

@@ -26,8 +26,8 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.server.local.control_plane import POLL_S
 from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.etcd.server.local.tiny_kubernetes import find_leader, record_run, require_running
+from learnetcd.tiny_judge.implementation import load
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
-from learnetcd.tiny_stepper.kubectl.implementation import load
 from learnetcd.tiny_stepper.kubectl.live.session import Session
 from learnetcd.tiny_stepper.kubectl.recording import read_recording, write_recording
 from learnetcd.tiny_stepper.kubectl.story import Narrator

@@ -17,10 +17,10 @@ from threading import Thread
 from typing import NamedTuple
 
 from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.recording import Command, Record
 from learnetcd.tiny_stepper.frames.v3_json import decode_known
 from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
 from learnetcd.tiny_stepper.kubectl.live.privacy import abridge, censor
-from learnetcd.tiny_stepper.kubectl.recording import Command, Record
 
 DELAY_S = 0.3
 """How long a request waits for those that precede it at other members, and for its audit entry."""

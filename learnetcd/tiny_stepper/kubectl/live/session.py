@@ -19,10 +19,12 @@ from learnetcd.etcd.server.local.control_plane import ControlPlane
 from learnetcd.etcd.server.local.processes import Output
 from learnetcd.etcd.server.local.tiny_kubernetes import FLAGS, require_running
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
-from learnetcd.tiny_stepper.kubectl.implementation import Implementation, load
+from learnetcd.tiny_judge.implementation import Implementation, load
+from learnetcd.tiny_judge.recording import Command, Record, Recording
+from learnetcd.tiny_judge.replay import Replay, Step
 from learnetcd.tiny_stepper.kubectl.live.recorder import DELAY_S, Recorder
-from learnetcd.tiny_stepper.kubectl.recording import Command, Record, Recording, encode_item
-from learnetcd.tiny_stepper.kubectl.replay import Replay, Step
+from learnetcd.tiny_stepper.kubectl.recording import encode_item
+from learnetcd.tiny_stepper.kubectl.replay import checkpoint
 
 MAX_ITEM_BYTES = 4_000_000
 """About 6,000 requests."""
@@ -53,7 +55,7 @@ class Tape:
         # Start-up is left out, or many bugs would first show in an object that no user knows.
         is_first_command = isinstance(item, Command) and current is None
         if is_first_command or self._size > MAX_ITEM_BYTES:
-            self.recording = self._replay.checkpoint()
+            self.recording = checkpoint(self._replay)
             self.recording.items += [current] if current else []
             self._size = 0
         self.recording.items.append(item)

@@ -9,7 +9,7 @@ from io import StringIO
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from learnetcd.checks.tiny import editions
+from learnetcd.tiny_judge.implementation import register
 from learnetcd.util.edits import write_released
 from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
@@ -37,7 +37,7 @@ def find_hint(exercise: Method, answer: str) -> str:
         write_released(Path(copy))
         text = splice(module_text(exercise.module), exercise.class_name, exercise.function, answer)
         Path(copy, f"{exercise.module}.py").write_text(text.text, encoding="utf-8")
-        looks = _count_looks(editions.register(Path(copy)), exercise.function)
+        looks = _count_looks(register(Path(copy)), exercise.function)
         if looks > MAX_LOOKS[exercise.function]:
             return HINTS[exercise.function]
     return ""
