@@ -104,7 +104,7 @@ STORE_STORIES = (
     _v3_alone("atomic-txn", "take a branch, or fail in one", store_stories.atomic_transaction),
     _v3_alone("compacted-history", "read after a compaction", store_stories.compacted_history),
     _v3_alone("revoked-lease", "revoke one of two leases", store_stories.revoked_lease),
-    _v3_alone("restored-history", "restart from a snapshot", store_stories.restored_history, 2),
+    _v3_alone("restored-history", "restart from a snapshot", store_stories.restored_history, 5),
 )
 WATCH_STORIES = (
     _v3_alone("watched-keys", "watch some of the keys", watch_stories.watched_keys),

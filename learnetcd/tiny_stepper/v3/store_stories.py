@@ -103,13 +103,13 @@ def restored_history(driver: Driver) -> Script:
     """A snapshot has the history and the leases, so that a restart changes no response."""
     yield from driver.elect()
     yield from call(driver, "Alice", api.Grant(60, id=1))
-    for request in Put("image", "v1"), Put("image", "v2"), api.Compact(3), Put("image", "v3"):
+    for request in Put("image", "v1"), Put("image", "v2"), api.Compact(2):
         yield from call(driver, "Alice", request)
     yield from driver.settle()
     names = list(driver.moment.states)
     yield from driver.crash(*names)
     yield from driver.restart(*names)
-    why = "Before the restart, the store was at revision 4, and compacted at 3."
-    yield from call(driver, "Bob", Range(IMAGE, 3), keys="image=v2", revision=4, why=why)
-    yield from refused(driver, "Bob", Range(IMAGE, 2), api.COMPACTED, why)
+    why = "Before the restart, the store was at revision 3, and compacted at 2."
+    yield from call(driver, "Bob", Range(IMAGE, 2), keys="image=v1", revision=3, why=why)
+    yield from refused(driver, "Bob", Range(IMAGE, 1), api.COMPACTED, why)
     yield from call(driver, "Alice", Put("lock", "Alice", lease=1))
