@@ -19,7 +19,7 @@ def notes(row):
 
 def store_with(key, value):
     store = Store()
-    store.apply(api.Grant(1, 4))
+    store.apply(api.Grant(ttl=4, id=1))
     store.apply(api.Put(key, value, lease=1))
     return store
 
