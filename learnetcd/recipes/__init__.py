@@ -21,6 +21,7 @@ etcd's APIs: `queue.put(v3.Files(etcd), "mail", "hello")`. Locks and elections a
 `v3.Client` directly. With either, they interoperate with `etcdctl lock` and `etcdctl elect`.
 
 Modules, in reading order: `discovery`, `pubsub`, `balance`, `coordinate`, `lock`, `queue`,
-`election`; `presence` (a key that its owner keeps alive, used by several recipes); `wait_queue`
-(the same for a key in a v3 wait queue).
+`election`; `presence` (a key that its owner keeps alive, used by several recipes); `session` (the
+same with a v3 lease); `wait_queue` (v3's locks and elections); `arrivals` (a barrier's keys);
+`background` (a task beside a block).
 """

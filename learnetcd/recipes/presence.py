@@ -46,6 +46,9 @@ from learnetcd.client.renewal import RENEWALS_PER_TTL, RETRY_DELAY_S, Renewal, n
 from learnetcd.client.simulation import random_source
 from learnetcd.errors import UserError
 from learnetcd.etcd.store_v2.errors import COMPARE_FAILED, MESSAGES
+from learnetcd.recipes.background import in_background
+
+__all__ = ["CLOCK", "REFRESHES_PER_TTL", "Presence", "in_background", "unique_name"]
 
 REFRESHES_PER_TTL = RENEWALS_PER_TTL
 """The number of refreshes per TTL."""
@@ -131,12 +134,14 @@ class Presence:
 
         Raise `KeyNotFoundError` or `CompareFailedError` if we no longer own the key.
         """
-        client = self._client
-        key = self.key
-        if not isinstance(client, Client):  # on v3, a renewal never shortens a lease
-            return (await client.refresh(key, self.ttl_s, previous=self.value)).node
+        if isinstance(self._client, Client):
+            return await self._refresh_on_v2(self._client)
+        return (await self._client.refresh(self.key, self.ttl_s, previous=self.value)).node
+
+    async def _refresh_on_v2(self, client: Client) -> Node:
         # On v2, the member that receives a refresh sets the deadline. If it froze just then, and
         # proposed the refresh later, the deadline would move back. The index prevents that.
+        key = self.key
         while True:
             if index := self._modified_index:
                 with suppress(CompareFailedError):  # perhaps by a refresh whose response was lost
@@ -183,32 +188,3 @@ class Presence:
                 yield
         finally:
             await self.release()
-
-
-@asynccontextmanager
-async def in_background(work: Callable[[], Awaitable[None]]) -> AsyncIterator[None]:
-    """Run `work` in a background task for the duration of the block.
-
-    Exceptions from the block propagate unchanged. A bare nursery would wrap them in an exception
-    group, which the caller's `except KeyError` would not catch. If `work` fails, the block is
-    cancelled and that exception is raised.
-    """
-    block_error: BaseException | None = None
-    failure: BaseException | None = None
-    try:
-        async with trio.open_nursery() as nursery:
-            nursery.start_soon(work)
-            try:
-                yield
-            except BaseException as error:
-                block_error = error
-                raise
-            nursery.cancel_scope.cancel()
-    except BaseExceptionGroup as group:
-        failure = block_error
-        # A cancelled block is not the cause: a failure of `work` may have cancelled it.
-        if block_error is None or isinstance(block_error, trio.Cancelled):
-            _, failures = group.split(trio.Cancelled)
-            failure = (failures or group).exceptions[0]
-    if failure is not None:
-        raise failure  # outside the handler, so that Python does not chain the group to it

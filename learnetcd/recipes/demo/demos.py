@@ -25,9 +25,9 @@ import trio
 
 from learnetcd.client import Mirror, Node
 from learnetcd.recipes import balance, coordinate, discovery, election, lock, pubsub, queue
+from learnetcd.recipes.background import in_background
 from learnetcd.recipes.demo.demo_runner import FAULTS, DemoRunner, Program
 from learnetcd.recipes.demo.reports import Action, select
-from learnetcd.recipes.presence import in_background
 
 TTL_S = 4
 """A short TTL, to keep the demos quick."""

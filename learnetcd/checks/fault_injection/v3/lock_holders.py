@@ -29,7 +29,7 @@ from learnetcd.etcd.net.http_client import HttpClient, NoResponseError
 from learnetcd.etcd.wire.rpcpb.lock import LockRequest
 from learnetcd.recipes.lock import locked
 from learnetcd.recipes.presence import Presence
-from learnetcd.recipes.wait_queue import WaitQueueEntry
+from learnetcd.recipes.session import Session
 
 LOCK = "lock"
 TTL_S = 3
@@ -76,7 +76,7 @@ class ServiceLockHolder(LockHolder):
 
     async def acquire_and_hold(self, etcd: v3.Client) -> None:
         """Call one member after the other until one grants the lock, then hold and release it."""
-        waiter = await WaitQueueEntry.with_new_lease(etcd, LOCK, "", TTL_S)
+        waiter = await Session.open(etcd, LOCK, "", TTL_S)
         body = to_json(LockRequest(LOCK.encode(), waiter.lease.id)).encode()
         async with waiter.maintained_by(waiter.keep_alive), HttpClient(TIMEOUT_S) as client:
             while waiter.is_valid and not self.history.is_closed:
