@@ -76,8 +76,10 @@ METADATA: Schema = {
     14: ("finalizers", ListOf(STRING)),
     17: ("managedFields", ListOf(MANAGED_FIELDS)),
 }
+VARIABLE: Schema = {1: ("name", STRING), 2: ("value", STRING)}
+CONTAINER: Schema = {1: ("name", STRING), 2: ("image", STRING), 7: ("env", ListOf(VARIABLE))}
 POD_SPEC: Schema = {
-    2: ("containers", ListOf({1: ("name", STRING), 2: ("image", STRING)})),
+    2: ("containers", ListOf(CONTAINER)),
     10: ("nodeName", STRING),
 }
 REPLICATED_SPEC: Schema = {

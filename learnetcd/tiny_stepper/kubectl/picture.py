@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
 from dataclasses import replace
-from itertools import takewhile
+from itertools import pairwise, takewhile
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import released
@@ -22,6 +22,7 @@ from learnetcd.tiny_stepper.frames.v3_keyspace import Version, version_of
 from learnetcd.tiny_stepper.kubectl.story import (
     APISERVER,
     DELETION,
+    POD_TEMPLATE_HASH,
     changes,
     describe,
     fields_of,
@@ -48,7 +49,7 @@ from learnetcd.view_model.model.board import (
 )
 
 MAX_ROWS = 5
-MAX_SUBJECTS = 3
+MAX_SUBJECTS = 2
 CLIENT, CACHE = "client", "cache"
 OVERWRITES = ("update", "mark", "delete", "conflict", "retried")
 
@@ -70,11 +71,16 @@ def draw_boards(recording: Recording, numbers: Sequence[int]) -> Iterator[Board]
             histories.setdefault(version.key, []).append(version)
         if step.number in wanted:
             subjects = _subjects(step, written, histories)
-            living = (key for key in recent if histories[key][-1].value is not None)
-            keys = dict.fromkeys([*(one.key for one in subjects), *living])
-            recent = list(keys)[:MAX_ROWS]
-            rows = sorted((histories[key] for key in recent), key=_row_order)
-            yield build_board(RESOURCE_VERSION_AXIS, *_draw(step, rows, subjects, replay))
+            keys = [one.key for one in subjects]
+            # A deleted object has a row only as a subject, and displaces none that exists.
+            candidates = dict.fromkeys(keys + recent)
+            recent = [key for key in candidates if histories[key][-1].value is not None]
+            shown = dict.fromkeys(keys + recent[:MAX_ROWS])
+            rows = sorted((histories[key] for key in shown), key=_row_order)
+            columns, parts = _draw(step, rows, subjects, replay)
+            if hidden := len(recent[MAX_ROWS:]):
+                parts.insert(0, BoardRow("hidden", f"({count(hidden, 'more object')})"))
+            yield build_board(RESOURCE_VERSION_AXIS, columns, parts)
 
 
 def with_fault(board: Board, *, is_in_events: bool) -> Board:
@@ -126,7 +132,8 @@ def _draw(
     drawn = {versions[-1] for versions in rows}.union(subjects)
     for versions in rows:  # what a write has replaced, or a compaction has dropped
         is_replaced = versions[-1] in subjects and kind in OVERWRITES
-        if is_replaced or (kind in ("compact", "too old") and versions is rows[0]):
+        is_dropped = versions is rows[0] and versions[-1].revision <= store.compact_revision
+        if is_replaced or (kind == "compact" and is_dropped):
             drawn.update(versions[-2:])
     message = step.record.message
     past = [message.revision] if isinstance(message, api.Range) and message.revision else []
@@ -151,14 +158,12 @@ def _object(
     versions: list[Version], drawn: Container[Version], revisions: list[int], compacted: int
 ) -> Iterator[Part]:
     key, current = versions[-1].key, versions[-1]
-    yield BoardRow(key, name_of(key))
-    for previous, version, following in zip(
-        [None, *versions], versions, [*versions[1:], None], strict=False
-    ):
+    yield BoardRow(key, POD_TEMPLATE_HASH.sub("-…-", name_of(key)))
+    for version, following in zip(versions, [*versions[1:], None], strict=True):
         if version not in drawn:
             continue
         column = revisions.index(version.revision)
-        text = _summarize(version, previous)
+        text = _summarize(version, versions)
         if version.value is None:
             yield Tile(_tile_id(version), key, column, column, text, "muted")
         elif following and following.revision <= compacted:
@@ -170,20 +175,22 @@ def _object(
             yield Line(f"life of {_tile_id(version)}", key, column, revisions.index(end))
 
 
-def _summarize(version: Version, previous: Version | None) -> str:
-    """A word or two for a tile: what this version has changed, or else what it asks for."""
+def _summarize(version: Version, versions: Sequence[Version]) -> str:
+    """A few words for a tile: the latest edit that this version contains, and its replicas."""
     if version.value is None:
         return "deleted"
     fields = fields_of(version.value)
     if DELETION in fields:
         return "Terminating"
-    changed = changes(previous.value, version.value) if previous and previous.value else {}
-    paths = [path for path in changed if not path.startswith(("status", "spec.replicas"))]
-    paths += ["spec.replicas", "status.phase", "reason"]
-    for path in filter(fields.__contains__, paths):
-        is_count = path == "spec.replicas" and fields[path].isdecimal()
-        return count(int(fields[path]), "Pod") if is_count else shorten(fields[path], TILE_LENGTH)
-    return "stored"
+    life = [one for one in versions if version.create_revision <= one.revision <= version.revision]
+    paths = ["reason", "status.phase"]
+    for before, after in pairwise(life):
+        changed = changes(before.value or "", after.value or "")
+        paths += [path for path in changed if not path.startswith(("status", "spec.replicas"))]
+    words = [shorten(fields[path], TILE_LENGTH) for path in paths if path in fields][-1:]
+    if fields.get("spec.replicas", "").isdecimal():
+        words.append(count(int(fields["spec.replicas"]), "Pod"))
+    return ", ".join(words) or "stored"
 
 
 def _client(step: Step, subjects: list[Version]) -> Iterator[Part]:
@@ -218,7 +225,8 @@ def _cache(step: Step, replay: Replay, now: int) -> Iterator[Part]:
     cached = [event.kv for event in events if not is_event(event.kv.key)]
     watchers = sum(not is_event(one.request.keys.start) for one in replay.watchers.values())
     text = f"watches {resource_of(key_of(step))}" if cached else f"has {count(watchers, 'watcher')}"
-    yield BoardRow(CACHE, "its watch cache", Card((Text(text, "plain" if cached else "muted"),)))
+    name = "the watch cache" if isinstance(step.record.message, api.Revoke) else "its watch cache"
+    yield BoardRow(CACHE, name, Card((Text(text, "plain" if cached else "muted"),)))
     yield Line("cursor", CACHE, -1, now, "active", is_cursor=True)
     for kv in cached[:1]:
         yield BoardArrow(f"event {step.number}", _tile_id(version_of(kv)), CACHE)

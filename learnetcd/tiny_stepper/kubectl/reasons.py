@@ -2,7 +2,15 @@
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.replay import Step
-from learnetcd.tiny_stepper.kubectl.story import Kind, describe, is_event
+from learnetcd.tiny_stepper.kubectl.story import (
+    DIGEST,
+    Kind,
+    describe,
+    fields_of,
+    has_finalizer,
+    is_event,
+    name_of,
+)
 
 RESOURCE_VERSION = (
     "An object's resourceVersion is its key's mod_revision: the store's revision when that key "
@@ -87,7 +95,7 @@ REASONS: dict[Kind, tuple[str, str]] = {
 
 
 def reasons_for(step: Step) -> tuple[str, str]:
-    """Those of the request's kind. A list of the present has its own."""
+    """Those of the request's kind. A list of the present and a slow deletion have their own."""
     kind, request = describe(step).kind, step.record.message
     if kind == "list" and isinstance(request, api.Range) and not request.revision:
         bypass = "Events are not in the watch cache, so etcd serves each list of them."
@@ -95,4 +103,12 @@ def reasons_for(step: Step) -> tuple[str, str]:
             "This list names no revision, so it reads the store as it is now.",
             bypass if is_event(request.keys.start) else "",
         )
+    match request:
+        case api.Txn(_, [api.Put(key, value) as write]) if kind == "mark":
+            stays = f"{name_of(key)} stays Terminating"
+            if has_finalizer(write):
+                only = "kube-controller-manager runs only those of Deployments and ReplicaSets"
+                return f"{stays} until a controller has cleaned up. Here, {only}.", ""
+            if f"{DIGEST}spec.nodeName" in fields_of(value):
+                return f"{stays} until a kubelet has stopped it, and none runs here.", ""
     return REASONS[kind]

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
+from itertools import pairwise
 
 from learnetcd.errors import UserError
 from learnetcd.tiny.raft import Log
@@ -19,7 +20,9 @@ from learnetcd.tiny_judge.recording import Recording
 from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.kubectl.calls import Tracer
+from learnetcd.tiny_stepper.kubectl.causes import Causes
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.kubectl.live.privacy import PUBLIC_FLAGS
 from learnetcd.tiny_stepper.kubectl.picture import draw_boards, with_fault, with_terms
 from learnetcd.tiny_stepper.kubectl.reasons import RESOURCE_VERSION, reasons_for
 from learnetcd.tiny_stepper.kubectl.replay import play
@@ -64,11 +67,13 @@ class KubectlRun(Film):
             points = {difference.found.number, difference.cause and difference.cause.number}
         folded: Counter[Fold] = Counter()
         previous = None
+        causes = Causes()
         for step in steps:
             line = describe(step)
             fold = fold_after(previous, line)
+            attributed = causes.attribute(step)
             if step.number in points or (step.command and not fold):
-                self.steps.append(step)
+                self.steps.append(step if step.number in points else attributed)
                 yield describe_folded(folded)
                 folded.clear()
                 previous = line
@@ -159,4 +164,9 @@ class KubectlRun(Film):
 
 def _label(step: Step) -> str:
     """A command's verb, for the timeline."""
-    return " ".join(step.command.line.split()[1:2]) or "wait" if step.command else ""
+    if not step.command:
+        return ""
+    for previous, word in pairwise(step.command.line.split()):
+        if word[0].isalpha() and previous not in PUBLIC_FLAGS:  # not `shop` in `-n shop get pods`
+            return word
+    return "kubectl" if step.command.line else "wait"

@@ -10,6 +10,7 @@ Two thirds of the requests are Events, status updates and retries. They are *fol
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -24,17 +25,21 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import Implementation
 from learnetcd.tiny_judge.recording import Command, Recording
 from learnetcd.tiny_judge.replay import Step
+from learnetcd.tiny_stepper.kubectl.causes import Causes
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.util.text import count, join_truncated, printable, shorten
 
 APISERVER = "kube-apiserver"
 KUBECTL = "kubectl"
 EVENTS = "/registry/events/"
+POD_TEMPLATE_HASH = re.compile(r"-[0-9b-f]{8,10}-")
 MAX_CHANGES = 2
 MAX_NAME_LENGTH = 60
 WRITES = ("create", "update", "mark", "delete")
 DELETION = "metadata.deletionTimestamp"
 UNRECORDED = "fields that are not recorded"
+DIGEST = "metadata.annotations."
+"""A recording keeps a digest of each field that it hides, as an annotation named by its path."""
 RENAMED = {"minions": "nodes", "ingress": "ingresses", "controllers": "replicationcontrollers"}
 """The resources that kubectl calls by another name than their keys have."""
 
@@ -73,24 +78,33 @@ class Narrator:
     def __init__(self, explain: Callable[[Step], str] | None = None) -> None:
         """`explain` gives the lines below a request, in place of its `detail`."""
         self._explain = explain
-        self._command: Command | None = None
+        self._causes = Causes()
+        self._told: list[Command] = []
         self._previous: Line | None = None
         self._folded: Counter[Fold] = Counter()
 
     def tell(self, step: Step) -> Iterator[str]:
         """Yield a request's lines, or count it."""
-        if step.command and step.command is not self._command:
-            yield from self.count_folded()
-            yield heading(step.command)
-            self._command = step.command
         line = describe(step)
-        if fold := fold_after(self._previous, line):
+        fold = fold_after(self._previous, line)
+        command = self._causes.attribute(step).command
+        if command is step.command or not fold:
+            yield from self.announce(command)
+        if fold:
             self._folded[fold] += 1
         else:
             self._previous = line
             yield line.text
             below = self._explain(step) if self._explain else line.detail
             yield from (f"    {text}" for text in below.splitlines())
+
+    def announce(self, command: Command | None) -> Iterator[str]:
+        """Yield a command's heading, unless it is the latest one."""
+        if command and not (self._told and command is self._told[-1]):
+            yield from self.count_folded()
+            is_told = any(command is earlier for earlier in self._told)
+            yield f"{heading(command)}  (continued)" if is_told else heading(command)
+            self._told.append(command)
 
     def count_folded(self) -> Iterator[str]:
         """Yield a line about the folded requests since the last such line, if there are any."""
@@ -214,14 +228,17 @@ def _describe_write(step: Step, actor: str, key: str, old: int, write: api.Opera
         return Line("delete", f"{actor} deletes {name}", detail, fold)
     if not old:
         return Line("create", f"{actor} creates {name}", detail, fold)
-    changed = changes(found[0].value if found else "", write.value)
+    before = found[0].value if found else ""
+    changed = changes(before, write.value)
     if DELETION in changed:
-        return Line("mark", f"{actor} marks {name} as Terminating", detail, fold)
+        until = ", until its finalizers are removed" if has_finalizer(write) else ""
+        return Line("mark", f"{actor} marks {name} as Terminating{until}", detail, fold)
     # A change outside the recorded fields may be a user's, as with `kubectl set env`.
     is_known = changed or actor.endswith("-controller")
     if is_known and all(path.startswith("status") for path in changed):
         fold = fold or "status update"
-    listed = join_truncated([f"{path} {change}" for path, change in changed.items()], MAX_CHANGES)
+    items = [f"{path} {change}" for path, change in changed.items()]
+    listed = join_truncated(items or _hidden_changes(before, write.value), MAX_CHANGES)
     return Line("update", f"{actor} updates {name}: {listed or UNRECORDED}", detail, fold)
 
 
@@ -262,7 +279,21 @@ def changes(before: str, after: str) -> dict[str, str]:
     """What an update has changed: `{"spec.replicas": "2 → 3"}`."""
     old, new = fields_of(before), fields_of(after)
     paths = [path for path in new | old if old.get(path) != new.get(path)]
-    return {path: f"{old.get(path, 'unset')} → {new.get(path, 'unset')}" for path in paths}
+    shown = [path for path in paths if not path.startswith(DIGEST)]
+    return {path: f"{old.get(path, 'unset')} → {new.get(path, 'unset')}" for path in shown}
+
+
+def _hidden_changes(before: str, after: str) -> list[str]:
+    """The changed fields whose values are not recorded. The metadata mostly follows the others."""
+    old, new = fields_of(before), fields_of(after)
+    paths = [path.removeprefix(DIGEST) for path in new | old if old.get(path) != new.get(path)]
+    return sorted(paths, key=lambda path: path.startswith("metadata."))
+
+
+def has_finalizer(write: api.Put) -> bool:
+    """Whether a Terminating object waits for one. Only a Pod can be Terminating without."""
+    is_pod = resource_of(write.key) == "pods"
+    return not is_pod or f"{DIGEST}metadata.finalizers" in fields_of(write.value)
 
 
 @lru_cache(maxsize=1024)
@@ -283,9 +314,11 @@ def key_of(step: Step) -> str:
 
 
 def name_of(key: str) -> str:
-    """`Deployment web`. A key that is not an object's is its own name."""
+    """`Deployment web`, or `Deployment shop/web`. A key that is not an object's is its own name."""
     name = parse_key(_bytes(key))
-    return shorten(printable(f"{name.kind} {name.name}" if name else key), MAX_NAME_LENGTH)
+    if name and name.namespace == "default":
+        name = name._replace(namespace="")
+    return shorten(printable(str(name or key)), MAX_NAME_LENGTH)
 
 
 def resource_of(key: str) -> str:

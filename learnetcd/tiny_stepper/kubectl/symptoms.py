@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from itertools import chain
 from typing import NamedTuple
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.replay import UNWRITTEN, Outcome, Step
-from learnetcd.tiny_stepper.kubectl.story import describe, is_event, key_of, name_of
+from learnetcd.tiny_stepper.kubectl.story import (
+    POD_TEMPLATE_HASH,
+    describe,
+    is_event,
+    key_of,
+    name_of,
+)
 from learnetcd.util.text import count, join_truncated, printable
 
 MAX_LISTED = 3
-POD_TEMPLATE_HASH = re.compile(r"-[0-9b-f]{8,10}-")
 CACHE = "kube-apiserver's watch cache"
 
 

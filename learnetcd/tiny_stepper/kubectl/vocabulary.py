@@ -78,6 +78,8 @@ def _terms_of(step: Step) -> tuple[Term, ...]:
     kind = describe(step).kind
     if kind in FAILED_CONDITIONS:
         return ("condition",)
+    if kind == "mark":  # a definition would take the place of why the object is still there
+        return ()
     if kind in WRITES:
         return "revision", "watch", "condition"
     if kind in ("cached list", "watch", "missed"):

@@ -110,6 +110,12 @@ class Reader:
                         )
                 case ast.Name(id=name):
                     return ValueNote(str(outcome), name)
+                case ast.Call(func=ast.Name(id="bool"), args=[argument]):
+                    return self.condition(argument, outcome)
+                case ast.Call(func=callee, args=[left, right]):  # `operator.eq(a, b)` is `a == b`
+                    for kind, (_, function) in OPERATORS.items():
+                        if issubclass(kind, ast.cmpop) and function is self.read(callee):
+                            return self.condition(ast.Compare(left, [kind()], [right]), outcome)
         except UNREADABLE:
             pass  # show the outcome alone
         return ValueNote(str(outcome))
@@ -155,6 +161,8 @@ class Reader:
                 items = self.read(argument)
                 if type(items) in (*CONTAINERS, str, bytes):
                     return len(items)
+            case ast.Call(func=ast.Name(id="getattr"), args=[owner, attribute_name]):
+                return self.read(ast.Attribute(owner, self._read_plain(attribute_name)))
             case ast.Call(func=ast.Name(id=name), args=arguments, keywords=[]) if name in BUILTINS:
                 return BUILTINS[name](*map(self._read_plain, arguments))
             case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name)):

@@ -65,8 +65,11 @@ def fit_label(
     """As much of a label as fits, given the labels beside it. Plain text loses its end."""
     if measure(whole := printable(text)) <= width:
         return whole
-    # A transaction would be unreadable as a piece of each of its many parts.
-    if not isinstance(text, Label) or text.verb == "txn":
+    if not isinstance(text, Label):
+        return _without_end(whole, width, measure)
+    # A transaction would be unreadable as a piece of each of its many parts, unless it is about
+    # one object, whose kind can be left out.
+    if text.verb == "txn" and not any(part.short == "" for part in text.parts):
         return _without_end(whole, width, measure)
     others = frozenset(other.parts for other in neighbors if isinstance(other, Label))
     return _shorten(text.parts, width, others, measure)

@@ -1,12 +1,14 @@
 """The recording as beats, and one of its requests in Raft."""
 
 import json
+from itertools import groupby, pairwise
 
 import pytest
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import load, released
 from learnetcd.tiny_stepper.code_view.folds import FOLDS_FILE
+from learnetcd.tiny_stepper.frames.v3_labels import request_label
 from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
 from learnetcd.tiny_stepper.kubectl.fate import describe_fate, fate_below_caption
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
@@ -16,6 +18,7 @@ from learnetcd.tiny_stepper.kubectl.story import describe
 from learnetcd.tiny_stepper.kubectl.vocabulary import DEFINITIONS
 from learnetcd.tiny_stepper.runs.moment import Command, v3_command
 from learnetcd.tiny_stepper.runs.run import open_run
+from learnetcd.view_model.labels import fit_label
 from tests.tiny_stepper.kubectl.bugs import BUGS, copy_with
 
 RECORDING = read_recording()
@@ -156,3 +159,27 @@ def test_each_term_is_defined_on_a_screen_of_its_own_before_it_is_used():
 def test_an_edited_store_is_described_by_its_methods(tmp_path):
     run = KubectlRun(RECORDING, load(copy_with(tmp_path, BUGS["no-limit"])))
     assert run.seek(0).beat.aside.startswith(describe(run.step).detail)
+
+
+def test_an_object_keeps_its_row_and_its_edit_until_it_is_deleted():
+    boards = [beat.board for beat in KubectlRun(RECORDING, released()).beats()]
+    for before, after in pairwise(boards):
+        deleted = {tile.row for tile in before.tiles if tile.text == "deleted"}
+        assert {row.id for row in before.rows} - {row.id for row in after.rows} <= deleted
+    texts = [tile.text for board in boards for tile in board.tiles if "/deployments/" in tile.row]
+    assert [text for text, _ in groupby(texts)][-2:] == ["3 Pods", "ann, 3 Pods"]
+    assert texts[-1] == "ann, 3 Pods"
+
+
+def test_a_failed_condition_shows_the_numbers_that_it_has_compared():
+    run = KubectlRun(RECORDING, released())
+    run.seek(run.steps.index(first("conflict")))
+    (holds,) = (call for call in run.calls() if call.function == "holds")
+    assert "93 == 92 is False" in repr(holds.lines[-1])
+
+
+def test_a_narrow_label_keeps_what_names_its_object():
+    pod = request_label(KubectlRun(RECORDING, released()).steps[2].record.message)
+    assert fit_label(pod, 16).endswith("qh6qq")
+    watch = api.Watch(api.Keys("/registry/pods/", "/registry/pods0"))
+    assert fit_label(request_label(watch), 14) == "watch pods"

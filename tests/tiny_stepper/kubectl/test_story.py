@@ -5,12 +5,15 @@ import sys
 
 import pytest
 
+from learnetcd.etcd.kubernetes.values import encode
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
-from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_judge.implementation import Implementation, released
 from learnetcd.tiny_judge.recording import Command, Record, Recording
+from learnetcd.tiny_stepper.kubectl.live.privacy import abridge
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.kubectl.story import describe, resource_of, tell
 from tests.tiny_stepper.kubectl.bugs import assert_is_whole_story
 
@@ -123,3 +126,86 @@ def test_an_ignored_condition_is_not_said_to_hold():
     steps = play(read_recording(), Implementation(Blind))
     step = next(one for one in steps if one.command and "httpd" in one.command.line)
     assert describe(step).detail.startswith("txn: writes, although mod_revision is ")
+
+
+def written(path, old=0, actor="kubectl", **fields):
+    """A write as the recorder stores it. An object without a `kind` is a custom resource."""
+    key = f"/registry/{path}"
+    obj = {"apiVersion": "a.test/v1", "kind": "Teapot", "metadata": {}} | fields
+    put = api.Put(key, encode(obj).decode("latin-1"))
+    txn = api.Txn([api.Compare(key, "mod_revision", "=", old)], [put])
+    return Record(api.encode(abridge(txn)), actor=actor)
+
+
+def test_an_object_is_named_with_its_namespace_unless_that_is_the_default():
+    items = [written(f"configmaps/{namespace}/mode") for namespace in ("default", "shop")]
+    assert [describe(step).text for step in play(Recording(items=items))] == [
+        "kubectl creates ConfigMap mode",
+        "kubectl creates ConfigMap shop/mode",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("line", "label"),
+    [
+        ("kubectl -n get create configmap a", "create"),
+        ("kubectl --namespace=shop -A delete pods", "delete"),
+        ("kubectl …", "kubectl"),
+        ("", "wait"),
+    ],
+)
+def test_the_timeline_has_the_verb_of_a_command(line, label):
+    run = KubectlRun(Recording(items=[Command(line), written("configmaps/a/a")]), released())
+    assert run.beats()[0].label == label
+
+
+def test_a_controller_is_told_under_the_command_that_it_reacts_to():
+    first, second = Command("kubectl create deployment a"), Command("kubectl create deployment a-b")
+    items = [first, written("deployments/default/a"), second, written("deployments/default/a-b")]
+    items += [
+        written(f"replicasets/default/{name}-64c966cf88", actor="deployment-controller")
+        for name in ("a", "a-b")
+    ]
+    run = KubectlRun(Recording(items=items), released())
+    assert [step.command for step in run.steps] == [first, second, first, second]
+    headings = [line for line in tell(Recording(items=items)) if line.startswith("$")]
+    assert headings[2:] == [f"$ {one.line}  (continued)" for one in (first, second)]
+
+
+def deployment_with(value):
+    container = {"name": "a", "env": [{"name": "MODE", "value": value}]}
+    spec = {"template": {"spec": {"containers": [container]}}}
+    return {"apiVersion": "apps/v1", "kind": "Deployment", "spec": spec}
+
+
+@pytest.mark.parametrize(
+    ("fields", "path"),
+    [
+        (deployment_with, "spec.template.spec.containers[0].env"),
+        (lambda value: {"spec": {"color": value, "size": 1}}, "spec.color"),
+        (lambda value: {"apiVersion": "v1", "kind": "ConfigMap", "data": {"a": value}}, "data"),
+    ],
+)
+def test_an_update_names_a_field_whose_value_is_not_recorded(fields, path):
+    key = "things/default/a"
+    items = [written(key, **fields("hunter1")), written(key, 2, **fields("hunter2"))]
+    _, update = play(Recording(items=items))
+    assert describe(update).text == f"kubectl updates things a: {path}"
+    assert "hunter" not in repr(items)
+
+
+@pytest.mark.parametrize(
+    ("key", "kind", "finalizers", "spec", "awaited"),
+    [
+        ("namespaces/shop", "Namespace", [], None, "a controller"),
+        ("pods/default/a", "Pod", ["a.test/keep"], None, "a controller"),
+        ("pods/default/a", "Pod", [], {"nodeName": "n1"}, "a kubelet"),
+        ("pods/default/a", "Pod", [], None, ""),
+    ],
+)
+def test_an_object_that_stays_terminating_says_why(key, kind, finalizers, spec, awaited):
+    obj = {"apiVersion": "v1", "kind": kind} | ({"spec": spec} if spec else {})
+    metadata = {"deletionTimestamp": "2026-01-01T00:00:00Z", "finalizers": finalizers}
+    items = [Command("kubectl"), written(key, **obj), written(key, 2, **obj, metadata=metadata)]
+    aside = KubectlRun(Recording(items=items), released()).beats()[-1].aside
+    assert aside.partition("stays Terminating until ")[2].partition(" has ")[0] == awaited

@@ -1,7 +1,8 @@
 """What a recording may keep of a request and of a command line.
 
 Only what is listed here is kept, because a secret can be anywhere else: in a ConfigMap, an
-annotation, an Event's message, a custom resource, a flag or a mistyped argument.
+annotation, an Event's message, a custom resource, a flag or a mistyped argument. Any other field
+leaves its name and a digest, so that the story can say which one an update has changed.
 
     >>> censor(["create", "secret", "generic", "db", "-n", "shop", "--from-literal=key=hunter2"])
     'kubectl create secret generic db -n shop …'
@@ -11,8 +12,10 @@ from __future__ import annotations
 
 import json
 import re
+import secrets
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from hashlib import blake2b
 from math import inf
 
 from learnetcd.etcd.kubernetes.values import MAGIC, Object, decode, encode
@@ -41,6 +44,9 @@ FIELDS = IDENTITY | {
     "reason": str,
 }
 """What the story and the picture show of a built-in object. A list has the fields of its items."""
+BOOKKEEPING = ("managedFields", "generation", "uid", "creationTimestamp")
+DIGEST_KEY = secrets.token_bytes()
+"""It is never stored, so nobody can test a guess against a digest."""
 
 COMMANDS = {
     **dict.fromkeys(["get", "describe", "delete", "scale", "wait", "rollout", "explain"], inf),
@@ -111,22 +117,29 @@ def _abridge_value(value: str) -> str:
     obj = decode(data)
     if not isinstance(obj, dict):
         return ""
-    if data.startswith(MAGIC):
-        return encode(_select(obj, FIELDS)).decode("latin-1")
-    return json.dumps(_select(obj, IDENTITY))  # a custom resource's fields may mean anything
+    is_built_in = data.startswith(MAGIC)  # a custom resource's fields may mean anything
+    digests: dict[str, str] = {}
+    kept = _select(obj, FIELDS if is_built_in else IDENTITY | {"spec": {}}, digests)
+    kept["metadata"]["annotations"] = digests
+    return encode(kept).decode("latin-1") if is_built_in else json.dumps(kept)
 
 
-def _select(obj: Object, allowed: Object) -> Object:
-    """Keep the fields that are listed, if they have the listed type."""
+def _select(obj: Object, allowed: Object, digests: dict[str, str], prefix: str = "") -> Object:
+    """Keep the fields that are listed, if they have the listed type. Add the others' digests."""
     kept: Object = {}
     for name, value in obj.items():
+        path = prefix + name[:MAX_TEXT_LENGTH]
         match value, allowed.get(name, allowed.get(ANY_NAME)):
             case dict(), dict(fields):
-                kept[name] = _select(value, fields)
+                kept[name] = _select(value, fields, digests, f"{path}.")
             case list(), dict(fields):
-                kept[name] = [_select(item, fields) for item in value if isinstance(item, dict)]
+                items = enumerate(item for item in value if isinstance(item, dict))
+                kept[name] = [_select(one, fields, digests, f"{path}[{i}].") for i, one in items]
             case _, kind if type(value) is kind:
                 kept[name] = value[:MAX_TEXT_LENGTH] if kind is str else value
+            case _ if name not in BOOKKEEPING:
+                text = json.dumps(value, sort_keys=True).encode()
+                digests[path] = blake2b(text, digest_size=4, key=DIGEST_KEY).hexdigest()
     return kept
 
 
