@@ -28,13 +28,19 @@ class OldestFirst(Random):
 @contextmanager
 def deterministic(seed: str) -> Iterator[None]:
     """Make a trio run in this block depend only on the seed."""
+    with ordered_scheduling(), seeded_random.set(Random(seed)):
+        yield
+
+
+@contextmanager
+def ordered_scheduling() -> Iterator[None]:
+    """Make trio run its tasks in the same order each time."""
     # trio has no public switch for this. pytest-trio and Hypothesis use the same two variables.
     settings = {"_ALLOW_DETERMINISTIC_SCHEDULING": True, "_r": OldestFirst()}
     with _lock, ExitStack() as restore:
         for name, value in settings.items():
             restore.callback(setattr, scheduler, name, getattr(scheduler, name))
             setattr(scheduler, name, value)
-        restore.callback(seeded_random.reset, seeded_random.set(Random(seed)))
         # Collecting an abandoned watch closes it, which would add a step at an arbitrary time.
         if gc.isenabled():
             restore.callback(gc.enable)

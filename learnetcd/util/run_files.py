@@ -11,16 +11,17 @@ from learnetcd.errors import UserError
 from learnetcd.util.text import user_path
 
 HEADER = "learnetcd tiny run"
+USE_HEADER = f"{HEADER} of a use"
 
 
-def is_tiny_run(name: str) -> bool:
+def is_tiny_run(name: str, header: str = HEADER) -> bool:
     """Whether a file has a run of the tiny edition. A pipe is left unread."""
     path = user_path(name)
     with suppress(OSError, ValueError):  # a share code may be too long for a file's name
         if path.is_file():
             with path.open("rb") as file:
-                start = file.read(len(BOM_UTF8) + len(HEADER))
-            return start.removeprefix(BOM_UTF8).startswith(HEADER.encode())
+                start = file.read(len(BOM_UTF8) + len(header))
+            return start.removeprefix(BOM_UTF8).startswith(header.encode())
     return False
 
 

@@ -8,15 +8,17 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from inspect import isawaitable
 from math import ceil, inf
+from random import Random
 
 import trio
 from trio.testing import wait_all_tasks_blocked
 
 from learnetcd.errors import RequestError, TimeLimitError, UserError
-from learnetcd.hooks.determinism import deterministic
+from learnetcd.hooks.determinism import ordered_scheduling
+from learnetcd.util.seeded_random import seeded_random
 
 MAX_STEPS_AT_ONE_TIME = 100_000
 STEPS_PER_TURN = 100
@@ -33,6 +35,7 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
         """Once this is true, the cluster stays as it is, even if tasks are still cleaning up."""
         self._limit_ms = limit_ms
         self._ends_at_ms = self.now_ms + limit_ms
+        self._scheduling = ExitStack()
         self._scope = trio.CancelScope()
         self._failure: BaseException | None = None
         self._waiters: dict[trio.Event, Callable[[], object]] = {}
@@ -56,8 +59,16 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
         """Run the function, and return its result."""
         if trio.lowlevel.in_trio_run():
             raise UserError("run_program() replaces trio.run(), so call it outside of trio.")
-        with deterministic(seed):
+        with self._scheduling, seeded_random.set(Random(seed)):
+            self._scheduling.enter_context(ordered_scheduling())
             return trio.run(self._main, function, clock=self, instruments=[self])
+
+    @contextmanager
+    def suspended(self) -> Iterator[None]:
+        """Let other threads run their programs while this one stands still."""
+        self._scheduling.close()
+        yield
+        self._scheduling.enter_context(ordered_scheduling())
 
     async def _main[Value](self, function: Callable[[], Awaitable[Value]]) -> Value:
         # A system task is not cancelled with the program, whose cleanup still needs the cluster.
@@ -72,12 +83,12 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
             if self._failure is None:  # otherwise, it is only a consequence of being stopped
                 raise
         finally:
-            self._end()
+            self.end()
         if self._failure is not None:
             raise self._failure
         return result
 
-    def _end(self, failure: BaseException | None = None) -> None:
+    def end(self, failure: BaseException | None = None) -> None:
         """Stop the cluster, and cancel whatever remains of the program."""
         if self.has_ended:
             return
@@ -108,7 +119,7 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
         try:
             yield
         except BaseException as error:  # `pytest.fail` and `sys.exit` raise no `Exception`
-            self._end(error)
+            self.end(error)
 
     # -- running the cluster ----------------------------------------------------------------------
 
@@ -156,7 +167,7 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
                 f"The program keeps running at {self.now_ms:,} ms, and no time passes. "
                 "A loop must wait for something, as in `await trio.sleep(0.01)`."
             )
-            self._end(TimeLimitError(message))
+            self.end(TimeLimitError(message))
 
     # -- called by trio ---------------------------------------------------------------------------
 

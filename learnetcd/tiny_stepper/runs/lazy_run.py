@@ -25,8 +25,11 @@ from learnetcd.view_model.model import Beat, StageView
 class LazyRun(TinyRun):
     """`view` and `beats` draw it. Call `draw` before you read a moment's words or add a hook."""
 
-    def __init__(self, sources: Sources, seed: int, title: str = TITLE) -> None:
-        super().__init__(sources, seed, title, BareRecorder if sources.is_released else Recorder)
+    def __init__(
+        self, sources: Sources, seed: int, title: str = TITLE, *, is_never_drawn: bool = False
+    ) -> None:
+        is_bare = sources.is_released or is_never_drawn
+        super().__init__(sources, seed, title, BareRecorder if is_bare else Recorder)
 
     def draw(self) -> None:
         """Give every moment its pictures, words and code, also from now on."""

@@ -1,0 +1,108 @@
+"""The words of a use, for a reader who knows only Python. Each must hold under any fault."""
+
+from collections.abc import Sequence
+
+from learnetcd.recipes.demo.reports import Action, Report
+from learnetcd.tiny_stepper.frames.v3_keyspace import Version
+from learnetcd.util.text import join_with_and
+
+OPENINGS = {
+    "discovery": "Two servers add themselves to a list in etcd, where Carol looks them up.",
+    "pubsub": "Alice publishes messages through etcd, and Bob must receive each one.",
+    "balance": "A proxy spreads its calls over the servers that are listed in etcd.",
+    "coordinate": "Bob must start as soon as Alice sets a key in etcd to yes.",
+    "lock": "Alice and Bob share a storage, and use a lock in etcd to write in turn.",
+    "queue": "Alice adds a job to a queue in etcd, and either Bob or Carol must do it.",
+    "election": "Alice and Bob use etcd to elect a leader. Only one may give orders at a time.",
+}
+RECIPES = {
+    "discovery": "Each key has a lease: a timer in etcd that deletes it, unless it is renewed.",
+    "pubsub": "Each change in etcd has a number, its revision. Bob remembers his last one.",
+    "balance": "The proxy watches the list: etcd tells it of every change.",
+    "coordinate": "Bob reads the key, and then asks etcd for every change since that read.",
+    "lock": "Each holder gets a higher number, its fencing token, which the storage checks.",
+    "queue": "A worker only claims a job. The job stays in etcd until it is done.",
+    "election": "A leader gives an order only while it is sure that its key still exists.",
+}
+NAIVE_VERSIONS = {
+    "discovery": "In this naive version, each server writes a key that has no lease.",
+    "pubsub": "In this naive version, Bob only ever asks for the next message from now on.",
+    "balance": "In this naive version, the proxy reads the list only once.",
+    "coordinate": "In this naive version, Bob reads the key, and later waits for a new change.",
+    "lock": "In this naive version, the storage accepts a write with any fencing token.",
+    "queue": "In this naive version, a worker deletes a job from etcd before working on it.",
+    "election": "In this naive version, a leader never checks whether it still leads.",
+}
+
+LEASE = "a lease: a timer in etcd that deletes the key, unless its owner keeps renewing it."
+REASONS = {
+    Action.KILLED: "Nobody tells etcd. It can only notice that a lease is no longer renewed.",
+    Action.PAUSED: "Any program can freeze, as when a laptop sleeps. Meanwhile, it renews nothing.",
+    Action.CUT_OFF: "To etcd, a program that is cut off looks just like a dead one.",
+    Action.RESUMED: "The program goes on at the line where it stopped.",
+    Action.RESTARTS: "The program has given up on a request, and starts over.",
+    Action.SERVES: f"Its key in the list has {LEASE}",
+    Action.HOLDS_LOCK: "The oldest key holds the lock. The token is etcd's revision, a count of "
+    "its changes, so a later holder always gets a higher one.",
+    Action.WRITES: "The storage remembers this token, and will reject any lower one.",
+    Action.IS_REJECTED: "A lock cannot stop a holder that lost it while paused. The token can.",
+    Action.OVERWRITES: "A lock cannot stop a holder that lost it while paused. Only a check of the "
+    "token could, and this storage makes none.",
+    Action.CLAIMS: f"The claim is a second key, with {LEASE}",
+    Action.TAKES: "From now on, the job exists only in the worker's memory.",
+    Action.LEADS: f"The oldest key leads. It has {LEASE}",
+    Action.STEPS_DOWN: "Its own clock says so, even if etcd cannot be reached.",
+    Action.COMMANDS_LATE: "Nothing has told the old leader that its key is gone.",
+}
+NAIVE_REASONS = {
+    Action.SERVES: "Its key has no lease, so it stays in the list until someone deletes it.",
+    Action.WRITES: "This storage does not check tokens.",
+}
+"""They replace those above in a naive version that is about them."""
+
+UNRENEWED = "A lease is a timer in etcd. When it runs out, etcd deletes the key by itself."
+EXPIRIES = {
+    "discovery": "That is how a dead service leaves the list: it stops renewing its lease.",
+    "balance": "That is how a dead server leaves the list: it stops renewing its lease.",
+    "lock": "Without leases, a dead holder would keep the lock forever.",
+    "queue": "Without leases, a dead worker would keep its claim, and the job would never be done.",
+    "election": "Without leases, a dead leader would never be replaced.",
+}
+DELETIONS = {
+    "lock": "That is how a program releases the lock.",
+    "election": "That is how a program gives up its place.",
+}
+MEMBER_FAULTS = {
+    "kill": "crashes",
+    "resume": "restarts",
+    "cut": "is cut off from the other members",
+    "heal": "is reconnected",
+}
+MEMBERS = "etcd is three members with copies of the same keys. It works as long as two do."
+NEW_LEADER = "Nobody could renew without a leader, so each lease's timer starts afresh."
+NO_MAJORITY = "etcd needs two of its three members. Press Shift-U to restart, or Shift-H to heal."
+
+
+def reason_for(use: str, report: Report, *, naive: bool) -> str:
+    """The line below a report."""
+    if naive and use != "balance" and report.action in NAIVE_REASONS:  # there, the proxy is naive
+        return NAIVE_REASONS[report.action]
+    return REASONS.get(report.action, "")
+
+
+def describe_expiry(use: str, owners: Sequence[str]) -> tuple[str, str]:
+    """A caption and a reason for the leases that have run out together."""
+    caption = f"{owners[0]}'s lease runs out, so etcd deletes {owners[0]}'s key."
+    if len(owners) > 1:
+        caption = f"{join_with_and(owners)} lose their leases, so etcd deletes their keys."
+    return caption, EXPIRIES.get(use, "")
+
+
+def describe_change(use: str, author: str, change: Version, keys: Sequence[str]) -> tuple[str, str]:
+    """A caption and a reason for a change that no program has reported, given the current keys."""
+    if change.value is None:
+        return f"{author} deletes a key from etcd.", DELETIONS.get(use, "")
+    if use in ("lock", "election") and len(keys) > 1:
+        reason = f"An older key is ahead, so {author} waits until etcd reports that it is gone."
+        return f"{author} puts a key into etcd, to get in line.", reason
+    return f"{author} puts a key into etcd.", ""

@@ -1,0 +1,100 @@
+"""The code of a step: the line of the program that sent a request, and the store's method."""
+
+import ast
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from functools import reduce
+from pathlib import Path
+from traceback import walk_stack
+from types import FrameType
+
+from learnetcd import recipes
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_stepper.code_view.folds import Fold, apply_folds
+from learnetcd.view_model.code import CodeLine, CodeView, record, view_of
+from learnetcd.view_model.code.tracer import own_lines, parse_source
+
+RECIPES = Path(recipes.__file__).parent
+METHODS: dict[type, tuple[str, ...]] = {
+    api.Range: ("range",),
+    api.Txn: ("txn", "holds"),
+    api.Put: ("put",),
+    api.Delete: ("delete",),
+    api.Revoke: ("revoke",),
+}
+"""What is worth reading for each request."""
+
+
+def calling_line(program: str) -> CodeView | None:
+    """The innermost line of a recipe or a demo that the running task is at, unless it renews."""
+    frames = [frame for frame, _ in walk_stack(None)]
+    if any(frame.f_code.co_qualname == "Renewal.run" for frame in frames):
+        return None
+    for frame in frames:
+        path = Path(frame.f_code.co_filename)
+        is_function = not frame.f_code.co_name.startswith("<")
+        if is_function and RECIPES in path.parents and path.name != "demo_runner.py":
+            return _view_of_frame(frame, path, program)
+    return None
+
+
+def _view_of_frame(frame: FrameType, path: Path, program: str) -> CodeView:
+    source = parse_source(path.read_text("utf-8"))
+    function = source.functions[frame.f_code.co_firstlineno]
+    statement = source.statement_at(frame.f_lineno)
+    marked = own_lines(statement)
+    summary = (ast.get_docstring(function) or "").partition("\n")[0]
+    docstring = own_lines(function.body[0]) if summary else ()
+    values = ", ".join(dict.fromkeys(_values(statement, frame)))
+    lines = tuple(
+        CodeLine(
+            number,
+            source.lines[number - 1][function.col_offset :],
+            ran=number <= marked[-1],
+            value=values if number == marked[-1] else "",
+            is_decisive=number in marked,
+        )
+        for number in range(function.lineno, (function.end_lineno or 0) + 1)
+        if number not in docstring
+    )
+    name = path.relative_to(RECIPES.parent).as_posix()
+    return CodeView(program, name, (), function.name, lines, summary)
+
+
+def _values(statement: ast.AST, frame: FrameType) -> Iterator[str]:
+    """The variables and attributes of a statement that hold a text or a number."""
+    for node in ast.walk(statement):
+        is_read = isinstance(node, ast.Name | ast.Attribute) and isinstance(node.ctx, ast.Load)
+        if is_read and getattr(node, "lineno", 0) in own_lines(statement):
+            variable, *attributes = ast.unparse(node).split(".")
+            with suppress(KeyError, AttributeError):
+                value = reduce(getattr, attributes, frame.f_locals[variable])
+                if isinstance(value, str | int) and value != "":
+                    yield f"{ast.unparse(node)} = {value!r}"
+
+
+def store_views(
+    code: Implementation,
+    folds: Sequence[Fold],
+    log: Sequence[api.Request],
+    request: object,
+    revision: int,
+) -> list[CodeView]:
+    """Serve a request again, on a store that has applied the same log, and record its methods.
+
+    A write is the latest of its kind in the log. A read has seen the given revision.
+    """
+    store = code.store()
+    end = max((at for at, logged in enumerate(log) if logged == request), default=None)
+    wanted = METHODS.get(type(request), ())
+    for logged in log[:end]:
+        if end is None and store.revision >= revision:
+            break
+        with suppress(code.api.RequestError):
+            store.apply(code.api.decode(api.encode(logged)))
+    with record(code.texts, only=lambda method: method.co_name in wanted) as calls:
+        store.apply(code.api.decode(api.encode(request)))
+    first_calls = {call.function: call for call in reversed(calls)}
+    shown = (first_calls[name] for name in wanted if name in first_calls)
+    return [apply_folds(view_of(call, "etcd"), folds) for call in shown]

@@ -1,0 +1,27 @@
+"""`learnetcd tui --scenario discovery`, as a user sees it."""
+
+from learnetcd.recipes.demo.demos import DEMOS
+from learnetcd.tiny_stepper.uses.run import UseRun
+from learnetcd_tui.app.use_application import UseApplication
+from learnetcd_tui.option_names import USES
+from tests.tui.terminal_user import use
+
+
+def test_each_demo_is_a_scenario():
+    assert tuple(DEMOS) == USES
+
+
+def test_the_naive_version_is_one_key_away_and_a_fault_asks_whom_it_hits():
+    async def scenario(user):
+        await user.type("o", "right", "e")
+        assert "register_naively()" in user.screen
+        await user.type("e")
+        assert "put()" in user.screen
+        await user.type("escape", "K", "x", "enter")
+        assert "Expected one of web1, web2, Carol, S1" in user.screen
+        await user.type("K", "enter")
+        assert "dead, but still listed" in user.screen
+        await user.type("z")
+        assert "alive, and listed" in user.screen
+
+    use(UseApplication(UseRun("discovery"), "", (), animates=False), scenario, size=(80, 24))

@@ -1,0 +1,174 @@
+"""The TUI for one of etcd's uses: `learnetcd tui --scenario lock`."""
+
+import argparse
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+
+from learnetcd.checks.tiny.editions import find_copy
+from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.uses.performance import FaultVerb, UseFault
+from learnetcd.tiny_stepper.uses.run import UseRun
+from learnetcd.tiny_stepper.uses.saved_use import read_use, write_use
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.run_files import save_as
+from learnetcd.util.text import user_path
+from learnetcd.view_model.run import Run
+from learnetcd.views.controller.keys import Key
+from learnetcd_tui.app.run_application import RunApplication
+from learnetcd_tui.app.saver import Saver
+from learnetcd_tui.option_names import flag_for_attribute, saved_tiny_run
+from learnetcd_tui.painters import keys
+from learnetcd_tui.painters.state import KeyHint, StageState
+
+ROOMY_HEIGHT = 40
+"""From this height on, the whole picture fits above the code."""
+
+SWITCH = Key("o,O", "o", "switch", "go", "switch between the recipe and its naive version")
+SAVE = Key("w", "w", "save", "open", "save this run")
+FAULT_KEYS: dict[Key, FaultVerb] = {
+    Key("K", "K", "kill", "break", "kill a program, or crash a member", short="kill"): "kill",
+    Key("Z", "Z", "pause", "break", "pause a program", short="pause"): "pause",
+    Key("C,c", "C", "isolate", "break", "cut off a program or a member", short="cut off"): "cut",
+    Key("U", "U", "resume", "break", "resume a program, or restart a member", "resume"): "resume",
+    Key("H", "H", "reconnect", "break", "reconnect a program or a member", "reconnect"): "heal",
+}
+CODE = KeyHint("e", "e", "code")
+
+
+def open_use(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplication]]:
+    """Start a use, or play one that was saved."""
+    for name in "members", "snapshot_count":
+        if getattr(args, name) is not None:
+            raise UserError(f"--scenario {args.scenario} cannot take {flag_for_attribute(name)}.")
+    folder = find_copy(args.tiny, args.own_copies) if args.tiny else None
+    options = ("--tiny", args.tiny) if args.tiny else ()
+    if name := saved_tiny_run(args):
+        run, notice = read_use(user_path(name), folder)
+    else:
+        run, notice = UseRun(args.scenario, folder, 1 if args.seed is None else args.seed), ""
+    return run, partial(UseApplication, notice=notice, reopening=options)
+
+
+class UseApplication(RunApplication):
+    """A fault's key asks whom it hits, and `e` goes from a program's line to the store's method."""
+
+    own_keys = (SWITCH, *FAULT_KEYS, SAVE)
+
+    def __init__(self, run: Run, notice: str, reopening: tuple[str, ...], **options: bool) -> None:
+        """`reopening` has the options with which a saved run gets the same code."""
+        super().__init__(run, **options)  # type: ignore[arg-type]
+        assert isinstance(run, UseRun)
+        self.use = run
+        self.saver = UseSaver(self, run, reopening)
+        self.player.notice = notice
+        self.pane.use_spare_room(True)
+
+    @property
+    def spare_tab(self) -> str:
+        """The line below the caption already says why."""
+        return "code"
+
+    def screen_state(self) -> StageState:
+        """The verdict offers the other version."""
+        state = super().screen_state()
+        step = self.use.step
+        other = "recipe" if self.use.is_naive else "naive version"
+        hints = [keys.BACK] if step.verdict else [keys.NEXT, keys.BACK]
+        hints.append(KeyHint(SWITCH.name, SWITCH.label, other))
+        hints.append(CODE._replace(text="next call") if self.pane.tab == "code" else CODE)
+        if self.pane.tab:
+            hints.append(keys.CLOSE)
+        for key, verb in FAULT_KEYS.items():
+            if self._targets(verb):
+                hints.append(KeyHint(key.name, key.label, key.short))
+        invitation = f" Press {SWITCH.label} to see the {other}." if step.verdict else ""
+        return replace(
+            state,
+            aside=step.reason + invitation,
+            hint="",
+            subtitle=f"etcd's members: {step.members}",
+            clock=f"{step.now_ms / 1000:.1f} s",
+            is_in_flight=False,
+            prefers_pane=self.size.height < ROOMY_HEIGHT,
+            keys=(*hints, keys.QUIT),
+        )
+
+    def press(self, name: str) -> None:
+        """Handle a key."""
+        key = next((key for key in self.own_keys if name in key.keys.split(",")), None)
+        self.player.notice = ""
+        if name == CODE.name:
+            self._show_next_call()
+        elif key is None:
+            super().press(name)
+        elif key == SWITCH:
+            self.player.move(partial(self.use.start_again, naive=not self.use.is_naive))
+        elif key == SAVE:
+            self.ask("save the run as: use.run, or use.run! to overwrite it", self.saver.save)
+        else:
+            self._ask_for_target(key)
+
+    def _show_next_call(self) -> None:
+        self.player.pause()
+        if self.pane.tab == "code" and self.use.call + 1 < len(self.use.step.calls):
+            self.use.call += 1
+        elif self.pane.tab == "code":
+            self.player.next()
+        self.player.land()
+        self.pane.open("code")
+
+    def _targets(self, verb: FaultVerb) -> list[str]:
+        return [fault.target for fault in self.use.step.faults if fault.verb == verb]
+
+    def _ask_for_target(self, key: Key) -> None:
+        self.player.pause()
+        targets = self._targets(FAULT_KEYS[key])
+        if self.use.step.verdict:
+            self.player.notice = "The run is over. Press ← to go back, and then try a fault."
+        elif not targets:
+            self.player.notice = f"There is nobody to {key.short}."
+        else:
+            others = f"type {', '.join(targets[1:])}, or just " if targets[1:] else ""
+            prompt = f"{key.short}: {others}Enter for {targets[0]}"
+            self.ask(prompt, partial(self._inject, key, targets))
+
+    def _inject(self, key: Key, targets: list[str], answer: str) -> None:
+        typed = answer.strip().lower()
+        if name := next((name for name in targets if name.lower().startswith(typed)), ""):
+            self.player.move(partial(self.use.inject, UseFault(FAULT_KEYS[key], name)))
+        else:
+            self.player.notice = f"Expected one of {', '.join(targets)}, but got {answer!r}."
+
+
+class UseSaver(Saver):
+    """Only the user's own faults are worth saving."""
+
+    def __init__(self, app: UseApplication, run: UseRun, reopening: tuple[str, ...]) -> None:
+        super().__init__(app)
+        self._run, self._reopening = run, reopening
+        self._saved = self._faults
+
+    @property
+    def _faults(self) -> dict[int, UseFault]:
+        return {at: moment.fault for at, moment in enumerate(self._run.moments) if moment.fault}
+
+    def is_worth_saving(self) -> bool:
+        """Whether the run has unsaved faults."""
+        return self._faults not in ({}, self._saved)
+
+    def save(self, name: str) -> str:
+        """Save the run's steps."""
+        player = self.app.player
+        return player.notice if player.report_errors(partial(self._save, name)) else ""
+
+    def _save(self, text: str) -> None:
+        name = save_as(text.strip() or "use.run", partial(write_use, self._run))
+        self._saved = self._faults
+        command = shell_command("learnetcd", "tui", name, *self._reopening)
+        self.app.player.notice = f"Saved. To open it: {command}"
+
+    def save_recovery_file(self) -> None:
+        """Save the run's steps, if the user has added a fault."""
+        if self.is_worth_saving():
+            self.keep_run(partial(write_use, self._run), ".run")
