@@ -154,8 +154,8 @@ def add_tiny_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--bug",
         metavar="BUG",
-        choices=("second-vote", "old-term-commit", "respond-before-fsync"),
-        help="plant a bug in a temporary copy: %(choices)s",
+        help="plant a bug in a temporary copy: second-vote, old-term-commit, "
+        "respond-before-fsync, or one of etcd's own, such as etcd-18089 (chapter 21 lists them)",
     )
     parser.add_argument(
         "--stage",
@@ -387,6 +387,7 @@ each step, and that the clients' history is linearizable. Exits with status 1 if
   learnetcd check tiny                       about thirty seconds
   learnetcd check tiny mine                  your copy of the folder
   learnetcd check tiny --bug second-vote     see the harness find a planted bug
+  learnetcd check tiny --bug etcd-18089      step through a bug that etcd has had
   learnetcd check tiny mine --seed 7         every step of one run
   learnetcd check tiny mine --stage run.html   watch your copy elect a leader
 """,

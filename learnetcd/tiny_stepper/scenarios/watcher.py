@@ -63,7 +63,7 @@ class ScenarioWatcher(Watcher):
                 v3=is_v3,
                 layers=scenario.layers,
             )
-            self._scenario = scenario
+            self.scenario = scenario
             self._trial = Trial(scenario, self.run)
             for _ in self.play() if plays else ():
                 pass
@@ -108,13 +108,13 @@ class ScenarioWatcher(Watcher):
         if len(changes) > 1:
             self._culprit = yield from self._find_culprit(run.sources)
         cause = changes[0] if len(changes) == 1 else self._culprit
-        self.purpose = find_purpose(run.sources, cause) if cause else ""
+        self.purpose = _explain(run.sources, cause) if cause else ""
         sources = run.sources.without(self._culprit) if self._culprit else run.sources.original()
         version = "this edit undone" if self._culprit else "the original code"
         # Our own code gets fuller captions than an edit, which would count as a difference.
         sources = replace(sources, edited=run.sources.edited, is_control=True)
         original = TinyRun(sources, self._seed)
-        for number in chain([0], Trial(self._scenario, original).play()):
+        for number in chain([0], Trial(self.scenario, original).play()):
             if number == len(run.moments):
                 break
             if instead := describe_other(version, original.moment, run.moments[number]):
@@ -134,7 +134,7 @@ class ScenarioWatcher(Watcher):
         needed = []
         for change in sources.changes:
             with suppress(UserError, SyntaxError):  # another change may depend on it
-                trial = Trial.unwatched(self._scenario, sources.without(change), self._seed)
+                trial = Trial.unwatched(self.scenario, sources.without(change), self._seed)
                 yield from trial.play()
                 if trial.verdict.outcome == "passed":
                     needed.append(change)
@@ -186,10 +186,10 @@ class ScenarioWatcher(Watcher):
         if self.problem or not (moment is self._point or moment is self._played[-1]):
             return self.problem
         outcome, reason, _ = self._trial.verdict
-        name = self._scenario.name
-        if outcome == "passed" and self._scenario in TTL_PARTS:
+        name = self.scenario.name
+        if outcome == "passed" and self.scenario in TTL_PARTS:
             return f"The part {name} passes. Run `check tiny` again, with `--scenario ttl`."
-        title = f"The test “{self._scenario.summary}”"
+        title = f"The test “{self.scenario.summary}”"
         if outcome == "passed" and (self._point or name == LAB):
             return f"{title} passes."
         if outcome == "passed":
@@ -207,7 +207,7 @@ class ScenarioWatcher(Watcher):
 
     def _replay(self) -> Iterator[str]:
         if self.is_untouched:
-            trial = Trial(self._scenario, self._open_run())
+            trial = Trial(self.scenario, self._open_run())
             for number in _play(trial):
                 yield f"Playing the scenario on the new code: step {number}."
             for _ in self._find_cause(trial):
@@ -223,6 +223,13 @@ class ScenarioWatcher(Watcher):
                 yield self.notice
                 return
         yield from super()._replay()
+
+
+def _explain(sources: Sources, change: Change) -> str:
+    """What the edited line is for, and any bug that etcd has had there."""
+    from learnetcd.tiny_stepper.v3.etcd_bugs import find_history  # lazy: the tour has no edit
+
+    return f"{find_purpose(sources, change)} {find_history(sources, change)}".strip()
 
 
 def _play(trial: Trial) -> Iterator[int]:

@@ -1,0 +1,36 @@
+"""`learnetcd check tiny --bug etcd-18089`: plant one of etcd's own bugs, and open its run."""
+
+import sys
+from difflib import unified_diff
+from pathlib import Path
+from textwrap import fill
+
+from learnetcd.checks.tiny import editions
+from learnetcd.cli.entry_point import execute
+from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.scenarios.trial import try_scenario
+from learnetcd.tiny_stepper.v3.etcd_bugs import ETCD_BUGS
+from learnetcd.util.edits import code_lines
+
+
+def check(name: str, folder: Path) -> int:
+    """Print the edit, its failure and its history. In a terminal, open the run too."""
+    bug = ETCD_BUGS[name]
+    (scenario,) = find_scenarios(bug.scenario)
+    with editions.planted_copy(bug, folder) as copy:
+        verdict = try_scenario(scenario, copy)
+        print(f"The edit, in a temporary copy of {bug.file}:\n")
+        old, new = (_code(place / bug.file) for place in (folder, copy))
+        _, _, _, *lines = unified_diff(old, new, n=1)  # without its header
+        for line in lines:
+            print(f"  {line[0]} {line[1:]}")
+        print()
+        print(f"{verdict.outcome:8} {scenario.name:15} {scenario.summary}\n")
+        print(fill(verdict.reason, 79), fill(" ".join(bug.history), 79), sep="\n\n", flush=True)
+        if verdict.has_run and sys.stdin.isatty() and sys.stdout.isatty():
+            execute(["tui", "--tiny", str(copy), "--scenario", scenario.name])
+    return int(verdict.outcome != "passed")
+
+
+def _code(file: Path) -> list[str]:
+    return [line.strip() for line in code_lines(file.read_text("utf-8")).values()]
