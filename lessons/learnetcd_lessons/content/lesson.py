@@ -18,6 +18,7 @@ it as a notebook. The following fences are recognized between paragraphs:
     ```{terminal} alone v3           commands and their output, with the cluster and the API used
     ```{form} hosts                  a form for the configurations of three hosts
     ```{editor} raft                 the tiny edition's Raft, to edit and run again
+    ```{etcd-bugs}                   a table of the bugs of etcd that `check tiny --bug` plants
 
 Within a paragraph, {term}`quorum` marks a glossary term (use {term}`terms <term>` for an inflected
 form), and {claim}`A4` invisibly marks the place that an entry of the appendix refers to. Code is
@@ -322,12 +323,24 @@ def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
         return _parse_suggestion(name, body, number)
     if kind == "terminal":
         return _parse_terminal_part(name, body, number)
+    if kind == "etcd-bugs":
+        return _list_etcd_bugs()
     if kind not in KINDS:
         known = ", ".join(["code-cell", "fold", "terminal", *KINDS, "try", "tiny", "answer"])
         raise UserError(f"Line {number}: unknown directive {{{kind}}}. Expected one of: {known}.")
     if not name or any(body):
         raise UserError(f"Line {number}: {{{kind}}} takes one name and an empty body.")
     return KINDS[kind](name)
+
+
+def _list_etcd_bugs() -> Prose:
+    from learnetcd.tiny_stepper.v3.etcd_bugs import ETCD_BUGS  # lazy: only one chapter needs it
+
+    rows = ["| bug | what happened | fixed in |", "|---|---|---|"]
+    for name, bug in ETCD_BUGS.items():
+        link = f"[{name}](https://github.com/etcd-io/etcd/issues/{bug.issue})"
+        rows.append(f"| {link} | {bug.symptom} | {bug.fixed_in} |")
+    return Prose("\n".join(rows))
 
 
 def _parse_fold(label: str, body: list[str], number: int) -> Prose:
