@@ -39,6 +39,7 @@ CLASSES = {
     ),
     "Logs, disks and snapshots": ("log-repair", "majority", "wal", "snapshots"),
     "Building on etcd": ("lost-update", "locks", "kubernetes", "raft-to-etcd"),
+    "Real bugs (short, and optional)": ("etcd-bugs",),
 }
 
 INTRODUCTION = f"""\

@@ -6,11 +6,15 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
+from learnetcd.tiny_stepper.v3.etcd_bugs import ETCD_BUGS
+from learnetcd.util.edits import released_texts
 from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import save_recordings
 from learnetcd_lectures.edits.edit import Edit
+from learnetcd_lectures.edits.edited_run import EditedRun
 from learnetcd_lectures.lecture import InvalidLectureError, parse
 from learnetcd_lectures.lecturer.presenter import FILM_NOTICE, Presenter
 from learnetcd_lectures.page_commands import PageCommand
@@ -93,7 +97,9 @@ def test_a_mistake_is_reported_before_the_class(old, new, message):
         ("violates election safety", "the end", "are both correct"),
         ("show: the end\n! violated: leader completeness\n", "", "line 10: no step shows"),
         ("! safe", "! violated: election safety", "line 17: expected ! violated: election"),
-        ("VoteGranted S2", "2 VoteGranted", "line 14: .* It still has: .*VoteGranted, "),
+        ("VoteGranted S2", "2 VoteGranted", r"(?s)line 14: .*VoteGranted +S2 .*x=1 is lost"),
+        ("violates election safety", "ElectionStarted", "original code.* does lead to 'a lost"),
+        ("in raft.py", "in raft.py:tick", "is not at tick in raft.py"),
         ("delete: `and up_to_date`", "replace: `and up_to_date` with `and oops`", "exception"),
         ("`and up_to_date`", "`up_to_date`", "line 6: .* more than once"),
         ("`and up_to_date`", "`and up_to_dat e`", "has no `and up_to_dat e`"),
@@ -159,7 +165,7 @@ def test_a_listing_shows_the_edit_but_no_comment_that_would_explain_it():
     assert "power failure" not in image.description
 
 
-@pytest.mark.parametrize("client", ["Delete", "Replace", "Scenario", "Show"])
+@pytest.mark.parametrize("client", ["Bug", "Delete", "Replace", "Scenario", "Show"])
 def test_a_client_may_have_the_name_of_a_keyword(client):
     lecture = parse("mine", f"title: Mine\nscene: one-write\n{client}: put S1 x=1")
     assert isinstance(lecture.parts[-1], ActionPart)
@@ -218,3 +224,52 @@ def test_a_phone_that_steps_back_from_the_next_card_finds_the_film():
     film = published_script(lecture)
     lecture.go_forward()
     assert published_script(lecture) == film
+
+
+def test_a_failure_that_only_the_raft_lab_finds_is_suggested_and_can_be_shown():
+    edit = "replace: `self.log.term_at(entry.index) != entry.term` with `True` in raft.py"
+    text = f"title: Mine\ncard: Always\n{edit}\n"
+    with pytest.raises(InvalidLectureError, match=r"Try `scenario: lab`.* x=1 is lost"):
+        rehearse(parse("mine", text))
+    lecture = rehearse(parse("mine", f"{text}scenario: lab\nshow: the end"))
+    assert "x=1 is lost" in lecture.parts[1].beats[-1].after.violation
+
+
+def test_each_place_that_an_error_offers_selects_one_of_the_repeated_lines():
+    line = "`self.reset_election_timer()` in raft.py"
+    with pytest.raises(UserError, match="more than once") as error:
+        Edit.read(1, "delete", line).apply()
+    original = released_texts()["raft.py"].split("\n")
+    places = re.findall(r"`raft.py:(\S+)` \(line (\d+)\)", str(error.value))
+    assert len(places) > 1
+    for name, number in places:
+        expected = original[: int(number) - 1] + original[int(number) :]
+        for place in name, name.removeprefix("Raft."), number:
+            edit = Edit.read(1, "delete", f"{line}:{place}")
+            assert edit.apply().split("\n") == expected
+            assert f"def {name.removeprefix('Raft.')}(" in edit.draw().description
+
+
+def test_an_edit_without_steps_lists_conditions_that_lead_to_them_and_its_failure():
+    text = "title: Mine\ncard: Sooner\nbug: etcd-14370\n"
+    (warning,) = rehearse(parse("mine", text)).warnings
+    assert warning.endswith("x=1 is lost: no member has it any more.")
+    steps = re.findall(r"(?m)^  (\w+(?: \w+)?)  +(.*)", warning)
+    assert len(steps) > 3
+    run = EditedRun(Edit.read(3, "bug", "etcd-14370"))
+    numbers = [run.find(condition) for condition, _ in steps]
+    assert numbers == sorted(set(numbers))
+    assert "crashes before its fsync" in steps[-1][1]
+
+
+def test_an_answer_whose_condition_the_original_meets_too_is_a_warning():
+    options = "violates election safety\n- a lost write: violates leader completeness"
+    (warning,) = rehearsed(options, "BecameLeader").warnings
+    assert warning.startswith("line 12: `BecameLeader` also holds with the original code")
+
+
+def test_a_bug_of_etcd_ends_with_its_history():
+    lecture = rehearse(parse("mine", "title: Mine\ncard: Sooner\nbug: etcd-14370\nshow: the end"))
+    card, _, history = lecture.parts
+    assert "+             self.apply_committed()" in card.image.description
+    assert history.points == ETCD_BUGS["etcd-14370"].history

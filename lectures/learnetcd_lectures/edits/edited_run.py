@@ -13,26 +13,25 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import lru_cache
-from itertools import islice
+from pathlib import Path
 
 from learnetcd import events
+from learnetcd.checks.tiny.editions import original_folder
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.stepping.simulator import invariants
 from learnetcd.tiny_stepper.api.alternatives import TINY_EVENTS
-from learnetcd.tiny_stepper.beats.bare import BareRecorder
-from learnetcd.tiny_stepper.beats.recorder import Recorder
+from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.loading.imports import module_name
-from learnetcd.tiny_stepper.loading.sources import released_sources, with_changes
+from learnetcd.tiny_stepper.loading.sources import MAX_SIZE, released_sources, with_changes
+from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.runs.replay import MOVES
 from learnetcd.tiny_stepper.runs.run import TinyRun
-from learnetcd.tiny_stepper.scenarios.catalog import (
-    SCENARIOS,
-    STORIES,
-    V3_SCENARIOS,
-    Scenario,
-)
+from learnetcd.tiny_stepper.scenarios.catalog import PROJECTS, Scenario
+from learnetcd.tiny_stepper.scenarios.search import Search, scenarios_for
 from learnetcd.tiny_stepper.scenarios.trial import Trial
 from learnetcd.tiny_stepper.v3.data import with_data
 from learnetcd.view_model.model import Beat, map_frames
@@ -42,7 +41,22 @@ from learnetcd_lectures.edits.edit import Edit
 END = "the end"
 VIOLATES = "violates "
 COUNTED = re.compile(r"(?P<count>[1-9]\d{0,3}) (?P<condition>.+)")
-ALL_SCENARIOS = (*SCENARIOS, *STORIES, *V3_SCENARIOS)
+EXCEPTION = "this edit raises an exception, which is not a violation."
+ROUTINE_EVENTS = (
+    events.MessageSent
+    | events.MessageDelivered
+    | events.MessageDropped
+    | events.HttpRequestReceived
+    | events.TermChanged
+    | events.LeaderLearned
+    | events.EntryAppended
+    | events.WalWritten
+    | events.WalSynced
+    | events.CommitLearned
+    | events.EntryApplied
+)
+MAX_STEPS = 12
+"""An outlook leaves out routine events, and all but this many steps before the failure."""
 
 
 class InvalidEditError(UserError):
@@ -54,7 +68,7 @@ class EditedRun:
 
     def __init__(self, edit: Edit) -> None:
         self.edit = edit
-        trial = _record(replace(edit, number=0))
+        self._scenario, trial = _record(replace(edit, number=0))
         self._moments = trial.run.moments
         self._failure = trial.verdict.reason
         self._is_v3 = trial.run.sources.is_v3
@@ -69,12 +83,7 @@ class EditedRun:
 
     def find(self, condition: str) -> int | None:
         """The number of the next moment at which a condition holds."""
-        counted = COUNTED.fullmatch(condition)
-        skipped = int(counted["count"]) - 1 if counted else 0
-        condition = _validate(counted["condition"] if counted else condition)
-        ahead = range(self.shown + 1, len(self._moments))
-        found = (number for number in ahead if condition in self._conditions(number))
-        return next(islice(found, skipped, None), None)
+        return _find(condition, self._moments, self.shown, has_end=True)
 
     def show(self, condition: str, caption: str, why: str) -> Beat:
         """Play up to a condition. The first beat begins there, without what has led to it."""
@@ -96,13 +105,28 @@ class EditedRun:
 
     @property
     def outlook(self) -> str:
-        """For an error: the conditions that lie ahead."""
-        ahead = range(self.shown + 1, len(self._moments))
-        found = (condition for number in ahead for condition in self._conditions(number))
-        general = [one for one in found if " " not in one or one.startswith((VIOLATES, END))]
-        counts = Counter(general).items()
-        names = (name if count == 1 else f"{count} {name}" for name, count in counts)
-        return f"It still has: {', '.join(names) or 'nothing'}."
+        """For an error: the steps that lie ahead, each with a condition that leads to it."""
+        counts: Counter[str] = Counter()
+        steps = []
+        for number in range(self.shown + 1, len(self._moments)):
+            moment = self._moments[number]
+            names = [one.name for one in moment.events if not isinstance(one, ROUTINE_EVENTS)]
+            counts.update(set(names))
+            if names:
+                name = names[0]
+                condition = name if counts[name] == 1 else f"{counts[name]} {name}"
+                steps.append(f"  {condition:20} {moment.beat.caption}")
+        if len(steps) > MAX_STEPS:
+            steps = ["  ...", *steps[-MAX_STEPS:]]
+        conditions = (one for at in range(self.last + 1) for one in _conditions(self._moments[at]))
+        endings = [*(one for one in conditions if one.startswith(VIOLATES)), END]
+        failure = f"It fails at `{'` and `'.join(endings)}`: {self._failure}"
+        return "\n".join(["From here, these conditions lead to its steps:", *steps, failure])
+
+    def holds_anyway(self, condition: str) -> bool:
+        """Whether the original code meets a condition too, given the same requests and faults."""
+        original = _play_original(self._scenario, sum(map(_is_action, self._moments)))
+        return _find(condition, original, self.shown, has_end=False) is not None
 
     @property
     def violated(self) -> list[str]:
@@ -110,14 +134,24 @@ class EditedRun:
         seen = (event for moment in self._moments[: self.shown + 1] for event in moment.events)
         return [event.invariant for event in seen if isinstance(event, events.InvariantViolated)]
 
-    def _conditions(self, number: int) -> Iterator[str]:
-        for event in self._moments[number].events:
-            if isinstance(event, events.InvariantViolated):
-                yield VIOLATES + invariants.title_of(event.invariant)
-            yield event.name
-            yield f"{event.name} {event.member}"
-        if number == self.last:
-            yield END
+
+def _find(condition: str, moments: Sequence[Moment], shown: int, *, has_end: bool) -> int | None:
+    counted = COUNTED.fullmatch(condition)
+    skipped = int(counted["count"]) - 1 if counted else 0
+    condition = _validate(counted["condition"] if counted else condition)
+    ahead = range(shown + 1, len(moments))
+    found = [number for number in ahead if condition in _conditions(moments[number])]
+    if condition == END and has_end:
+        found = [*ahead[-1:]]
+    return found[skipped] if skipped < len(found) else None
+
+
+def _conditions(moment: Moment) -> Iterator[str]:
+    for event in moment.events:
+        if isinstance(event, events.InvariantViolated):
+            yield VIOLATES + invariants.title_of(event.invariant)
+        yield event.name
+        yield f"{event.name} {event.member}"
 
 
 def _validate(condition: str) -> str:
@@ -127,7 +161,7 @@ def _validate(condition: str) -> str:
     known = [END, *(VIOLATES + one.title for one in invariants.catalogue())]
     known.append(f"{VIOLATES}linearizability")  # the tiny edition's own name for it
     for name in sorted(kind.__name__ for kind in TINY_EVENTS):
-        known += [name, *(f"{name} S{number}" for number in (1, 2, 3))]
+        known += [name, *(f"{name} S{number}" for number in range(1, MAX_SIZE + 1))]
     if condition not in known:
         expected = "an event such as `BecameLeader`, `violates` and an invariant, or `the end`"
         hint = did_you_mean(condition, known)
@@ -136,40 +170,79 @@ def _validate(condition: str) -> str:
 
 
 @lru_cache(maxsize=8)
-def _record(edit: Edit) -> Trial:
+def _record(edit: Edit) -> tuple[Scenario, Trial]:
     """Play an edit's scenario up to its failure, or else name one that does fail."""
-    text = edit.apply()
-    needs_v3 = edit.file.startswith("v3/")
-    scenarios = {one.name: one for one in ALL_SCENARIOS if one.v3 or not needs_v3}
-    if scenario := scenarios.get(edit.scenario):
-        trial = _play(scenario, edit.file, text, Recorder)
-        if _shows_fault(trial):
-            return trial
-        if trial.run.moment.failures:
-            problem = "this edit raises an exception, which is not a violation."
-            raise UserError(f"{problem} {trial.verdict.reason}")
+    edit.apply()  # report a mistake in the edit itself first
+    if not edit.scenario:
+        raise InvalidEditError(f"an edit needs a `scenario:` line below it. {_suggest(edit)}")
+    scenario = _find_scenario(edit)
+    if scenario is None:
+        raise UserError(f"this edit has no scenario {edit.scenario!r}. {_suggest(edit)}")
+    trial = _play(scenario, edit)
+    if trial.run.moment.failures:
+        raise UserError(f"{EXCEPTION} {trial.verdict.reason}")
+    if trial.verdict.outcome != "failed":
         problem = f"the edited code does not fail the scenario {scenario.name}."
-    elif edit.scenario:
-        problem = f"{edit.file} has no scenario {edit.scenario!r}."
-    else:
-        problem = "an edit needs a `scenario:` line below it."
-    error = UserError if edit.scenario else InvalidEditError
-    for name, scenario in scenarios.items():
-        if _shows_fault(_play(scenario, edit.file, text, BareRecorder)):
-            raise error(f"{problem} Try `scenario: {name}`, which it fails.")
-    raise error(f"{problem} No scenario shows a violation for this edit, so choose another.")
+        raise UserError(f"{problem} {_suggest(edit)}")
+    return scenario, trial
 
 
-def _play(scenario: Scenario, file: str, text: str, recorder: type[Recorder]) -> Trial:
-    ours = released_sources(v3=scenario.v3)
-    path = ours.paths.get(module_name(file))
-    if path is None:
-        raise UserError(f"no scenario runs {file}, which only real members need.")
-    sources = with_changes(replace(ours, texts={**ours.texts, path: text}))
-    trial = Trial(scenario, TinyRun(scenario.configure(sources), seed=1, recorder=recorder))
+def _find_scenario(edit: Edit) -> Scenario | None:
+    """Some scenarios, such as `lab`, are made for the code at hand."""
+    with _edited_copy(edit) as folder:
+        try:
+            scenario, *_ = scenarios_for(edit.scenario, folder)
+        except UserError:
+            return None
+    # The original code fails those of the projects too.
+    is_project = any(scenario in project.scenarios for project in PROJECTS.values())
+    return None if is_project else scenario
+
+
+@lru_cache(maxsize=8)
+def _suggest(edit: Edit) -> str:
+    """Search for a failing scenario, as the TUI does after an edit."""
+    with _edited_copy(edit) as folder:
+        search = Search(Watcher(folder))
+        while not search.poll():
+            pass
+    if search.found is None:
+        return f"There is no run to show, so choose another edit. {search.verdict}"
+    scenario = search.found.scenario
+    trial = _play(scenario, edit)
+    if trial.run.moment.failures:
+        return f"Also, {EXCEPTION} {trial.verdict.reason}"
+    return f"Try `scenario: {scenario.name}` ({scenario.summary}). {trial.verdict.reason}"
+
+
+@contextmanager
+def _edited_copy(edit: Edit) -> Iterator[Path]:
+    with original_folder() as folder:
+        (folder / edit.file).write_text(edit.apply(), "utf-8")
+        yield folder
+
+
+def _play(scenario: Scenario, edit: Edit) -> Trial:
+    sources = released_sources(v3=scenario.v3, layers=scenario.layers)
+    if path := sources.paths.get(module_name(edit.file)):
+        sources = with_changes(replace(sources, texts={**sources.texts, path: edit.apply()}))
+    trial = Trial(scenario, TinyRun(scenario.configure(sources), seed=1))
     trial.finish()
     return trial
 
 
-def _shows_fault(trial: Trial) -> bool:
-    return trial.verdict.outcome == "failed" and not trial.run.moment.failures
+@lru_cache(maxsize=8)
+def _play_original(scenario: Scenario, actions: int) -> list[Moment]:
+    """Its moments, until the scenario takes an action that the failed run has not reached."""
+    sources = released_sources(v3=scenario.v3, layers=scenario.layers)
+    trial = Trial(scenario, TinyRun(scenario.configure(sources), seed=1))
+    moments = trial.run.moments
+    for number in trial.play():
+        moments = trial.run.moments
+        if sum(map(_is_action, moments)) > actions:
+            return moments[:number]
+    return moments
+
+
+def _is_action(moment: Moment) -> bool:
+    return moment.command.verb not in MOVES

@@ -29,8 +29,9 @@ def with_playable_edits(lecture: Lecture) -> Lecture:
         edit = _in_current_file(card.edit)
         steps = slice(start + 1, _end_of_run(lecture.parts, start))
         if problem := _find_problem(edit, parts[steps]):
-            warnings.append(f"{problem} {NO_RUN}")
-            note = f"{card.speaker_note} The run cannot be shown. See {problem}".strip()
+            warnings.append(f"{problem}\n{NO_RUN}")
+            summary, _, _ = problem.partition("\n")
+            note = f"{card.speaker_note} The run cannot be shown. See {summary}".strip()
             points = (*card.points, card.edit.summary)
             parts[start] = replace(card, edit=None, points=points, speaker_note=note)
             parts[steps] = _without_run(card.title, parts[steps])
