@@ -3,29 +3,29 @@
 Both call the store directly, and first require that it still responds as etcd's does.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from random import Random
 from textwrap import fill, indent
 from time import process_time
-from typing import Any
 
-from learnetcd.checks.tiny import editions, v3_store
 from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
-from learnetcd.checks.tiny.v3_steps import NO_END, random_steps
 from learnetcd.cli.check_tiny_v3 import check_store
 from learnetcd.errors import UserError
-from learnetcd.etcd.wire.rpcpb.kv import (
-    PutRequest,
-    RangeRequest,
-    RequestOp,
-    SortOrder,
-    SortTarget,
-    TxnRequest,
-)
+from learnetcd.tiny.v3 import api, order
+from learnetcd.tiny_judge.implementation import Implementation, load, released
+from learnetcd.tiny_judge.random_runs import random_steps
+from learnetcd.tiny_judge.recording import record_of
+from learnetcd.tiny_judge.replay import Outcome, Replay
+from learnetcd.tiny_judge.wording import describe, describe_outcome
 from learnetcd.util.debuggers import handling_breakpoints
 
+SORT_FIELDS = {
+    "sort_order": ("ASCEND", "DESCEND"),
+    "sort_target": ("VERSION", "CREATE", "MOD", "VALUE"),
+}
+FLAGS = {"sort_order": "order", "sort_target": "sort-by"}
 SORTING_RUNS = 60
 KEYS = 1000
 WRITES = 2500
@@ -39,44 +39,51 @@ def check(folder: Path, name: str) -> int:
         raise UserError(f"{folder} has no v3/, which the project {name} changes.")
     if code := check_store(folder):
         return code
-    with handling_breakpoints(lambda _frame: None), reporting_endless_loops(folder):
+    with handling_breakpoints(lambda _frame: None):
         return STORE_PROJECTS[name](folder)
 
 
 def check_sorting(folder: Path) -> int:
-    """Compare sorted reads with the full edition's."""
-    new_copy = v3_store.copies_of(folder)
-    declared = new_copy().api.Range.__dataclass_fields__
-    if missing := [name for name in ("sort_order", "sort_target") if name not in declared]:
+    """Compare sorted reads with what `v3/order.py` makes of the same keys."""
+    code = load(folder)
+    if missing := [name for name in SORT_FIELDS if name not in code.api.Range.__dataclass_fields__]:
         print(f"\n`Range` in v3/api.py has no field `{missing[0]}`, so a sorted read is rejected.")
         return 1
     for seed in range(SORTING_RUNS):
-        if difference := v3_store.play(new_copy, list(_with_sorted_reads(Random(seed)))):
-            run = indent(str(v3_store.shrink(new_copy, difference)), "  ")
-            print(f"\nBut a sorted read differs from etcd's:\n\n{run}")
-            return 1
+        random, replay = Random(seed), Replay("", code)
+        for step in random_steps(random):
+            replay.take(record_of(step))
+            if report := _check_sorted_read(replay, random):
+                print(f"\nBut a sorted read differs from etcd's:\n\n{indent(report, '  ')}")
+                return 1
     print(f"{SORTING_RUNS} runs with sorted reads: no difference.")
     return 0
 
 
-def _with_sorted_reads(random: Random) -> Iterator[Any]:
-    for step in random_steps(random):
-        yield step
-        order, target = random.choice(list(SortOrder)), random.choice(list(SortTarget))
-        read = RangeRequest(b"\0", NO_END, sort_order=order, sort_target=target)
-        # Given a target without an order, etcd 3.4 mistakenly applies most of the limit first.
-        yield replace(read, limit=random.choice([0, 1, 2])) if order else read
+def _check_sorted_read(replay: Replay, random: Random) -> str:
+    """A client leaves out a field that has etcd's default."""
+    fields = {name: random.choice(["", *values]) for name, values in SORT_FIELDS.items()}
+    fields = {name: value for name, value in fields.items() if value}
+    # Given a target without an order, etcd 3.4 mistakenly applies most of the limit first.
+    read = api.Range(api.Keys(), limit=random.randrange(3) if "sort_order" in fields else 0)
+    request = replay.code.api.Range(read.keys, limit=read.limit, **fields)
+    plain, found = replay.play([record_of(api.Range(read.keys)), record_of(request)])
+    assert plain.outcome.response
+    page = order.arrange(order.Query(**vars(read), **fields), plain.outcome.response.results[0])
+    results = [api.Result(page.kvs, page.count)]
+    expected = Outcome(replace(plain.outcome.response, results=results))
+    if found.outcome == expected:
+        return ""
+    flags = "".join(f" --{FLAGS[name]} {value}" for name, value in fields.items())
+    ours, theirs = (describe_outcome(read, outcome) for outcome in (expected, found.outcome))
+    return f"{describe(read)}{flags}\n    etcd:  {ours}\n    yours: {theirs}"
 
 
 def check_index(folder: Path) -> int:
     """Time the same requests on a copy and on the released store."""
-    if difference := v3_store.play(v3_store.copies_of(folder), _undone_writes()):
-        run = indent(str(difference), "  ")
-        print(f"\nBut it differs after a transaction that has failed halfway:\n\n{run}")
-        return 1
-    with editions.original_folder() as original:
-        released_s, expected = _time_requests(original)
-    own_s, found = _time_requests(folder)
+    released_s, expected = _time_requests(released())
+    with reporting_endless_loops(folder):
+        own_s, found = _time_requests(load(folder))
     if found != expected:
         print(f"\nBut with {KEYS:,} keys, your store's responses differ from the released one's.")
         return 1
@@ -90,25 +97,16 @@ def check_index(folder: Path) -> int:
     return 0 if speedup >= SPEEDUP else 1
 
 
-def _undone_writes() -> list[Any]:
-    """No random run reads after a transaction that has undone several writes."""
-    puts = PutRequest(b"a", b"1"), PutRequest(b"b", b"1"), PutRequest(b"c", b"1", lease=7)
-    txn = TxnRequest(success=tuple(RequestOp(request_put=put) for put in puts))
-    everything = RangeRequest(b"\0", NO_END)
-    return [txn, everything, PutRequest(b"c", b"2"), everything]
-
-
-def _time_requests(folder: Path) -> tuple[float, list[tuple[str, int]]]:
+def _time_requests(code: Implementation) -> tuple[float, list[tuple[str, int]]]:
     """Return the CPU time, and the versions that were read."""
-    copy = v3_store.copies_of(folder)()
-    api, random = copy.api, Random(0)
+    store, api, random = code.store(), code.api, Random(0)
     requests = []
     for number in range(WRITES):
         written, read = (f"/pods/{random.randrange(KEYS):04}" for _ in range(2))
         requests.append(api.Put(written, str(number)))
         requests.append(api.Range(api.only(read), random.randint(1, number + 2)))
     start = process_time()
-    responses = [copy.store.apply(request) for request in requests]
+    responses = [store.apply(request) for request in requests]
     seconds = max(process_time() - start, 0.001)  # a coarse clock may not have moved
     return seconds, [(kv.value, kv.mod_revision) for one in responses for kv in one.results[0].kvs]
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.tiny_judge.implementation import Implementation, released
-from learnetcd.tiny_judge.recording import Recording
+from learnetcd.tiny_judge.recording import HISTORY, Message, Recording, record_of
 from learnetcd.tiny_judge.replay import UNWRITTEN, Replay, Step
 from learnetcd.util.text import join_with_and
 
@@ -37,6 +37,11 @@ def find_difference(recording: Recording, code: Implementation) -> Difference | 
     return None
 
 
+def play(code: Implementation, messages: Iterable[Message]) -> Difference | None:
+    """Judge a run that begins with a new store, and ends with a look at what that has kept."""
+    return find_difference(Recording("", [*map(record_of, [*messages, HISTORY])]), code)
+
+
 @dataclass(frozen=True, repr=False)
 class Difference:
     """A wrong response."""
@@ -51,6 +56,11 @@ class Difference:
     def expected(self) -> Step:
         """What the released code does in place of `found`."""
         return self.steps[-1]
+
+    @property
+    def messages(self) -> list[Message]:
+        """The requests, and the other steps."""
+        return [step.record.message for step in self.steps]
 
     @property
     def is_unwritten(self) -> bool:

@@ -5,13 +5,10 @@ load(Path("my_etcd"))          the `v3/` of a copy
 released()                     ours, even if `learnetcd/tiny/` has been edited
 """
 
-import itertools
 import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property
-from importlib.machinery import ModuleSpec
-from importlib.util import module_from_spec
 from inspect import getmembers_static, isfunction
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
@@ -20,15 +17,13 @@ from typing import Any
 from learnetcd.errors import UserError
 from learnetcd.tiny.v3.watch import Stream, Watcher
 from learnetcd.util.blame import EndlessLoop, error_text, own_locations
-from learnetcd.util.edits import FOLDER, released_texts
+from learnetcd.util.edits import FOLDER, register, released_texts
 from learnetcd.util.loop_guard import LoopGuard
 from learnetcd.util.text import read_text
 
 FILES = ("v3/api.py", "v3/store.py", "v3/watch.py")
 """Each one imports only those before it."""
 IMPORT_ITERATIONS = 1_000_000
-
-_package_numbers = itertools.count()
 
 
 @dataclass(frozen=True, eq=False)
@@ -105,15 +100,6 @@ def load(folder: Path) -> Implementation:
         if not (folder / name).is_file():
             raise UserError(f"{folder} has no {name}. Expected a copy of {FOLDER}.")
     return _execute(folder.resolve(), {name: read_text(folder / name, "code") for name in FILES})
-
-
-def register(folder: Path) -> str:
-    """Create an empty package, whose modules Python looks for in a folder. Return its name."""
-    number = next(_package_numbers)
-    spec = ModuleSpec(f"tiny_copy_{number}", loader=None, is_package=True)
-    spec.submodule_search_locations = [str(folder.resolve())]
-    sys.modules[spec.name] = module_from_spec(spec)
-    return spec.name
 
 
 def _execute(folder: Path, texts: Mapping[str, str]) -> Implementation:

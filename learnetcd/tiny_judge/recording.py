@@ -1,6 +1,5 @@
 """The requests that a store is judged by. They have no responses: the released code gives those."""
 
-from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -64,6 +63,8 @@ def record_of(message: Message, watcher: str = SLOW_WATCHER) -> Record:
     return record
 
 
-def recording_of(messages: Iterable[Message]) -> Recording:
-    """A run that begins with a new store."""
-    return Recording("", [record_of(message) for message in messages])
+def operations(message: object, succeeded: bool) -> list[api.Operation]:
+    """The reads and writes that a step performs, given the outcome of any conditions."""
+    if isinstance(message, api.Txn):
+        return message.success if succeeded else message.failure
+    return [message] if isinstance(message, api.Operation) else []

@@ -23,6 +23,10 @@ MIN_ITERATIONS = 20_000
 UNWRITTEN = "this is not written yet"
 
 
+class WrongValueError(TypeError):
+    """The code under test has produced a value that nothing can use."""
+
+
 @dataclass(frozen=True)
 class Outcome:
     """All that clients learn from one request, in our classes."""
@@ -143,13 +147,13 @@ class Replay:
             if notice.kind == "compacted":
                 return replace(outcome, error=api.COMPACTED)
             for event in map(_convert_event, expect(list, notice.events, "the result of `poll`")):
-                # etcd has forgotten what came before the compacted revision. A copy may know it.
-                is_oldest = event.kv.mod_revision == self.store.compact_revision
-                sent = api.Event(event.kv) if is_oldest else event
+                sent = as_sent(event, self.store.compact_revision or 0)
                 outcome.events.setdefault(name, []).append(sent)
         return outcome
 
     def _describe(self, error: BaseException) -> str:
+        if isinstance(error, WrongValueError):  # no line raises it, and none is to blame
+            return str(error)
         problem = UNWRITTEN if isinstance(error, NotImplementedError) else error_text(error)
         places = own_locations(error, self._files)
         if not places:
@@ -161,12 +165,17 @@ class Replay:
         return f"{file}, line {place.line}, in {place.function}: {problem}"
 
 
+def as_sent(event: api.Event, compact_revision: int) -> api.Event:
+    """Etcd has forgotten what came before the compacted revision. A right store may know it."""
+    return event if event.kv.mod_revision > compact_revision else api.Event(event.kv)
+
+
 def _age(kv: api.KeyValue) -> tuple[int, str]:
     return kv.mod_revision, kv.key
 
 
 def _convert_response(response: Any) -> api.Response:  # noqa: ANN401 (a copy's class)
-    """Copy a response into our classes. Raise `TypeError` if a client could not be sent it."""
+    """Copy a response into our classes. Raise an error if a client could not be sent it."""
     expect(api.Response, response, "a response")
     results = []
     for result in expect(list, response.results, "`results`"):
@@ -191,5 +200,5 @@ def _convert_kv(kv: Any) -> api.KeyValue:  # noqa: ANN401 (a copy's class)
 def expect(kind: type, value: Any, subject: str) -> Any:  # noqa: ANN401 (a student's value)
     """Each copy has its own classes, so compare their names."""
     if kind.__name__ not in (base.__name__ for base in type(value).__mro__):
-        raise TypeError(f"{subject} must be {kind.__name__}, not {type(value).__name__}")
+        raise WrongValueError(f"{subject} must be {kind.__name__}, not {type(value).__name__}")
     return value

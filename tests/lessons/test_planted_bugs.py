@@ -7,14 +7,16 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.checks.tiny import editions, harness, v3_faults, v3_store
+from learnetcd.checks.tiny import editions, harness, v3_faults
 from learnetcd.cli import check_tiny_v3, main
 from learnetcd.etcd.server.local.tiny_members import NAMES, TinyMembers
+from learnetcd.tiny_judge.wording import describe_run
 from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
 from learnetcd_lessons.grading import folder, my_etcd
 from tests.support.waiting import wait_until
+from tests.tiny.test_v3_store import find_difference
 
 TEXT = " ".join(chapter_by_number(17).text("lesson.md").split())
 SMOKE_TEST = "learnetcd check tiny buggy --scenario first-write"
@@ -74,7 +76,7 @@ def test_chapter_20_plants_a_transaction_that_ignores_its_condition(capsys):
     assert main(["lesson", "plant", "blind_txn"]) == 0
     command = capsys.readouterr().out.splitlines()[-1].strip()
     assert command in chapter_by_number(20).text("lesson.md")
-    *_, expected, actual = str(v3_store.find_difference(BUGGY)).splitlines()
+    *_, expected, actual = describe_run(find_difference(BUGGY)).splitlines()
     assert "FAILURE" in expected
     assert "SUCCESS" in actual
 
@@ -109,7 +111,7 @@ def test_eight_of_the_first_ten_seeds_miss_the_unconfirmed_read():
 
 def test_only_the_comparison_of_stores_objects_to_the_create_revision():
     run("learnetcd lesson plant create_revision")
-    *_, command, expected, found = str(v3_store.find_difference(BUGGY)).split("\n")
+    *_, command, expected, found = describe_run(find_difference(BUGGY)).split("\n")
     assert " ".join(f"{command} {expected} {found}".split()) in TEXT
     edition = editions.load(BUGGY)
     assert not any(

@@ -5,6 +5,8 @@ import ast
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.tiny_judge import random_runs
+from learnetcd.tiny_judge.implementation import load
 from learnetcd.util.edits import released_texts
 from learnetcd_lessons.checks import store_lab
 
@@ -20,8 +22,7 @@ METHODS = {
 @pytest.fixture
 def lab(lesson_folder, monkeypatch):
     monkeypatch.chdir(lesson_folder)
-    monkeypatch.setattr(store_lab, "RUNS", 3)
-    monkeypatch.setattr(store_lab, "EARLY_RUNS", 3)
+    monkeypatch.setattr(random_runs, "RUNS", 3)
     assert main(["lesson", "store"]) == 0
     return lesson_folder / "my_store"
 
@@ -64,8 +65,7 @@ def test_each_stage_passes_with_its_methods_and_the_next_one_fails(done, lab, ca
 
 def test_the_film_shows_the_method_that_is_not_written(lab):
     write(lab, ["txn", "perform", "put", "get"])
-    new_copy = store_lab.load(lab)
-    beats = store_lab.film_failure(store_lab.find_failure(new_copy, "keys"), new_copy, lab)
+    beats = store_lab.film_failure(store_lab.find_failure(load(lab), "keys"))
     [mistake] = (beat for beat in beats if beat.label)
     assert (mistake.code.function, mistake.why) == ("range", "Write `range` next.")
     assert main(["lesson", "film", "store"]) == 0
@@ -80,6 +80,5 @@ def test_a_syntax_error_names_its_file(lab, capsys):
 def test_a_store_that_cannot_be_drawn_still_has_a_film(lab):
     text = released_texts()["v3/store.py"].replace("_revision = revision", "_revision = None")
     (lab / "v3/store.py").write_text(text, "utf-8")
-    new_copy = store_lab.load(lab)
-    failure = store_lab.find_failure(new_copy, "compaction")
-    assert all(beat.board for beat in store_lab.film_failure(failure, new_copy, lab))
+    failure = store_lab.find_failure(load(lab), "compaction")
+    assert all(beat.board for beat in store_lab.film_failure(failure))

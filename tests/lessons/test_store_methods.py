@@ -10,7 +10,6 @@ from pathlib import PurePosixPath
 
 import pytest
 
-from learnetcd.checks.tiny.v3_store import find_difference
 from learnetcd.cli import main
 from learnetcd.tiny_stepper.loading.sources import read_sources
 from learnetcd.util.edits import released_texts, write_released
@@ -25,6 +24,7 @@ from learnetcd_lessons.jupyter import contents, method_cells
 from learnetcd_lessons.jupyter.cells import Lesson
 from tests.lessons.notebook_runs import run_generated_cell
 from tests.lessons.test_my_etcd import answer, check
+from tests.tiny.test_v3_store import find_difference
 
 pytestmark = pytest.mark.usefixtures("warm_graders")
 
@@ -36,7 +36,7 @@ METHODS = {each.name: id_ for id_, each in my_etcd.methods().items() if each.is_
     [
         ("range", "get a --rev 1", "[] of 0", "[a=1@2] of 1"),
         ("txn", "if [version(a) = 1]", "FAILURE [ok]", "SUCCESS [ok]"),
-        ("poll", "poll", "[PUT a@2]", "[]"),
+        ("poll", "watch", "[PUT a@2]", "[]"),
         ("store_compact", "get a", "[a=1@2] of 1", "[] of 0"),
         ("revoke", "get a", "[a=2@4] of 1", "[] of 0"),
     ],
@@ -58,7 +58,7 @@ def test_a_stub_fails_in_a_short_run_beside_etcd(name, step, etcd, yours, lesson
         ("while True: pass", "line 2, in {}: this loop never ends"),
         ("self.missing", "line 2, in {}: AttributeError"),
         ("raise SystemExit", "line 2, in {}: SystemExit"),
-        ("self.history = None", "Wrong type"),
+        ("self.history = None", ", not NoneType"),
     ],
 )
 def test_broken_code_is_reported_with_its_run(name, body, expected, lesson_folder):
@@ -95,7 +95,7 @@ def test_film_shows_the_run_as_text(lesson_folder, monkeypatch, capsys):
     [
         ("range", "get a --rev 1"),
         ("txn", "if [version(a) = 1]"),
-        ("poll", "poll"),
+        ("poll", "watch"),
         ("store_compact", "compact 3"),  # only the next read gets a wrong response
         ("revoke", "lease revoke 7"),
     ],

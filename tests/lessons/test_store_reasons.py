@@ -43,6 +43,12 @@ MISTAKES = [
     ("txn", "del self.history[start:]", "pass", "undo"),
     ("txn", "del self.history[start:]", "del self.history[max(start, len(self.history) - 1) :]",
      "undo"),
+    ("txn", "start = len(self.history)", "start = len(self.history); self.revision += 1",
+     "belong to revision 2. Yours writes a@3"),
+    ("poll", "return [event for", "return [Event(event.kv) for", "`previous` of a@3 is a@2"),
+    ("poll", MOVE, "self.store.revision + 1", "starts at revision 3, which the store had not"),
+    ("poll", MOVE, "max([since] + [e.kv.mod_revision + 1 for e in self.store.history[-1:]])",
+     "left `next_revision` at 1"),
     ("poll", "if since <", "if (self.request.start_revision or since) <", "has all of those"),
     ("poll", "if since <", "if self.request.start_revision <", "has all of those"),
     ("poll", "if since <", "if since <=", "has all of those"),
@@ -55,9 +61,8 @@ MISTAKES = [
     ("compact", " if kv.mod_revision < revision", "", "each change once"),
     ("compact", KEPT, BY_KEY, "puts a@2 before b@2. A watch"),
     ("compact", KEPT, f"older + {AT_REVISION}[::-1] + {LATER}", "in which they were made"),
-    ("compact", KEPT, AT_REVISION_FIRST, "can then miss b@3"),
-    ("revoke", "kv.lease == lease.id", "kv.lease", "does not have this lease"),
-    ("revoke", DELETE, "self.delete(Delete(Keys(old.key)), self.revision)", "never had a lease"),
+    ("revoke", "kv.lease == lease.id", "kv.lease", "also deletes a (lease 7)"),
+    ("revoke", DELETE, "self.delete(Delete(Keys(old.key)), self.revision)", "(no lease)"),
     ("revoke", "in kvs:", "in kvs[::-1]:", "order of the names"),
     ("revoke", "self.revision += 1", "pass", "one new revision"),
 ]  # fmt: skip
@@ -76,9 +81,16 @@ def test_the_reason_fits_the_mistake(name, old, new, reason, tmp_path):
     assert reason in mistake_in(name, old, new, tmp_path).text.split("\n\n")[-1]
 
 
-@pytest.mark.parametrize("kept", ["older + newer", "older[::-1] + newer"])
-def test_the_versions_before_the_compacted_revision_may_have_any_order(kept, tmp_path):
-    assert mistake_in("compact", KEPT, kept, tmp_path) is None
+@pytest.mark.parametrize("kept", ["older + newer", "older[::-1] + newer", AT_REVISION_FIRST])
+def test_the_history_must_stay_oldest_first(kept, tmp_path):
+    assert "must stay oldest first" in mistake_in("compact", KEPT, kept, tmp_path).text
+
+
+def test_a_film_draws_a_version_from_beyond_the_stores_revision(tmp_path):
+    body = "results = [self.perform(operation) for operation in branch]"
+    early = f"self.revision += 1; {body}; self.revision -= 1"
+    *_, yours, etcds = (beat.board for beat in mistake_in("txn", body, early, tmp_path).beats)
+    assert (yours.columns[-1], etcds.columns[-1]) == ("3", "2")
 
 
 def test_a_watch_misses_a_change_that_stands_before_an_older_one():
@@ -94,6 +106,5 @@ def test_a_watch_misses_a_change_that_stands_before_an_older_one():
 def test_a_difference_that_fits_no_rule_has_no_reason(tmp_path):
     mistake = mistake_in("txn", "succeeded, results)", "succeeded, results[::-1])", tmp_path)
     assert mistake.text.split("\n")[-1].strip().startswith("yours:")
-    _, expected, actual = mistake.difference.exchanges[-1]
-    assert expected.results[-1].count == 1
-    assert actual.results[-1].count == 0
+    assert mistake.difference.expected.outcome.response.results[-1].count == 1
+    assert mistake.difference.found.outcome.response.results[-1].count == 0

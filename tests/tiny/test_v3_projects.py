@@ -6,14 +6,13 @@ from importlib import import_module
 import pytest
 
 from learnetcd import TinyCluster
-from learnetcd.checks.tiny import v3_store
-from learnetcd.checks.tiny.editions import register
 from learnetcd.cli import check_tiny_projects, main
 from learnetcd.client.v3 import get, put
 from learnetcd.etcd.wire.rpcpb import kv
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.tiny_grpc.translation import to_request
-from learnetcd.util.edits import write_released
+from learnetcd.tiny_judge import random_runs
+from learnetcd.util.edits import register, write_released
 
 STALE = "  # whether a stale answer will do\n"
 FIELDS = "v3/api.py", STALE, f'{STALE}    sort_order: str = ""\n    sort_target: str = "KEY"\n'
@@ -62,7 +61,7 @@ class Store(Scanning):
 
 @pytest.fixture
 def copy_with(tmp_path, monkeypatch):
-    monkeypatch.setattr(v3_store, "RUNS", 5)
+    monkeypatch.setattr(random_runs, "RUNS", 5)
     monkeypatch.setattr(check_tiny_projects, "SORTING_RUNS", 5)
 
     def edit(*edits):
@@ -120,4 +119,4 @@ def test_the_index_project_compares_with_its_goal(speedup, code, copy_with, monk
 def test_an_index_that_keeps_what_a_transaction_has_undone_fails(copy_with, capsys):
     index = INDEX.replace("            self.indexed = None\n", "")
     assert check(copy_with(("v3/store.py", "", index)), "index") == 1
-    assert "failed halfway" in capsys.readouterr().out
+    assert "put c 1 --lease 7" in capsys.readouterr().out

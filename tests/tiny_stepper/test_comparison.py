@@ -105,4 +105,4 @@ def test_a_failure_without_a_run_shows_its_exchange_and_the_lines_purpose(tmp_pa
 def test_an_endless_loop_in_the_v3_store_is_named(tmp_path, capsys):
     folder = copy_with(tmp_path, "v3/store.py", {"del self.leases[lease.id]": "while True: pass"})
     assert main(["check", "tiny", str(folder), "--scenario", "v3-responses"]) == 1
-    assert re.match(r"v3/store.py, line \d+, in revoke: this loop never", capsys.readouterr().out)
+    assert re.search(r"v3/store.py, line \d+, in revoke: this loop never", capsys.readouterr().out)

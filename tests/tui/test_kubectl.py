@@ -66,10 +66,10 @@ def test_down_in_raft_a_crash_says_what_kubectl_gets(tmp_path):
         assert OPENING in words(user)
         assert "empty" not in user.screen
         await user.type("K", "right")
-        assert "kubectl gets an error" in words(user)
+        assert "no response for kubectl" in words(user)
         await user.type("P", "enter")
         assert "put x=1" in user.screen
-        assert "kubectl gets an error" not in words(user)
+        assert "no response for kubectl" not in words(user)
 
     folder = copy_with(tmp_path, BUGS["no-limit"])
     run, build = open_request(str(folder), str(BUNDLED), application().story.step.number)

@@ -77,9 +77,11 @@ def draw_store(
     before the latest compaction, the versions that it has dropped stay visible as outlines.
     """
     first = 1 if any(cursor.revision < 2 for cursor in cursors) else min(2, store.revision)
-    axis = Axis(first, store.revision)
-    if store.revision - first >= MAX_REVISIONS:
-        axis = Axis(store.revision - MAX_REVISIONS + 2, store.revision, is_cut=True)
+    # A wrong store may hold a version from beyond its own revision.
+    last = max([store.revision, *(version.revision for version in store.history)])
+    axis = Axis(first, last)
+    if last - first >= MAX_REVISIONS:
+        axis = Axis(last - MAX_REVISIONS + 2, last, is_cut=True)
     now = axis.column(store.revision)
     parts: list[Part] = [ColumnBand("now", now, now, "tinted")]
     if store.compacted > 1 and axis.column(store.compacted) > 0:

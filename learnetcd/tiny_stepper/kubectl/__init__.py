@@ -8,6 +8,6 @@ The requests are those of a real control plane. They go straight to a store and 
 none of this needs Kubernetes, Raft or trio.
 
 Modules, in reading order: `recording`, `validation`, `implementation` (a copy's edits),
-`replay`, `causes`, `story`, `reasons`, `vocabulary`, `comparison`, `symptoms`; for the TUI,
+`replay`, `causes`, `story`, `reasons`, `vocabulary`, `comparison`; for the TUI,
 `picture`, `calls`, `run`, `excerpt` and `fate`; `live` makes recordings.
 """

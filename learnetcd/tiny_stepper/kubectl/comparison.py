@@ -1,17 +1,18 @@
 """The judge's verdict on a recording of Kubernetes, in the words of its story."""
 
+import re
 from functools import cached_property
 from textwrap import fill
 
 from learnetcd.tiny_judge import comparison
 from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_judge.reasons import find_reason
 from learnetcd.tiny_judge.recording import Recording
-from learnetcd.tiny_stepper.kubectl.story import describe, heading
-from learnetcd.tiny_stepper.kubectl.symptoms import Symptom, symptom_of
+from learnetcd.tiny_judge.symptoms import Symptom, symptom_of
+from learnetcd.tiny_stepper.kubectl.story import POD_TEMPLATE_HASH, describe, heading, name_of
 
 WIDTH = 76
-TELL_RESPONSE = ("exists", "conflict", "retried", "stale", "read", "missing", "too old", "missed")
-"""The kinds of request whose line in the story depends on the response."""
+OBJECT_KEY = re.compile(r"/registry/[^\s@,]*[^\s@,.]")
 
 
 def find_difference(recording: Recording, code: Implementation) -> WrongResponse | None:
@@ -25,14 +26,29 @@ class WrongResponse(comparison.Difference):
 
     @cached_property
     def symptom(self) -> Symptom:
-        """Both responses, and what follows from the wrong one."""
-        return symptom_of(self.expected, self.found)
+        """The part of the response that differs."""
+        symptom = symptom_of(self.expected.outcome, self.found.outcome, _short_name)
+        if self.found.outcome.crash:
+            return symptom._replace(expected=describe(self.expected).detail)
+        return symptom
+
+    @cached_property
+    def reason(self) -> str:
+        """The rule that the code has broken, or "". What Kubernetes would then do is not known."""
+        if self.is_unwritten:
+            return "Write that method, and the replay goes on."
+        reason = find_reason(self)
+        if reason is None:
+            return ""
+        text = OBJECT_KEY.sub(lambda key: _short_name(key[0]), reason.text).replace("@", " at ")
+        if reason.step.number < self.found.number:
+            return f"It goes wrong earlier, when {describe(reason.step).text}. {text}"
+        return text
 
     @property
     def request(self) -> str:
         """The story's line, which must not pass for what the wrong code does."""
-        line = describe(self.expected)
-        return f"With a correct store, {line.text}" if line.kind in TELL_RESPONSE else line.text
+        return f"With a correct store, {describe(self.expected).text}"
 
     def __str__(self) -> str:
         command, symptom = self.found.command, self.symptom
@@ -41,8 +57,13 @@ class WrongResponse(comparison.Difference):
             self.request,
             f"    expected: {symptom.expected}",
             f"    yours:    {symptom.found}",
-            fill(symptom.belief, WIDTH),
         ]
+        if self.reason:
+            lines.append(fill(self.reason, WIDTH, break_on_hyphens=False))
         if not self.is_unwritten:
             lines.append(fill(self.blame, WIDTH))
         return "\n".join(lines)
+
+
+def _short_name(key: str) -> str:
+    return POD_TEMPLATE_HASH.sub("-…-", name_of(key))

@@ -33,13 +33,14 @@ def describe_fate(step: Step, moments: Sequence[Moment]) -> str:
     actor = printable(step.record.actor) or "its client"
     kind = describe(step).kind
     if response.state == "unknown":
+        text = f"kube-apiserver gets no response for {actor}."
         if isinstance(step.record.message, api.Range):
-            return "kube-apiserver gets no response. A read changes nothing, so it can try again."
+            return f"{text} A read changes nothing, so it is safe to repeat."
         if kind in REJECTIONS:
-            return f"No response, so {actor} gets an error. Its txn fails even if it is committed."
+            return f"{text} Its txn fails even if it is committed."
         if kind in WRITES:
-            return f"No response, so {actor} gets an error. {_describe_effect(step, moments)}"
-        return "kube-apiserver gets no response, so it cannot tell what its request has done."
+            return f"{text} {_describe_effect(step, moments)}"
+        return f"{text} It cannot tell what its request has done."
     if response.v3 and kind in REJECTIONS and not response.v3.succeeded:
         text = f"The txn for {actor} is committed, but its condition fails, so it writes nothing."
         if kind == "retried":
@@ -58,7 +59,7 @@ def _response(moment: Moment) -> Response | None:
 def _describe_effect(step: Step, moments: Sequence[Moment]) -> str:
     """An earlier moment may have settled it: a crash hides a store, but undoes no commit."""
     if any(_has_taken_effect(step, moment) for moment in moments):
-        return "Yet its write has taken effect: an error does not mean that it failed."
+        return "Yet its write has taken effect: a lost response does not mean that it failed."
     for moment in moments:
         response, leader = _response(moment), moment.states.get(moment.lasting_leader)
         has_failed = response and response.state == "unknown"

@@ -90,7 +90,7 @@ def with_fault(board: Board, *, is_in_events: bool) -> Board:
     )
     card = Card((Text(text, "bad"),), "bad")
     rows = (replace(row, card=card) if row.id == victim else row for row in board.rows)
-    arrows = (replace(one, tone="bad") if one.target == victim else one for one in board.arrows)
+    arrows = (one for one in board.arrows if one.target != victim)  # it gets something else
     return replace(board, rows=tuple(rows), arrows=tuple(arrows))
 
 

@@ -3,29 +3,24 @@
 That check needs no simulator, so it tries far more requests than could be stepped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from random import Random
-from typing import Any
 
-from learnetcd.checks.tiny import v3_store
-from learnetcd.checks.tiny.endless_loops import EndlessLoopError, reporting_endless_loops
-from learnetcd.checks.tiny.v3_difference import Difference
-from learnetcd.checks.tiny.v3_steps import HISTORY, POLL, describe, random_steps
 from learnetcd.errors import UserError
-from learnetcd.etcd.wire.rpcpb.errors import RpcError
-from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_grpc import translation
+from learnetcd.tiny_judge.comparison import Difference
+from learnetcd.tiny_judge.implementation import load
+from learnetcd.tiny_judge.random_runs import all_runs, find_failure
+from learnetcd.tiny_judge.recording import HISTORY
+from learnetcd.tiny_judge.replay import Step
+from learnetcd.tiny_judge.wording import describe, describe_both
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.scenarios.catalog import V3_RESPONSES, Scenario
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.scenarios.trial import Trial
-from learnetcd.tiny_stepper.v3.scenario import Client
+from learnetcd.tiny_stepper.v3.judged_client import Client
 from learnetcd.util.debuggers import handling_breakpoints
 
 SUMMARY = "respond to random v3 requests as etcd does"
@@ -44,20 +39,19 @@ class StoreComparison:
 
     def play(self) -> Iterator[object]:
         """Yield after each run."""
-        new_copy = v3_store.copies_of(self._folder)
-        for seed in range(v3_store.RUNS):
-            try:
-                with reporting_endless_loops(self._folder), handling_breakpoints(lambda _: None):
-                    difference = v3_store.play(new_copy, list(random_steps(Random(seed))))
-                    difference = difference and v3_store.shrink(new_copy, difference)
-            except EndlessLoopError as error:
-                self.problem = " ".join(str(error).split())
-                return
+        try:
+            code = load(self._folder)
+        except UserError as error:
+            self.problem = str(error)
+            return
+        for run in all_runs():
+            with handling_breakpoints(lambda _: None):
+                difference = find_failure(code, [run])
             if difference:
                 self.problem = _summarize(difference)
                 self.found = repeat(difference, self._sources)
                 return
-            yield seed
+            yield run
 
 
 def repeat(difference: Difference, sources: Sources) -> Scenario | None:
@@ -70,27 +64,18 @@ def repeat(difference: Difference, sources: Sources) -> Scenario | None:
     return None
 
 
-def _send(steps: list[Any], driver: Driver) -> Script:
+def _send(steps: list[Step], driver: Driver) -> Script:
+    """A member polls by itself, and a malformed request never reaches it."""
     client = Client(driver)
-    if POLL in steps:
-        yield from client.send(api.Watch(api.Keys(), wants_previous=True))
     for step in steps:
-        match step:
-            case LeaseGrantRequest():
-                yield from client.send(api.Grant(step.TTL, step.ID))
-            case str() if step == HISTORY:  # no client sees it, but a read may show the harm
-                yield from client.send(api.Range(api.Keys()))
-            case str():  # a member polls by itself
-                pass
-            case _:
-                try:
-                    request = translation.to_request(api, step)
-                except RpcError, api.RequestError:  # it is malformed, and never reaches a member
-                    continue
-                yield from client.send(request)
+        message = step.record.message
+        if message == HISTORY:  # no client sees it, but a read may show the harm
+            yield from client.send(api.Range(api.Keys()))
+        elif not isinstance(message, str | api.Cancel) and step.outcome.error != api.DUPLICATE_KEY:
+            yield from client.send(message)
 
 
 def _summarize(difference: Difference) -> str:
-    *earlier, (step, expected, actual) = difference.exchanges
-    steps = "; ".join([*(describe(each.step) for each in earlier), describe(step)])
-    return f"“{steps}” gives {actual.text}. In etcd, it gives {expected.text}."
+    expected, found = describe_both(difference)
+    steps = "; ".join(map(describe, difference.messages))
+    return f"“{steps}” gives {found}. In etcd, it gives {expected}."

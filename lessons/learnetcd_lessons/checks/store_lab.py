@@ -1,40 +1,24 @@
 """The store lab: a copy of the tiny edition whose v3 store and watcher have only signatures.
 
-Each stage admits more kinds of request to the comparison with the full edition's store. The last
+Each stage admits more kinds of request to the comparison with the released store. The last
 one replays the recorded `kubectl`.
 """
 
-from __future__ import annotations
-
 import ast
-import traceback
+import re
 from collections.abc import Iterator
-from contextlib import suppress
-from itertools import chain, count
-from pathlib import Path
-from random import Random
-from typing import Any, NamedTuple
+from itertools import islice
+from typing import NamedTuple
 
-from learnetcd.checks.tiny.v3_difference import Difference
-from learnetcd.checks.tiny.v3_steps import POLL, operations, random_steps
-from learnetcd.checks.tiny.v3_store import (
-    RUNS,
-    NewCopy,
-    copies_of,
-    describe_exception,
-    find_reason,
-    play,
-    shrink,
-)
-from learnetcd.errors import UserError
-from learnetcd.etcd.wire.rpcpb import kv
-from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.tiny_judge import implementation
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge import random_runs
+from learnetcd.tiny_judge.comparison import Difference
+from learnetcd.tiny_judge.implementation import Implementation
+from learnetcd.tiny_judge.reasons import find_reason
+from learnetcd.tiny_judge.recording import POLL, Message, operations
 from learnetcd.util.edits import released_texts
-from learnetcd.view_model.code import Call, record
 from learnetcd.view_model.model import Beat
 from learnetcd_lessons.grading.methods.store_film import film
-from learnetcd_lessons.grading.methods.store_runs import SHORT_RUNS
 
 STAGES = {
     "keys": "put, get and delete, also at a past revision",
@@ -44,16 +28,11 @@ STAGES = {
     "leases": "keys that are deleted together, and restarts",
 }
 """Those that compare the store with etcd's, and what is new in each."""
-EARLY_RUNS = 30
-"""The random runs of each of these stages but the last, which has all of them."""
+EARLY_RUNS = 80
+"""The runs of each of these stages but the last, which has all of them."""
 GIVEN = ("__init__", "apply", "current", "snapshot", "restore")
 """The methods that keep their bodies. The recorded `kubectl` starts from a snapshot."""
 UNWRITTEN_CLASSES = {"v3/store.py": "Store", "v3/watch.py": "Watcher"}
-OPERATION_METHODS: dict[type, str] = {
-    kv.RangeRequest: "range",
-    kv.PutRequest: "put",
-    kv.DeleteRangeRequest: "delete",
-}
 
 
 class Failure(NamedTuple):
@@ -83,78 +62,39 @@ def _without_bodies(text: str, class_name: str) -> str:
     return "\n".join(lines)
 
 
-def load(folder: Path) -> NewCopy:
-    """Import the learner's files, or raise `UserError`."""
-    implementation.load(folder)  # it reports a missing file or a syntax error
-    new_copy = copies_of(folder)
-    try:
-        new_copy()
-    except Exception as error:  # a student's code may raise anything
-        raise UserError(f"Creating a store raises {describe_exception(error)}") from None
-    return new_copy
-
-
-def find_failure(new_copy: NewCopy, stage: str) -> Failure | None:
+def find_failure(code: Implementation, stage: str) -> Failure | None:
     """Test one stage, with only the requests that it and the earlier ones have introduced."""
-    difference = next(filter(None, (play(new_copy, run) for run in _runs(stage))), None)
+    difference = random_runs.find_failure(code, _runs(stage))
     if difference is None:
         return None
-    difference = shrink(new_copy, difference)
-    if name := _unwritten_method(new_copy, difference):
+    if difference.is_unwritten:
+        [name] = re.findall(r", in (\w+): ", difference.found.outcome.crash)
         return Failure(difference, f"Write `{name}` next.", name)
-    reason = find_reason(new_copy, difference)
+    reason = find_reason(difference)
     return Failure(difference, reason.text, reason.method) if reason else Failure(difference)
 
 
-def _unwritten_method(new_copy: NewCopy, difference: Difference) -> str:
-    copy = new_copy()
-    with suppress(Exception):  # the difference already reports any other
-        try:
-            for step in difference.steps:
-                copy.try_step(step)
-        except NotImplementedError as error:
-            return traceback.extract_tb(error.__traceback__)[-1].name
-    return ""
-
-
-def _runs(stage: str) -> Iterator[list[Any]]:
+def _runs(stage: str) -> Iterator[list[Message]]:
     names = list(STAGES)
     allowed = names[: names.index(stage) + 1]
-    for run in chain.from_iterable(SHORT_RUNS.values()):
-        if stage in map(_stage_of, run) and all(_stage_of(step) in allowed for step in run):
-            yield run
-    for seed in range(RUNS if allowed == names else EARLY_RUNS):
-        yield [step for step in random_steps(Random(seed)) if _stage_of(step) in allowed]
+    for run in islice(random_runs.all_runs(), None if allowed == names else EARLY_RUNS):
+        yield [step for step in run if _stage_of(step) in allowed]
 
 
-def _stage_of(step: object) -> str:
+def _stage_of(step: Message) -> str:
     parts = *operations(step, True), *operations(step, False)
     if any(getattr(part, "lease", 0) for part in parts):
         return "leases"
     match step:
-        case kv.RangeRequest() | kv.PutRequest() | kv.DeleteRangeRequest():
+        case api.Range() | api.Put() | api.Delete():
             return "keys"
-        case kv.TxnRequest():
+        case api.Txn():
             return "transactions"
-        case kv.CompactionRequest():
+        case api.Compact():
             return "compaction"
-    return "watches" if step == POLL or isinstance(step, WatchCreateRequest) else "leases"
+    return "watches" if step == POLL or isinstance(step, api.Watch) else "leases"
 
 
-def film_failure(failure: Failure, new_copy: NewCopy, folder: Path) -> list[Beat]:
+def film_failure(failure: Failure) -> list[Beat]:
     """Play a failure, with the call that is most worth reading in each step."""
-    copy = new_copy()
-    files = [folder.resolve() / name for name in UNWRITTEN_CLASSES]
-    positions = count()
-
-    def take(step: object) -> Call | None:
-        with record(files, only=lambda code: code.co_name not in GIVEN) as calls:
-            outcome = copy.respond(step)
-        is_cause = next(positions) == failure.difference.cause
-        # The text of an exception quotes its line.
-        raised = [call for call in calls if any(f"line {n}:" in outcome.text for n in call.lines)]
-        blamed = [call for call in calls if is_cause and call.function == failure.method]
-        own = [call for call in calls if call.function == OPERATION_METHODS.get(type(step))]
-        return next(reversed(raised or blamed or own or calls[:1]), None)
-
-    return film(failure.difference, copy, take, failure.reason)
+    return film(failure.difference, failure.reason, lambda name: name not in GIVEN, failure.method)

@@ -26,9 +26,9 @@ PASSED_FILE = ".passed-store-lab"
 
 def run_store_lab(_: Namespace) -> int:
     """Create the lab's folder the first time. From then on, test it."""
-    from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
-    from learnetcd.checks.tiny.v3_store import play
-    from learnetcd.tiny_judge import implementation
+    from learnetcd.tiny_judge.comparison import play
+    from learnetcd.tiny_judge.implementation import load
+    from learnetcd.tiny_judge.wording import describe_run
     from learnetcd.tiny_stepper.kubectl import comparison, recording
     from learnetcd_lessons.checks import store_lab
 
@@ -39,21 +39,20 @@ def run_store_lab(_: Namespace) -> int:
         print(f"Created {FOLDER}/ in your lessons folder. Write v3/store.py and v3/watch.py there.")
         print(f"To test them, run this again: {COMMAND}")
         return 0
-    with reporting_endless_loops(copy):
-        new_copy = store_lab.load(copy)
-        for stage, summary in store_lab.STAGES.items():
-            with muted():
-                failure = store_lab.find_failure(new_copy, stage)
-            print(f"{'failed' if failure else 'passed':8}{stage:14}{summary}", flush=True)
-            if failure:
-                play(new_copy, failure.difference.steps)  # only the reported run may print
-                print(f"\n{indent(str(failure.difference), '  ')}\n")
-                if failure.reason:
-                    print(fill(failure.reason, 79))
-                print("Watch it: learnetcd lesson film store")
-                return 1
+    code = load(copy)
+    for stage, summary in store_lab.STAGES.items():
+        with muted():
+            failure = store_lab.find_failure(code, stage)
+        print(f"{'failed' if failure else 'passed':8}{stage:14}{summary}", flush=True)
+        if failure:
+            play(code, failure.difference.messages)  # only the reported run may print
+            print(f"\n{indent(describe_run(failure.difference), '  ')}\n")
+            if failure.reason:
+                print(fill(failure.reason, 79))
+            print("Watch it: learnetcd lesson film store")
+            return 1
     with muted():
-        wrong = comparison.find_difference(recording.read_recording(), implementation.load(copy))
+        wrong = comparison.find_difference(recording.read_recording(), code)
         report = f"\n{indent(str(wrong), '  ')}" if wrong else "\nYour store is complete."
     print(f"{'failed' if wrong else 'passed':8}{'kubectl':14}a real control plane's requests")
     print(report)
@@ -66,7 +65,7 @@ def run_store_lab(_: Namespace) -> int:
 
 def film_first_failure() -> Mistake | None:
     """Return the film of the first stage that differs from etcd's store."""
-    from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
+    from learnetcd.tiny_judge.implementation import load
     from learnetcd_lessons.checks import store_lab
     from learnetcd_lessons.grading.methods.mistake import Mistake
     from learnetcd_lessons.grading.methods.store_film import TITLE
@@ -74,12 +73,11 @@ def film_first_failure() -> Mistake | None:
     copy = _find_copy()
     if not copy.exists():
         raise UserError(f"You have not begun the store lab. To do so, run: {COMMAND}")
-    with reporting_endless_loops(copy), muted():
-        new_copy = store_lab.load(copy)
+    with muted():
+        code = load(copy)
         for stage in store_lab.STAGES:
-            if failure := store_lab.find_failure(new_copy, stage):
-                beats = store_lab.film_failure(failure, new_copy, copy)
-                return Mistake(failure.reason, TITLE, beats)
+            if failure := store_lab.find_failure(code, stage):
+                return Mistake(failure.reason, TITLE, store_lab.film_failure(failure))
     return None
 
 

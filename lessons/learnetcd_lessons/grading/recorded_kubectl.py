@@ -50,12 +50,14 @@ def render_kubectl_page(program: Path) -> str:
         command = f"{run.seek(number).title}  {run.purpose}".rstrip()
         calls = run.calls()
         why = f"{command} — {describe(run.step).detail}"
-        if run.is_at_difference and run.difference:
-            why = f"Found instead: {run.difference.symptom.found}. {run.difference.blame}"
+        if run.is_at_difference and (difference := run.difference):
+            expected, found = difference.symptom
+            why = f"Expected: {expected}. Yours: {found}. {difference.reason} {difference.blame}"
         beats.append(replace(beat, why=why, code=calls[0] if calls else None))
         poll = next((call for call in calls[1:] if call.function.endswith("poll")), None)
         if poll and run.step.outcome.events and not run.is_at_difference:
             why = "The store's watcher reports that change to kube-apiserver."
             beats.append(replace(beat, why=why, code=poll, label="", board_before=beat.board))
     script = build_film_script(f"kubectl on {OWN_FOLDER}", beats)
-    return render_page(script | {"is_guided": True}, light=False)
+    start = len(beats) - 1 if run.difference else 0
+    return render_page(script | {"is_guided": True, "number": start}, light=False)

@@ -90,7 +90,7 @@ def test_the_next_leader_commits_a_write_that_only_its_predecessor_had_sent():
     moment = until(run, is_everywhere)
     assert revisions(moment) == {step.outcome.response.revision - 1}
     run.perform(Command("crash", moment.leader))
-    assert "kubectl gets an error. Its write may still" in describe_fate(step, run.moments)
+    assert "no response for kubectl. Its write may still" in describe_fate(step, run.moments)
     until(run, lambda now: "may still" not in describe_fate(step, run.moments))
     assert "Yet its write has taken effect" in describe_fate(step, run.moments)
     committed = run.bookmark()

@@ -76,7 +76,7 @@ class KubectlApplication(RunApplication):
             aside = f"expected: {symptom.expected}\nyours:    {symptom.found}"
             if self.pane.tab != "code":
                 advice = "" if difference.is_unwritten else f"{difference.blame} Press e."
-                aside += f"\n{symptom.belief}\n{advice}".rstrip()
+                aside = "\n".join(filter(None, [aside, difference.reason, advice]))
         elif difference and view.number == story.cause and difference.cause:
             symptom = difference.symptom
             aside = f"Here {difference.methods[0]} does the damage. It shows later, when:"

@@ -252,7 +252,7 @@ STORE_COMPACT = Method(
 This `compact` drops every change before `revision`. Check it, and see which key it loses. Then keep
 exactly what a read or a watch at `revision` or later can see.
 
-    self.history   a list of `Event`, oldest first
+    self.history   a list of `Event`, which must stay oldest first
     event.kv       key, mod_revision, version (0 in a tombstone)
 
 `self.range(Range(Keys(), revision)).kvs` has the `kv` of each key that existed at that revision.

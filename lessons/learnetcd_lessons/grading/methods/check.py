@@ -153,7 +153,9 @@ class _Numbering:
                 return f"{self.answer_file}, line {self.lines[number]}"
             return f"our {self.module_file}"
 
-        return re.sub(rf"(?:{self.module_file}, |(?<=called from ))line (\d+)", convert, text)
+        return re.sub(
+            rf"(?:(?:v3/)?{self.module_file}, |(?<=called from ))line (\d+)", convert, text
+        )
 
     def in_beat(self, beat: Beat) -> Beat:
         code = beat.code

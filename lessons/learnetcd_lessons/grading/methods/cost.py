@@ -9,8 +9,7 @@ from io import StringIO
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from learnetcd.tiny_judge.implementation import register
-from learnetcd.util.edits import write_released
+from learnetcd.util.edits import register, write_released
 from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.content.definitions import module_text

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from learnetcd.checks.tiny.v3_difference import Difference
+from learnetcd.tiny_judge.comparison import Difference
 from learnetcd.view_model.model import Beat, Waypoint
 
 SAFETY_CHAPTER = 8
