@@ -67,6 +67,15 @@ SECTIONS = {
     "votedFor": (3, "Votes must survive"),
     "etcd cannot start": (19, "won't start"),
     "lost two control plane nodes": (19, "Recovering"),
+    "a list that overloads the apiserver": (19, "list that overloads"),
+    "apiserver OOM when listing all pods": (19, "list that overloads"),
+    "pagination limit continue": (19, "list that overloads"),
+    "kubectl hangs": (19, "kubectl fails"),
+    "readyz etcd failed": (19, "kubectl fails"),
+    "namespace stuck in Terminating": (19, "kubectl fails"),
+    "Timeout: Too large resource version: 812, current: 790": (19, "kubectl fails"),
+    "stacked or external etcd": (19, "Kubernetes node"),
+    "which alerts should I set": (19, "handover"),
 }
 
 OTHERS = {

@@ -10,6 +10,7 @@ Most revisions belong to folded requests, so only those of the drawn versions ge
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Container, Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise, takewhile
@@ -50,6 +51,7 @@ from learnetcd.view_model.model.board import (
 
 MAX_ROWS = 5
 MAX_SUBJECTS = 2
+REPLICA_SET_HASH = re.compile(r"(-[0-9b-f]{4})[0-9b-f]{4,6}$")
 CLIENT, CACHE = "client", "cache"
 OVERWRITES = ("update", "mark", "delete", "conflict", "retried")
 
@@ -158,7 +160,8 @@ def _object(
     versions: list[Version], drawn: Container[Version], revisions: list[int], compacted: int
 ) -> Iterator[Part]:
     key, current = versions[-1].key, versions[-1]
-    yield BoardRow(key, POD_TEMPLATE_HASH.sub("-…-", name_of(key)))
+    name = POD_TEMPLATE_HASH.sub("-…-", name_of(key))
+    yield BoardRow(key, REPLICA_SET_HASH.sub(r"\1…", name))
     for version, following in zip(versions, [*versions[1:], None], strict=True):
         if version not in drawn:
             continue

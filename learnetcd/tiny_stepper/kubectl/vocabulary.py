@@ -31,7 +31,7 @@ SENTENCES: dict[Kind, str] = {
     **dict.fromkeys(("too old", "missed"), "etcd responds: {result}"),
     "missing": "etcd has {result}",
     "cached list": "kube-apiserver asks etcd {result}",
-    "revoke": "etcd {result}",
+    "revoke": "revoking the lease {result}",
     "compact": "{result}",
 }
 """These take the place of the method's name in `Line.detail`."""

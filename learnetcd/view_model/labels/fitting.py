@@ -67,9 +67,9 @@ def fit_label(
         return whole
     if not isinstance(text, Label):
         return _without_end(whole, width, measure)
-    # A transaction would be unreadable as a piece of each of its many parts, unless it is about
-    # one object, whose kind can be left out.
-    if text.verb == "txn" and not any(part.short == "" for part in text.parts):
+    # A transaction would be unreadable as a piece of each of its many parts.
+    contents = [part.role for part in text.parts if part.role in ("key", "value")]
+    if text.verb == "txn" and contents != ["key"]:
         return _without_end(whole, width, measure)
     others = frozenset(other.parts for other in neighbors if isinstance(other, Label))
     return _shorten(text.parts, width, others, measure)

@@ -138,6 +138,8 @@ class CoursePath:
     has_tutorials: bool = False
     recommended: tuple[int, ...] = ()
     """Further chapters that it recommends, but does not require."""
+    shortcuts: tuple[str, ...] = ()
+    """Commands for someone who has a question now."""
 
     def chapters(self) -> tuple[Chapter, ...]:
         """Return the path's chapters."""
@@ -193,6 +195,10 @@ PATHS = {
             (1, 3, 4, 5, 6, 10, 11, 12, 13, 14, 16, 19, 20),
             "for etcd and Kubernetes operators",
             recommended=(9, 15),
+            shortcuts=(
+                "To see an outage now: learnetcd tui --scenario kubectl-outage",
+                "To look up an error:  learnetcd lesson search MESSAGE",
+            ),
         ),
         CoursePath(
             "builder",

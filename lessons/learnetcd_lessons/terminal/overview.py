@@ -168,6 +168,8 @@ def format_course_path(path: CoursePath, progress: Progress | None) -> str:
         lines += ["", "Recommended, but not required:"]
         for chapter in map(chapter_by_number, path.recommended):
             lines.append(f"{chapter.number:>2}  {chapter.title:<55} {path.minutes(chapter):>3} min")
+    if path.shortcuts:
+        lines += ["", *path.shortcuts]
     return "\n".join(lines)
 
 
