@@ -25,6 +25,8 @@ class Command:
     """Empty if the user only waits."""
     purpose: str = ""
     """What it asks for, if the line does not make that plain."""
+    output: str = ""
+    """What it printed. Only a script records that, because it may be secret."""
 
 
 @dataclass(frozen=True)
@@ -39,6 +41,8 @@ class Record:
     """The program for which kube-apiserver sent it. Empty if several could have been the cause."""
     status: int = 0
     """The HTTP status that this program got, if it is known."""
+    ticket: int = 0
+    """Tells a write from others that differ only in what is not recorded."""
 
     @cached_property
     def message(self) -> Message:
@@ -47,13 +51,27 @@ class Record:
         return message
 
 
+class Incident:
+    """Something that happens to the cluster between two requests."""
+
+
+@dataclass(frozen=True)
+class Restore(Incident):
+    """A new cluster starts from a backup of the store. It has no watchers."""
+
+    snapshot: str = field(repr=False)
+
+
+type Item = Command | Record | Incident
+
+
 @dataclass
 class Recording:
     """A store, and what happened to it next. The records of its watchers come first."""
 
     snapshot: str = field(default_factory=lambda: Store().snapshot(), repr=False)
     """If it is empty, nothing is restored, so a store may have a format of its own."""
-    items: list[Command | Record] = field(default_factory=list, repr=False)
+    items: list[Item] = field(default_factory=list, repr=False)
 
 
 def record_of(message: Message, watcher: str = SLOW_WATCHER) -> Record:

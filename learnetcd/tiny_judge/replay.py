@@ -13,7 +13,16 @@ from typing import Any
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import Implementation
-from learnetcd.tiny_judge.recording import HISTORY, POLL, RESTART, SLOW_WATCHER, Command, Record
+from learnetcd.tiny_judge.recording import (
+    HISTORY,
+    POLL,
+    RESTART,
+    SLOW_WATCHER,
+    Command,
+    Item,
+    Record,
+    Restore,
+)
 from learnetcd.util.blame import EndlessLoop, error_text, outermost_loop, own_locations
 from learnetcd.util.loop_guard import LoopGuard
 
@@ -77,15 +86,18 @@ class Replay:
         streams = self.streams.items()
         return {name: one for name, stream in streams for one in stream.watchers.values()}
 
-    def play(self, items: Iterable[Command | Record]) -> Iterator[Step]:
+    def play(self, items: Iterable[Item]) -> Iterator[Step]:
         """Yield each request as it is executed."""
         return filter(None, map(self.take, items))
 
-    def take(self, item: Command | Record) -> Step | None:
-        """Execute the next item, unless it is a command."""
+    def take(self, item: Item) -> Step | None:
+        """Execute the next item, and return its step if it is a request."""
         self.number += 1
         if isinstance(item, Command):
             self.command = item
+        elif isinstance(item, Restore):
+            self.snapshot, self.store, self.streams = item.snapshot, None, {}
+        if not isinstance(item, Record):
             return None
         self._guard.limit += ITERATIONS_PER_CHANGE
         try:

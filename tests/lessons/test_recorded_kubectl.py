@@ -9,7 +9,7 @@ from learnetcd.errors import UserError
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.lesson import Cell, Prose
 from learnetcd_lessons.grading import my_etcd
-from learnetcd_lessons.grading.recorded_kubectl import STEP_COMMAND, replay_commands
+from learnetcd_lessons.grading.recorded_kubectl import STEP_COMMAND, replay_commands, replay_outage
 from learnetcd_lessons.terminal.output import outputs
 
 
@@ -41,6 +41,7 @@ def test_a_wrong_store_ends_the_replay_at_its_first_wrong_response(program):
         assert "The bug is in Store.txn" in text
         assert "marks Pod" not in text
         assert text.endswith(STEP_COMMAND)
+    assert "The bug is in Store.txn" in replay_outage(program, "quorum")
 
 
 def test_an_unknown_command_is_answered_with_the_recorded_ones(program):

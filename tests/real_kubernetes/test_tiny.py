@@ -42,8 +42,7 @@ class Command:
         return run_program("etcdctl", f"--endpoints={url}", *args).out
 
     def leader(self):
-        wins = re.findall(r"(m\d) term (\d+): becomes leader", self.log.read_text())
-        return max(wins, key=lambda win: int(win[1]))[0]
+        return re.findall(r"(m\d) is (?:elected|the) leader", self.log.read_text())[-1]
 
     def kill(self, *names):
         pids = {name: int(pid) for name, _, pid in self.starts()}
@@ -154,6 +153,8 @@ def test_a_deployment_is_scaled_through_failovers_and_restarts(tmp_path, monkeyp
                 process.wait(TIMEOUT_S)
             process.kill()
     assert "has failed" not in log.read_text()
+    assert log.read_text().count("The quorum is lost") == 2
+    assert "becomes candidate" not in log.read_text()
     assert "Kubernetes has run on mine." in log.read_text()
     assert not command.kubectl.script.exists()
     (path,) = (tmp_path / "learnetcd").glob("kubectl-*.jsonl.gz")

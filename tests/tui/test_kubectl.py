@@ -3,7 +3,8 @@
 import pytest
 
 from learnetcd.tiny_judge.implementation import load
-from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
+from learnetcd.tiny_stepper.kubectl.outage.run import open_story
+from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE, read_recording
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.util.edits import FOLDER, write_released
 from learnetcd.views.controller.keys import KEYS_BY_NAME
@@ -117,3 +118,29 @@ def test_no_key_breaks_it():
         assert user.app.is_running
 
     use(application(), scenario, size=(170, 46))
+
+
+def test_each_step_of_the_outage_fits_a_small_screen_with_its_output():
+    run = open_story(read_recording(OUTAGE), load(FOLDER))
+
+    async def scenario(user):
+        for beat in run.beats():
+            assert " ".join(f"{beat.caption} {beat.aside}".split()) in words(user)
+            assert " ".join(run.subtitle.split()) in words(user)
+            for row in beat.board.rows:
+                assert all(note.text in user.screen for note in row.notes)
+            await user.type("right")
+
+    use(KubectlApplication(run, folder=FOLDER, path=OUTAGE, animates=False), scenario, (80, 24))
+
+
+def test_down_in_raft_a_write_without_a_quorum_waits_for_a_leader():
+    scenes = open_story(read_recording(OUTAGE), load(FOLDER)).scenes
+    scene = next(scene for scene in scenes if "ConfigMap b waits" in scene.news.text)
+
+    async def scenario(user):
+        assert user.screen.count("✕ crashed  term") == 2
+        assert "for a leader" in user.screen
+
+    run, build = open_request(str(FOLDER), str(OUTAGE), scene.step.number)
+    use(build(run, animates=False), scenario, size=(80, 24))

@@ -1,4 +1,4 @@
-"""`learnetcd tui --scenario kubectl` and `--replay FILE`: open a recording of kubectl."""
+"""Opens a recording of kubectl: `--scenario kubectl`, `kubectl-outage`, or `--replay FILE`."""
 
 from __future__ import annotations
 
@@ -11,14 +11,15 @@ from functools import partial
 from learnetcd.checks.tiny.editions import FOLDER, find_copy
 from learnetcd.errors import UserError
 from learnetcd.tiny_judge.implementation import load
-from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.kubectl.outage.run import open_story
+from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE, read_recording
 from learnetcd.util.text import user_path
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.kubectl_application import KubectlApplication
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.option_names import RAFT_VARIABLE, flag_for_attribute
 
+SCENARIOS = {"kubectl": BUNDLED, "kubectl-outage": OUTAGE}
 UNUSED_OPTIONS = ("members", "seed", "snapshot_count")
 
 
@@ -32,8 +33,8 @@ def open_kubectl(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplic
         if getattr(args, name) is not None:
             raise UserError(f"A recording of kubectl cannot take {flag_for_attribute(name)}.")
     folder = (find_copy(args.tiny, args.own_copies) if args.tiny else FOLDER).resolve()
-    path = user_path(args.replay).resolve() if args.replay else BUNDLED
-    run = KubectlRun(read_recording(path), load(folder))
+    path = user_path(args.replay).resolve() if args.replay else SCENARIOS[args.scenario]
+    run = open_story(read_recording(path), load(folder))
     if run.difference:
         run.seek(len(run.steps))
     elif args.replay:

@@ -9,5 +9,6 @@ none of this needs Kubernetes, Raft or trio.
 
 Modules, in reading order: `recording`, `validation`, `implementation` (a copy's edits),
 `replay`, `causes`, `story`, `reasons`, `vocabulary`, `comparison`; for the TUI,
-`picture`, `calls`, `run`, `excerpt` and `fate`; `live` makes recordings.
+`picture`, `calls`, `run`, `excerpt` and `fate`.
+`outage` tells of the `incidents` in a recording, and `live` makes recordings.
 """

@@ -2,9 +2,15 @@
 
 The file is gzipped, with one JSON object on each line:
 
-    {"format": "learnetcd kubectl", "version": 1, "snapshot": "..."}
-    {"line": "kubectl scale deployment web --replicas=3", "purpose": ""}
-    {"request": "...", "watcher": "", "actor": "kubectl", "status": 200}
+    {"format": "learnetcd kubectl", "version": 2, "snapshot": "..."}
+    {"line": "kubectl scale deployment web --replicas=3", "purpose": "", "output": ""}
+    {"request": "...", "watcher": "", "actor": "kubectl", "status": 200, "ticket": 7}
+
+Version 2 has added `output`, `ticket`, and the lines of an outage:
+
+    {"up": ["m1", "m3"], "leader": ""}
+    {"request": "...", "member": "m1", "actor": "kubectl", "stack": [], "ticket": 7, "error": ""}
+    {"snapshot": "..."}
 
 It has no responses: whichever store replays it supplies those.
 """
@@ -21,14 +27,19 @@ from tempfile import NamedTemporaryFile
 
 from learnetcd.errors import UserError
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_judge.recording import Command, Record, Recording
-from learnetcd.tiny_stepper.kubectl.validation import build, check, decode_checked
+from learnetcd.tiny_judge.recording import Command, Item, Record, Recording, Restore
+from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Members, Stall
+from learnetcd.tiny_stepper.kubectl.validation import build, check, decode_checked, type_hints
 from learnetcd.util.input_limits import KUBECTL_RECORDING
 
 FORMAT = "learnetcd kubectl"
-VERSION = 1
+VERSION = 2
 BUNDLED = Path(__file__).with_name("bundled.jsonl.gz")
 """`python -m tests.real_kubernetes.record_kubectl` writes it."""
+OUTAGE = Path(__file__).with_name("outage.jsonl.gz")
+"""`python -m tests.real_kubernetes.record_outage` writes it."""
+KINDS = {"line": Command, "up": Members, "stack": Stall, "snapshot": Restore}
+"""A field that only one kind of line has. Any other line is a `Record`."""
 SNAPSHOT = {
     "revision": int,
     "compacted": int,
@@ -49,9 +60,9 @@ def write_recording(recording: Recording, path: Path) -> None:
         Path(file.name).replace(path)
 
 
-def encode_item(item: Command | Record) -> str:
+def encode_item(item: Item) -> str:
     """One line of the file."""
-    return json.dumps({name: getattr(item, name) for name in item.__dataclass_fields__})
+    return json.dumps({name: getattr(item, name) for name in type_hints(type(item))})
 
 
 def read_recording(path: Path = BUNDLED) -> Recording:
@@ -102,10 +113,22 @@ def _check_snapshot(text: object) -> None:
         check(part, hint, f"snapshot.{name}")
 
 
-def _decode_item(line: bytes) -> Command | Record:
+def _decode_item(line: bytes) -> Item:
     fields = json.loads(line)
     check(fields, dict, "the line")
-    item: Command | Record = build(Command if "line" in fields else Record, fields)
-    if isinstance(item, Record):
-        decode_checked(item.request, api.Request | api.Watch | api.Cancel, "request")
+    item: Item = build(next((KINDS[name] for name in KINDS if name in fields), Record), fields)
+    match item:
+        case Record() | Stall():
+            decode_checked(item.request, api.Request | api.Watch | api.Cancel, "request")
+        case Restore():
+            _check_snapshot(item.snapshot)
+    if isinstance(item, Members | Stall):
+        _check_names(item)
     return item
+
+
+def _check_names(item: Members | Stall) -> None:
+    names = [item.member] if isinstance(item, Stall) else [*item.up, *filter(None, [item.leader])]
+    for name in names:
+        if name not in NAMES:
+            raise ValueError(f"a member is {name!r:.40}, but must be one of {', '.join(NAMES)}")

@@ -37,7 +37,7 @@ from learnetcd.tiny_stepper.kubectl.vocabulary import Vocabulary
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards
-from learnetcd.view_model.model import Beat, StageView
+from learnetcd.view_model.model import Beat, Frame, StageView
 from learnetcd.view_model.run import Film
 
 
@@ -55,10 +55,13 @@ class KubectlRun(Film):
         """Which of the current step's calls `code` shows."""
         self._tracer = Tracer(recording, code)
         self._views: dict[int, list[CodeView]] = {}
-        folded = list(self._choose(every))
+        super().__init__("", self._tell(every))
         if not self.steps:
             raise UserError("This recording has no request from kubectl or a controller.")
-        super().__init__("", list(self._build_beats(folded)))
+
+    def _tell(self, steps: list[Step]) -> list[Beat]:
+        """Fill `steps`, and return their beats."""
+        return list(self._build_beats(list(self._choose(steps))))
 
     def _choose(self, steps: list[Step]) -> Iterator[str]:
         """Fill `steps`, and yield what was folded before each. What matters is never folded."""
@@ -81,9 +84,7 @@ class KubectlRun(Film):
                 folded[fold] += 1
 
     def _build_beats(self, folded: list[str]) -> Iterator[Beat]:
-        # A beat needs a frame even below a board, but a bare store has no members.
-        animation = Animation(["etcd"])
-        frame = animation.frame([animation.member("etcd", "leader", 1, "", Log(), 0)])
+        animation, frame = blank_animation()
         boards = list(draw_boards(self.recording, [step.number for step in self.steps]))
         if difference := self.difference:
             ours, theirs = difference.expected.outcome, difference.found.outcome
@@ -135,7 +136,7 @@ class KubectlRun(Film):
         return replace(super().view(), title=title)
 
     @property
-    def purpose(self) -> str:
+    def subtitle(self) -> str:
         """What the current command is for, as a comment. Beside the title, it would be cut off."""
         return heading_parts(self.step.command)[1] if self.step.command else ""
 
@@ -160,6 +161,12 @@ class KubectlRun(Film):
     def code(self, beat: Beat) -> CodeView:
         """The selected call of the current request."""
         return self.calls()[self.call] if self.calls() else NO_CODE
+
+
+def blank_animation() -> tuple[Animation, Frame]:
+    """A beat needs a frame even below a board, but a bare store has no members."""
+    animation = Animation(["etcd"])
+    return animation, animation.frame([animation.member("etcd", "leader", 1, "", Log(), 0)])
 
 
 def _label(step: Step) -> str:

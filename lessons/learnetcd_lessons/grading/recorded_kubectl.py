@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import groupby
 from pathlib import Path
+from textwrap import wrap
 
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.tiny_judge.implementation import load
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
-from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.kubectl.outage.run import OutageRun, open_story, transcript
+from learnetcd.tiny_stepper.kubectl.outage.story import Topic
+from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.kubectl.story import Narrator, describe, heading
@@ -18,6 +22,9 @@ from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 
 STEP_COMMAND = f"learnetcd tui --tiny {OWN_FOLDER} --scenario kubectl"
+WRONG = "Your store gives a wrong response, so the replay ends here:"
+OUTAGE_PARTS: dict[str, Topic] = {"leader": "wait", "quorum": "quorum lost", "restore": "restore"}
+"""The topic with which each part begins."""
 
 
 def replay_commands(program: Path, words: Sequence[str]) -> str:
@@ -37,9 +44,30 @@ def replay_commands(program: Path, words: Sequence[str]) -> str:
     lines = [line for step in agreed for line in narrator.tell(step)]
     lines += narrator.count_folded()
     if len(agreed) < len(steps):
-        lines += ["", "Your store gives a wrong response, so the replay ends here:", ""]
+        lines += ["", WRONG, ""]
         lines += [str(difference), "", f"To step through it: {STEP_COMMAND}"]
     return "\n".join(lines).strip()
+
+
+def replay_outage(program: Path, part: str) -> str:
+    """Tell one part of the recorded outage, unless the store responds wrongly to it."""
+    if part not in OUTAGE_PARTS:
+        raise unknown_name_error("part of the outage", part, OUTAGE_PARTS)
+    run = open_story(read_recording(OUTAGE), load(program))
+    if not isinstance(run, OutageRun):
+        return f"{WRONG}\n\n{run.difference}\n\nTo step through it: {STEP_COMMAND}-outage"
+    topics = [scene.news.topic for scene in run.scenes]
+    starts = [topics.index(topic) for topic in OUTAGE_PARTS.values()]
+    position = list(OUTAGE_PARTS).index(part)
+    scenes = run.scenes[starts[position] : [*starts, None][position + 1]]
+    lines = []
+    for _, group in groupby(scenes, lambda scene: id(scene.step.command)):
+        own = list(group)
+        lines.append(transcript(own[-1]))
+        lines += (f"    {scene.news.text}" for scene in own)
+        if own[-1].news.topic != "request":
+            lines += (f"    {line}" for line in wrap(own[-1].news.reason, 90))
+    return "\n".join(lines)
 
 
 def render_kubectl_page(program: Path) -> str:
@@ -47,7 +75,7 @@ def render_kubectl_page(program: Path) -> str:
     run = KubectlRun(read_recording(), load(program))
     beats = []
     for number, beat in enumerate(run.beats()):
-        command = f"{run.seek(number).title}  {run.purpose}".rstrip()
+        command = f"{run.seek(number).title}  {run.subtitle}".rstrip()
         calls = run.calls()
         why = f"{command} — {describe(run.step).detail}"
         if run.is_at_difference and (difference := run.difference):

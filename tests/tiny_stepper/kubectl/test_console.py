@@ -18,7 +18,7 @@ def console_for(items, when_drained=lambda: None):
     waiting = iter(items)
 
     def follow(delay_s=0):
-        yield from filter(None, map(tape.add, waiting))
+        yield from (tape.add(item) or item for item in waiting)
         when_drained()
 
     members = SimpleNamespace(source=FOLDER)

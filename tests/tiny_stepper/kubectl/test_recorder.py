@@ -1,6 +1,7 @@
 """The recorder on real members, and on an audit log."""
 
 import json
+import shutil
 import subprocess
 from contextlib import ExitStack, closing
 from datetime import UTC, datetime
@@ -12,7 +13,8 @@ import pytest
 from learnetcd.etcd.server.local.tiny_kubernetes import find_leader
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_judge.recording import Recording
+from learnetcd.tiny_judge.recording import Command, Record, Recording, Restore
+from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Members, Stall
 from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
 from learnetcd.tiny_stepper.kubectl.live.recorder import Note, Recorder
 from learnetcd.tiny_stepper.kubectl.replay import play
@@ -68,7 +70,7 @@ def test_a_request_waits_for_the_status_of_its_call(monkeypatch):
     finished = call("kubectl/v1", 10, 16, "patch")
     begun = json.loads(finished) | {"stage": "RequestReceived", "responseStatus": {}}
     with TemporaryDirectory() as folder, closing(Recorder(Path(folder))) as recorder:
-        recorder._arrived.put(Note(1, False, 0, 15, "", api.encode(UPDATE)))
+        recorder._arrived.put(Note(0, 1, False, 0, 15, "", api.encode(UPDATE)))
         with Path(folder, "audit.log").open("a") as log:
             print(json.dumps(begun), file=log, flush=True)
             assert not list(recorder.take())
@@ -110,7 +112,11 @@ def test_each_write_is_recorded_once_through_a_failover_and_a_restart():
 
         def keys():
             items.extend(recorder.take(delay_s=0))
-            return [getattr(item, "line", None) or item.message.key for item in items]
+            return [
+                getattr(item, "line", None) or item.message.key
+                for item in items
+                if isinstance(item, Command | Record)
+            ]
 
         members.processes.kill(put("a"))
         subprocess.run(["sh", script, "get", "pods", "--token=hunter2"], check=True)
@@ -135,3 +141,43 @@ def test_each_write_is_recorded_once_through_a_failover_and_a_restart():
         wait_until(lambda: len(transactions()) == 3)
         assert [step.outcome.response.succeeded for step in transactions()] == [True, False, True]
         assert "hunter2" not in repr(items)
+
+
+@pytest.mark.outside
+def test_a_lost_quorum_a_failed_write_and_a_restore_are_recorded():
+    with ExitStack() as stack:
+        folder = Path(stack.enter_context(TemporaryDirectory()))
+        recorder = stack.enter_context(closing(Recorder(folder)))
+        members = TinyMembers(FOLDER, folder, v3=True, tap=recorder.socket)
+        stack.callback(members.close)
+        items = []
+
+        def etcdctl(name, *args):
+            return run_program("etcdctl", f"--endpoints={members.urls[name]}", *args).out
+
+        def wait_for(is_wanted):
+            wait_until(lambda: items.extend(recorder.take(delay_s=0)) or any(map(is_wanted, items)))
+
+        def put(key):
+            wait_until(lambda: etcdctl("m1", "put", key, "hunter2"))
+            wait_for(lambda item: isinstance(item, Record) and f'"{key}"' in item.request)
+
+        members.start()
+        put("kept")
+        wait_until(lambda: etcdctl("m1", "snapshot", "save", str(folder / "backup")))
+        put("forgotten")
+        members.processes.kill("m2", "m3")
+        wait_for(lambda item: item == Members(["m1"]))
+        assert not etcdctl("m1", "put", "failed", "hunter2")
+        wait_for(lambda item: isinstance(item, Stall) and item.error and "failed" in item.request)
+
+        members.processes.kill("m1")
+        for name in NAMES:
+            shutil.rmtree(folder / name)
+            subprocess.run([*members._command(name), "--restore", folder / "backup"], check=True)
+        members.start()
+        put("new")
+    (restore,) = (item for item in items if isinstance(item, Restore))
+    assert "hunter2" not in repr(items) + restore.snapshot
+    *_, step = play(Recording(items=[*items, Record(api.encode(api.Range(api.Keys())))]))
+    assert [kv.key for kv in step.outcome.response.results[0].kvs] == ["kept", "new"]

@@ -17,7 +17,12 @@ from learnetcd.tiny_judge.implementation import released
 from learnetcd.tiny_judge.recording import Command, Record, Recording
 from learnetcd.tiny_stepper.kubectl.live import session
 from learnetcd.tiny_stepper.kubectl.live.privacy import abridge, censor
-from learnetcd.tiny_stepper.kubectl.recording import FORMAT, read_recording, write_recording
+from learnetcd.tiny_stepper.kubectl.recording import (
+    FORMAT,
+    VERSION,
+    read_recording,
+    write_recording,
+)
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.kubectl.story import tell
@@ -62,7 +67,7 @@ def test_version_1_opens(tmp_path):
         (packed([]), "corrupt"),
         (packed(HEADER, {"request": "7"}), "corrupt"),
         (packed(HEADER, {"line": 7}), "corrupt"),
-        (packed(HEADER | {"version": 2}), "Upgrade"),
+        (packed(HEADER | {"version": VERSION + 1}), "Upgrade"),
         (gzip.compress(b" " * (KUBECTL_RECORDING.maximum + 1), 1), "over the limit"),
     ],
     ids=range(8),

@@ -9,7 +9,9 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.tiny_judge.implementation import FILES, load
-from learnetcd.tiny_stepper.kubectl.recording import BUNDLED
+from learnetcd.tiny_stepper.kubectl.outage.reasons import REPAIR
+from learnetcd.tiny_stepper.kubectl.outage.run import open_story
+from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.view_model.run import Run
 from learnetcd.views.controller.keys import KEYS_BY_NAME
@@ -92,13 +94,15 @@ class KubectlApplication(RunApplication):
             marks=("wrong response",) if story.is_at_difference else (),
             clock=f"{view.number + 1}/{len(view.stops)}",
             can_play=False,
-            subtitle="" if self.pane.tab == "code" else story.purpose,
+            subtitle="" if self.pane.tab == "code" else story.subtitle,
             is_in_flight=False,  # or the last caption would stand below the next command
             prefers_pane=self.size.height < ROOMY_HEIGHT,
             keys=self._keys(state),
         )
 
     def _ending(self) -> str:
+        if self._path == OUTAGE:
+            return REPAIR
         if self._path != BUNDLED:
             return LAST
         return f"{ALL_RIGHT if self.story.implementation.edited else CONCLUSION}\n{NEXT_STEP}"
@@ -162,7 +166,7 @@ class KubectlApplication(RunApplication):
         self._tried = self._seen
         old = self.story
         try:
-            new = KubectlRun(old.recording, load(self._folder))
+            new = open_story(old.recording, load(self._folder))
         except UserError as error:
             self.player.notice = f"{error}. This run still has your earlier code."
         else:

@@ -9,10 +9,9 @@ from pathlib import Path
 
 from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
 from learnetcd.tiny_stepper.kubectl.fate import fate_below_caption
+from learnetcd.tiny_stepper.kubectl.outage.raft import raft_opening
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
-from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.tiny_application import TinyApplication
@@ -28,13 +27,13 @@ NOT_SAVED = "A recorded request cannot be saved. Press Esc to return to kubectl.
 
 
 def open_request(folder: str, path: str, number: int) -> tuple[Run, Callable[..., RunApplication]]:
-    """Elect a leader, create the watcher, and stop when the request has arrived."""
-    whole = read_recording(Path(path))
-    step = next(step for step in play(whole) if step.number == number)
-    recording = excerpt(whole, number)
+    """Crash the members that were down, elect a leader, and stop at the request's arrival."""
+    recording, commands, step = raft_opening(read_recording(Path(path)), number)
     watcher = Watcher(Path(folder), SEEDS[3], latency_ms=LATENCY_MS, v3=True, recording=recording)
     run = watcher.run
-    for _ in range(MAX_OPENING_STEPS):
+    for command in commands:
+        run.perform(command)
+    for _ in range(MAX_OPENING_STEPS if recording.requests else 0):
         if len(run.moment.requests) > len(recording.watches) or run.moment.failures:
             break
         run.next()

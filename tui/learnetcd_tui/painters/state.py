@@ -70,7 +70,7 @@ class StageState:
     marks: tuple[str, ...] = ()
     """For the title, besides the frame's own: `real members`, a watched value."""
     subtitle: str = ""
-    """A row below the title."""
+    """Rows below the title."""
     clock: str = ""
     """What the title shows in place of the time and the step."""
     goals: tuple[GoalStatus, ...] = ()

@@ -14,7 +14,7 @@ from learnetcd.view_model.layout.diagram.backdrop import Backdrop
 from learnetcd.view_model.model.titles import LIVE_TITLE, PAPER_RULES, PLAIN_TITLE
 from learnetcd.view_model.pictures import TITLES
 from learnetcd.view_model.target import Target
-from learnetcd_tui.canvas import Line, width_of
+from learnetcd_tui.canvas import Line, width_of, wrap
 from learnetcd_tui.painters.board import draw_cluster_badge
 from learnetcd_tui.painters.grid import clip_text
 from learnetcd_tui.painters.keys import PLAY
@@ -41,8 +41,9 @@ def draw_title(state: StageState, width: int, *, offers_help: bool = True) -> li
     name_width = _spare_width(state, parts, room, name_width=0)
     left = _draw_left(state, parts, name_width).fit(room - corner.width)
     rows = [left.pad_to(room - corner.width).append(corner).append(help_offer)]
-    if state.subtitle:
-        rows.append(Line(clip_text(f"   {state.subtitle}", width), "title"))
+    for text in state.subtitle.splitlines():
+        parts_of_text = [text] if width_of(text) < width else wrap(text, width - 1)
+        rows += (Line(f" {part}", "title") for part in parts_of_text)
     overflow = Line()
     if _has_other_rules(state) and "rules" not in parts:
         overflow.add(f" rules: {state.view.rules}", "dim")

@@ -17,7 +17,7 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from datetime import datetime
 from pathlib import Path
 from select import select
-from textwrap import indent
+from textwrap import indent, wrap
 from typing import NoReturn
 
 from platformdirs import user_state_path
@@ -27,8 +27,11 @@ from learnetcd.etcd.server.local.control_plane import POLL_S
 from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.etcd.server.local.tiny_kubernetes import find_leader, record_run, require_running
 from learnetcd.tiny_judge.implementation import load
+from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.kubectl.live.recorder import DELAY_S
 from learnetcd.tiny_stepper.kubectl.live.session import Session
+from learnetcd.tiny_stepper.kubectl.outage.story import OF_MEMBERS, Outage
 from learnetcd.tiny_stepper.kubectl.recording import read_recording, write_recording
 from learnetcd.tiny_stepper.kubectl.story import Narrator
 from learnetcd.tiny_stepper.kubectl.vocabulary import Vocabulary
@@ -38,6 +41,7 @@ from learnetcd.util.platforms import shell_command
 RECORDING_FILE = "kubectl-{:%Y%m%d-%H%M%S-%f}.jsonl.gz"
 MAX_HELD_LINES = 200
 """How much of the story is told late, after the TUI has closed."""
+WIDTH = 79
 QUIET_S = 1
 """After this long without a request, a command's story is over."""
 OPEN_KEY = b"t"
@@ -52,6 +56,7 @@ Kubernetes is running on {name}. Try this in another terminal:
   kubectl scale deployment web --replicas=3
   kubectl delete pods --all
   kill -9 {pid}   # the leader, {leader}. The others are {others}.
+  kill -9 {second}   # now the quorum is lost. Try a write and a read.
 
 What each command does to etcd appears here. Ctrl+C stops everything.
 """
@@ -103,6 +108,7 @@ def _suggest(session: Session) -> str:
         kubectl=session.plane.kubectl,
         leader=leader,
         pid=pids.pop(leader),
+        second=next(iter(pids.values())),
         others=" and ".join(f"{name} ({pid})" for name, pid in pids.items()),
     )
 
@@ -127,6 +133,7 @@ class Console:
         self.ending = ""
         vocabulary = Vocabulary(knows_code=bool(load(self._source).edited))
         self._narrator = Narrator(vocabulary.explain)
+        self._outage = Outage()
         self._path = user_state_path("learnetcd") / RECORDING_FILE.format(datetime.now())
         self._has_story = False
         self._has_news = False
@@ -167,22 +174,28 @@ class Console:
 
     def finish(self) -> None:
         """Keep the recording. The terminal may be gone, so that comes before any output."""
-        self._has_story |= bool([step for step in self._session.follow(delay_s=0) if step.command])
+        self._has_story |= bool(list(self._follow(delay_s=0)) and self._outage.command)
         is_saved = self._save()
         print(f"\n{self.ending}", flush=True)
         if is_saved:
             command = shell_command("learnetcd", *self._tui("--replay", str(self._path)))
             print(f"To step through your commands again: {command}", flush=True)
 
-    def _follow(self) -> Iterator[str]:
-        for step in self._session.follow():
-            if step.command:
-                yield from self._narrator.tell(step)
+    def _follow(self, delay_s: float = DELAY_S) -> Iterator[str]:
+        for event in self._session.follow(delay_s):
+            if isinstance(event, Step) and event.command:
+                yield from self._narrator.tell(event)
+            if news := self._outage.take(event):
+                if news.topic not in OF_MEMBERS:
+                    yield from self._narrator.announce(self._outage.command)
+                yield news.text
+                yield from wrap(news.reason, WIDTH, initial_indent="    ", subsequent_indent="    ")
 
     def _print(self, lines: Iterable[str]) -> None:
         for line in lines:
             print(line, flush=True)
-            self._has_news = self._has_story = True
+            self._has_news = True
+            self._has_story = bool(self._outage.command)
 
     def _save(self) -> bool:
         """Each run has a file of its own, unless it has had no command."""

@@ -20,6 +20,7 @@ from math import inf
 
 from learnetcd.etcd.kubernetes.values import MAGIC, Object, decode, encode
 from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.frames.v3_json import decode_known
 from learnetcd.util.text import shorten
 
 HIDDEN = "…"
@@ -110,6 +111,17 @@ def abridge[Message](request: Message) -> Message:
         case api.Compare(_, "value"):
             return replace(request, operand="")
     return request
+
+
+def abridge_snapshot(snapshot: str) -> str:
+    """Do the same for each version in a store."""
+
+    def build(fields: dict[str, object]) -> object:
+        if isinstance(value := fields.get("value"), str):
+            fields["value"] = _abridge_value(value)
+        return fields
+
+    return api.encode(decode_known(json.dumps(json.loads(snapshot, object_hook=build))))
 
 
 def _abridge_value(value: str) -> str:

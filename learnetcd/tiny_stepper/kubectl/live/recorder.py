@@ -6,6 +6,7 @@ stored. Every member reports every write at the same position, so none is lost w
 
 from __future__ import annotations
 
+import json
 import os
 import shlex
 import time
@@ -17,15 +18,18 @@ from threading import Thread
 from typing import NamedTuple
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_judge.recording import Command, Record
+from learnetcd.tiny_judge.recording import Command, Item, Record
 from learnetcd.tiny_stepper.frames.v3_json import decode_known
 from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
 from learnetcd.tiny_stepper.kubectl.live.privacy import abridge, censor
+from learnetcd.tiny_stepper.kubectl.live.reports import Report, Reports, ticket_of
 
 DELAY_S = 0.3
 """How long a request waits for those that precede it at other members, and for its audit entry."""
 EXTRA_DELAYS = 15
 """How many more such delays it waits for a slow write's audit entry."""
+AUDIT_MEMORY_S = 2
+"""A read is reported a second after it began, when its call may have ended."""
 MAX_NOTES = 20_000
 """Far more than a start takes. Beyond it the members wait, since a gap would falsify the story."""
 CANCEL = api.encode(api.Cancel(0))
@@ -34,6 +38,8 @@ CANCEL = api.encode(api.Cancel(0))
 class Note(NamedTuple):
     """A line from a tap. Notes sort in the order of the log."""
 
+    era: int
+    """How many restores precede it. Each begins a new log."""
     entry: int
     is_read: bool
     number: int
@@ -51,17 +57,20 @@ class Recorder:
         self.flags = self._audit.flags
         self._commands = folder / "commands"
         self._commands.mkdir(0o700)
-        self._typed: list[tuple[float, Command]] = []
-        self._arrived: Queue[Note] = Queue(MAX_NOTES)
+        self._timed: list[tuple[float, Command | Report]] = []
+        """What has no place in the log, and so goes by its time."""
+        self.reports = Reports(lambda request, time: self._audit.cause_of(request, time)[0])
+        self._arrived: Queue[Note | Report] = Queue(MAX_NOTES)
         self._held: list[Note] = []
-        self._last_write = 0, False, 0
+        self._last_write = 0, 0, False, 0
         self.last_time = 0.0
         """When the latest item that `take` has yielded happened."""
         arrived = self._arrived
+        eras: dict[int, int] = {}
 
         class Handler(StreamRequestHandler):
             def handle(self) -> None:
-                for note in _read_notes(iter(self.rfile)):
+                for note in _read_notes(iter(self.rfile), eras):
                     arrived.put(note)
 
         self.socket = folder / "tap"
@@ -80,26 +89,30 @@ class Recorder:
         note = f"printf '%s\\0' \"$@\" > {shlex.quote(str(self._commands))}/$$"
         kubectl.write_text(kubectl.read_text("utf-8").replace("\n", f"\n{note}\n", 1), "utf-8")
 
-    def take(self, delay_s: float = DELAY_S) -> Iterator[Command | Record]:
+    def take(self, delay_s: float = DELAY_S) -> Iterator[Item]:
         """Yield the new items that are at least so old, in their order."""
         until = time.time() - delay_s
+        for note in [self._arrived.get() for _ in range(self._arrived.qsize())]:
+            if isinstance(note, Note):
+                self._held.append(note)
+            else:
+                self._timed.append((note["time"], note))
         self._read_commands(until)
-        self._held += [self._arrived.get() for _ in range(self._arrived.qsize())]
         self._held.sort(reverse=True)
-        self._audit.read(since=self.last_time - 1)
+        self._audit.read(since=self.last_time - AUDIT_MEMORY_S)
         while self._held and self._is_due(self._held[-1], until, delay_s):
             note = self._held.pop()
             if not note.is_read:
-                if note[:3] <= self._last_write:
+                if note[:4] <= self._last_write:
                     continue  # another member has reported it
-                self._last_write = note[:3]
-            yield from self._commands_until(note.time)
+                self._last_write = note[:4]
+            yield from self._timed_until(note.time)
             request = decode_known(note.request)
             actor, status = self._audit.cause_of(request, note.time)
             self.last_time = max(self.last_time, note.time)
-            yield Record(api.encode(abridge(request)), note.watcher, actor, status)
-        if not self._held:
-            yield from self._commands_until(until)
+            ticket = 0 if note.is_read else ticket_of(note.request)
+            yield Record(api.encode(abridge(request)), note.watcher, actor, status, ticket)
+        yield from self._timed_until(min([until, *(note.time for note in self._held)]))
 
     def is_quiet_for(self, seconds: float) -> bool:
         """Whether nothing has happened for so long, and no request is being held back."""
@@ -108,33 +121,50 @@ class Recorder:
     def _is_due(self, note: Note, until: float, delay_s: float) -> bool:
         if self._audit.is_unfinished(note.time):  # only its status tells a retry from a Conflict
             until -= EXTRA_DELAYS * delay_s
-        return note.time <= until or (not note.is_read and note[:3] <= self._last_write)
+        return note.time <= until or (not note.is_read and note[:4] <= self._last_write)
 
     def _read_commands(self, until: float) -> None:
         for file in self._commands.iterdir():
             if (typed_at := file.stat().st_mtime) <= until:
                 arguments = os.fsdecode(file.read_bytes()).split("\0")[:-1]
-                self._typed.append((typed_at, Command(censor(arguments))))
+                self._timed.append((typed_at, Command(censor(arguments))))
                 file.unlink()
-        self._typed.sort(key=lambda typed: typed[0])
+        self._timed.sort(key=lambda typed: typed[0])
 
-    def _commands_until(self, until: float) -> Iterator[Command]:
-        while self._typed and self._typed[0][0] <= until:
-            self.last_time, command = self._typed.pop(0)
-            yield command
+    def _timed_until(self, until: float) -> Iterator[Item]:
+        while self._timed and self._timed[0][0] <= until:
+            happened_at, item = self._timed.pop(0)
+            if isinstance(item, Command):
+                self.last_time = happened_at
+                yield item
+            else:
+                yield from self.reports.read(item)
 
 
-def _read_notes(lines: Iterator[bytes]) -> Iterator[Note]:
-    """Parse one member's lines. When its process ends, so do its watchers."""
+def _read_notes(lines: Iterator[bytes], eras: dict[int, int]) -> Iterator[Note | Report]:
+    """Parse one member's lines. When its process ends, so do its watchers.
+
+    `eras` numbers the cluster IDs, and is shared by all members.
+    """
     watchers: set[str] = set()
-    index = 0
+    name = ""
+    era = index = 0
     for line in lines:
         if not line.endswith(b"\n"):  # it was killed while it wrote this
             break
+        if line.startswith(b"{"):
+            report = json.loads(line)
+            name = report["member"]
+            if "cluster" in report:
+                era = eras.setdefault(report["cluster"], len(eras))
+            yield report
+            continue
         position, number, noted_at, watcher, request = line.decode().rstrip().split("\t")
         index = int(position)
-        yield Note(index, not number, int(number or 0), float(noted_at), watcher, request)
+        yield Note(era, index, not number, int(number or 0), float(noted_at), watcher, request)
         if watcher:  # the first line creates it, and the second removes it
             watchers ^= {watcher}
     for watcher in sorted(watchers):
-        yield Note(index, True, 0, time.time(), watcher, CANCEL)
+        yield Note(era, index, True, 0, time.time(), watcher, CANCEL)
+    if name:
+        yield {"time": time.time(), "member": name, "has_exited": True}

@@ -2,7 +2,7 @@
 
     with closing(Session(folder, source)) as session:
         session.start()
-        for step in session.follow(): ...
+        for event in session.follow(): ...
 
 The members report only requests. A store here executes them again, with the same code, to learn the
 responses.
@@ -20,8 +20,9 @@ from learnetcd.etcd.server.local.processes import Output
 from learnetcd.etcd.server.local.tiny_kubernetes import FLAGS, require_running
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
 from learnetcd.tiny_judge.implementation import Implementation, load
-from learnetcd.tiny_judge.recording import Command, Record, Recording
+from learnetcd.tiny_judge.recording import Command, Item, Recording
 from learnetcd.tiny_judge.replay import Replay, Step
+from learnetcd.tiny_stepper.kubectl.incidents import Members
 from learnetcd.tiny_stepper.kubectl.live.recorder import DELAY_S, Recorder
 from learnetcd.tiny_stepper.kubectl.recording import encode_item
 from learnetcd.tiny_stepper.kubectl.replay import checkpoint
@@ -36,6 +37,7 @@ class Tape:
     def __init__(self, code: Implementation, start: Recording | None = None) -> None:
         self.recording = start or Recording()
         self._size = 0
+        self._members: Members | None = None
         self.reload(code)
 
     @property
@@ -49,15 +51,17 @@ class Tape:
         for item in self.recording.items:
             self._replay.take(item)
 
-    def add(self, item: Command | Record) -> Step | None:
+    def add(self, item: Item) -> Step | None:
         """Record an item, and execute it."""
         current = self._replay.command
         # Start-up is left out, or many bugs would first show in an object that no user knows.
         is_first_command = isinstance(item, Command) and current is None
         if is_first_command or self._size > MAX_ITEM_BYTES:
             self.recording = checkpoint(self._replay)
-            self.recording.items += [current] if current else []
+            self.recording.items += filter(None, [self._members, current])
             self._size = 0
+        if isinstance(item, Members):
+            self._members = item
         self.recording.items.append(item)
         self._size += len(encode_item(item))
         return self._replay.take(item)
@@ -87,6 +91,6 @@ class Session:
         self.plane.start(lambda: require_running(self.members))
         self.plane.start_controllers()
 
-    def follow(self, delay_s: float = DELAY_S) -> Iterator[Step]:
-        """Record what has happened since the last call, and yield its requests."""
-        return filter(None, map(self.tape.add, self.recorder.take(delay_s)))
+    def follow(self, delay_s: float = DELAY_S) -> Iterator[Step | Item]:
+        """Record and yield what has happened since the last call. A request comes as its step."""
+        return (self.tape.add(item) or item for item in self.recorder.take(delay_s))

@@ -1,0 +1,114 @@
+"""The picture of an outage: the members, what etcd and the cache hold, and what still works.
+
+member      m1        m2        m3
+etcd   [ down ]  [ down ]  [  up  ]
+its data   Deployment web (3 replicas), 3 Pods
+kube-apiserver's cache   Deployment web (3 replicas), 3 Pods
+── What works ──
+writes   no: they need a quorum
+"""
+
+from collections.abc import Iterator, Mapping
+
+from learnetcd.etcd.kubernetes.keys import parse_key
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.replay import Step
+from learnetcd.tiny_stepper.kubectl.incidents import NAMES, QUORUM
+from learnetcd.tiny_stepper.kubectl.outage.story import Outage, is_reload
+from learnetcd.tiny_stepper.kubectl.story import fields_of, name_of
+from learnetcd.util.text import count
+from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.model.board import Board, BoardRow, Part, Text, Tile
+
+KINDS = ("Deployment", "Pod", "ConfigMap")
+"""What the picture lists, from the namespace `default`."""
+WORKS = "What works"
+
+type Objects = dict[str, api.KeyValue]
+
+
+def objects_in(snapshot: str) -> Objects:
+    """The latest version of each key, which may be a tombstone."""
+    return {event.kv.key: event.kv for event in api.decode(snapshot)[2]}
+
+
+def update_cache(cache: Objects, step: Step) -> None:
+    """kube-apiserver's cache learns only from its own lists, and from its watchers."""
+    message, response = step.record.message, step.outcome.response
+    if is_reload(step.record) and isinstance(message, api.Range) and response:
+        for key in [key for key in cache if key in message.keys]:
+            del cache[key]
+        cache.update((kv.key, kv) for kv in response.results[0].kvs)
+    for events in step.outcome.events.values():
+        cache.update((event.kv.key, event.kv) for event in events)
+
+
+def draw_outage(outage: Outage, snapshot: str, cache: Objects) -> Board:
+    """Revisions appear only after a restore, which is when they matter."""
+    stored = [Text(_summarize(objects_in(snapshot)))]
+    cached = [Text(_summarize(cache))]
+    is_wrong = outage.has_restored and cached != stored
+    if is_wrong:
+        cached = [Text(cached[0].text, "bad")]
+    if outage.has_restored:
+        stored.append(Text(f"at revision {api.decode(snapshot)[0]}"))
+    if outage.reloading:
+        cached = [Text("dropped", "bad")]
+    elif outage.ahead:
+        cached.append(Text(f"at revision {max(outage.ahead.values())}", "bad"))
+    parts: list[Part] = [
+        BoardRow("etcd", "etcd"),
+        *_members(outage),
+        BoardRow("data", "etcd's data", notes=tuple(stored)),
+        BoardRow("cache", "kube-apiserver's cache", notes=tuple(cached)),
+    ]
+    labels = "writes", "consistent reads", "lists from the cache"
+    for label, verdict in zip(labels, _verdicts(outage, is_wrong), strict=True):
+        parts.append(BoardRow(label, label, group=WORKS, notes=(verdict,)))
+    return build_board("member", NAMES, parts)
+
+
+def _members(outage: Outage) -> Iterator[Tile]:
+    for column, name in enumerate(NAMES):
+        if name == outage.members.leader:
+            yield Tile(name, "etcd", column, column, "leader", "good", "filled")
+        elif name in outage.members.up:
+            yield Tile(name, "etcd", column, column, "up")
+        else:
+            yield Tile(name, "etcd", column, column, "down", "bad")
+
+
+def _verdicts(outage: Outage, is_cache_wrong: bool) -> tuple[Text, Text, Text]:
+    writes = Text("yes: kubectl create, scale, delete", "good")
+    reads = Text("yes: kubectl get", "good")
+    lists = Text("yes: what controllers see", "good")
+    if is_cache_wrong:
+        writes = Text("yes, but controllers miss them", "bad")
+        reads = Text("one object: yes. Lists: wrong", "bad")
+        lists = Text("wrong: they show what is gone", "bad")
+    if len(outage.members.up) < QUORUM:
+        writes = reads = Text("no: they need a quorum", "bad")
+        lists = Text("yes, at first: they do not ask etcd", "good")
+    elif not outage.members.leader:
+        writes = reads = Text("they wait for an election", "active")
+    if outage.reloading:
+        lists = Text("no: the cache must be filled again", "bad")
+    return writes, reads, lists
+
+
+def _summarize(objects: Mapping[str, api.KeyValue]) -> str:
+    """For example, `Deployment web (3 replicas), 3 Pods`."""
+    found: dict[str, list[api.KeyValue]] = {kind: [] for kind in KINDS}
+    for kv in objects.values():
+        name = parse_key(kv.key.encode("latin-1", "replace"))
+        if kv.version and name and name.namespace == "default" and name.kind in found:
+            found[name.kind].append(kv)
+    texts = []
+    for kind, kvs in found.items():
+        if len(kvs) == 1 and kind != "Pod":
+            replicas = fields_of(kvs[0].value).get("spec.replicas", "")
+            detail = f" ({count(int(replicas), 'replica')})" if replicas.isdecimal() else ""
+            texts.append(name_of(kvs[0].key) + detail)
+        elif kvs:
+            texts.append(count(len(kvs), kind))
+    return ", ".join(texts) or "no Deployments, Pods or ConfigMaps"

@@ -1,0 +1,178 @@
+"""An outage as a run for the views: kubectl's output, and one beat for each of its causes.
+
+run = open_story(read_recording(OUTAGE), load(Path("my_etcd")))
+print(run.transcript, run.next().beat.caption)
+"""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.implementation import Implementation, released
+from learnetcd.tiny_judge.recording import Command, Item, Record, Recording, Restore
+from learnetcd.tiny_judge.replay import Outcome, Replay, Step
+from learnetcd.tiny_stepper.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Members, Stall
+from learnetcd.tiny_stepper.kubectl.outage import reasons
+from learnetcd.tiny_stepper.kubectl.outage.picture import draw_outage, objects_in, update_cache
+from learnetcd.tiny_stepper.kubectl.outage.story import (
+    OF_MEMBERS,
+    UNKNOWN_EFFECT,
+    News,
+    Outage,
+    has_effect,
+)
+from learnetcd.tiny_stepper.kubectl.outage.waiting import waiting_views
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun, blank_animation
+from learnetcd.tiny_stepper.kubectl.story import APISERVER, KUBECTL, describe, key_of, resource_of
+from learnetcd.util.text import printable
+from learnetcd.view_model.code import CodeView
+from learnetcd.view_model.focus.boards import with_boards
+from learnetcd.view_model.model import Beat, StageView
+from learnetcd.view_model.model.board import Board
+
+TITLE = "An outage, seen from kubectl"
+NO_REQUEST = Record(api.encode(api.Txn()))
+
+
+def open_story(recording: Recording, code: Implementation) -> KubectlRun:
+    """Tell a recording as an outage if it has one, unless the code has a bug to show first."""
+    has_outage = any(map(_is_trouble, recording.items))
+    if has_outage and not (code.edited and find_difference(recording, code)):
+        return OutageRun(recording, code)
+    return KubectlRun(recording, code)
+
+
+def _is_trouble(item: Item) -> bool:
+    """The loss of one member is none, unless a request fails."""
+    match item:
+        case Stall():
+            return bool(item.error) and item.actor == KUBECTL
+        case Members():
+            return len(item.up) < len(NAMES) - 1
+    return isinstance(item, Restore)
+
+
+@dataclass(frozen=True)
+class OutageScene:
+    """What one beat shows."""
+
+    step: Step
+    """For anything but a request that the store executes, it has only a position and a command."""
+    news: News
+    board: Board
+    has_output: bool
+
+
+class OutageRun(KubectlRun):
+    """`e` shows where a request waits, or else its calls in the store."""
+
+    def _tell(self, steps: list[Step]) -> list[Beat]:
+        self.scenes = _merge(_find_scenes(self.recording, steps))
+        self.steps = [scene.step for scene in self.scenes]
+        animation, frame = blank_animation()
+        beats = []
+        given = set()
+        for previous, scene in zip([*self.scenes[:1], *self.scenes], self.scenes, strict=False):
+            news = scene.news
+            why = "\n".join(filter(None, [news.reason, reasons.DETAILS.get(news.topic)]))
+            label = news.topic if news.topic in OF_MEMBERS else ""
+            animation.add("response", news.text, frame, why=why or news.text, label=label, focus="")
+            is_repeated = news.topic == "request" and news.reason in given
+            given.add(news.reason)
+            beat = replace(animation.beats[-1], aside="" if is_repeated else news.reason)
+            beats.append(with_boards(beat, previous.board, scene.board))
+        return beats
+
+    def view(self) -> StageView:
+        """The command is in `subtitle`, above its output."""
+        return replace(super().view(), title=TITLE)
+
+    @property
+    def subtitle(self) -> str:
+        """The terminal in which kubectl runs."""
+        return transcript(self.scenes[self._number])
+
+    def calls(self) -> list[CodeView]:
+        """The functions that the current request is in."""
+        item = self.recording.items[self.step.number]
+        if isinstance(item, Stall):
+            return waiting_views(item, Path(next(iter(self.implementation.texts))).parents[1])
+        return super().calls() if isinstance(item, Record) else []
+
+
+def transcript(scene: OutageScene) -> str:
+    """A scene's command, and what it has printed by then."""
+    command = scene.step.command or Command("")
+    parts = command.line and f"$ {command.line}", command.purpose and f"# {command.purpose}"
+    output = command.output.splitlines() if scene.has_output else []
+    return "\n".join(map(printable, ["  ".join(filter(None, parts)), *output]))
+
+
+def _find_scenes(recording: Recording, steps: list[Step]) -> Iterator[OutageScene]:
+    replay, outage = Replay(recording.snapshot, released()), Outage()
+    cache = objects_in(recording.snapshot)
+    tickets = {step.record.ticket for step in steps if has_effect(step)}
+    has_output = False
+    for item in recording.items:
+        step = replay.take(item)
+        news = outage.take(step or item)
+        if step:
+            update_cache(cache, step)
+            news = news or _tell_request(step, outage.members)
+        if isinstance(item, Command):
+            has_output = "resourceVersion=0" in item.line
+            if has_output:  # such a list has no request to etcd that could tell of it
+                news = reasons.WITHOUT_CACHE if outage.reloading else reasons.FROM_CACHE
+        if not (news and replay.command):
+            continue
+        if isinstance(item, Stall) and news.reason == UNKNOWN_EFFECT:  # a replay can look ahead
+            fate = reasons.TAKES_EFFECT if item.ticket in tickets else reasons.TAKES_NO_EFFECT
+            news = replace(news, reason=f"{news.reason} {fate}")
+        has_output = has_output or news.topic not in ("wait", *OF_MEMBERS)
+        snapshot = replay.store.snapshot() if replay.store else replay.snapshot
+        step = step or Step(replay.number, replay.command, NO_REQUEST, Outcome())
+        yield OutageScene(step, news, draw_outage(outage, snapshot, cache), has_output)
+
+
+def _tell_request(step: Step, members: Members) -> News | None:
+    """A request that nothing has disturbed."""
+    line, actor = describe(step), step.record.actor
+    if line.fold or actor == APISERVER:
+        return None
+    text = line.text
+    if line.kind == "cached list":  # it is consistent, unlike the picture's lists from the cache
+        text = f"{printable(actor) or 'a client'} lists {resource_of(key_of(step))}"
+    reason = reasons.REQUESTS.get(line.kind, "")
+    if actor != KUBECTL:
+        reason = reasons.CONTROLLERS
+    elif line.kind == "update" and len(members.up) < len(NAMES):
+        reason = reasons.DEGRADED
+    return News("request", f"{text}.", reason)
+
+
+def _merge(scenes: Iterator[OutageScene]) -> list[OutageScene]:
+    """Let a scene replace those before it that only lead up to it."""
+    kept: list[OutageScene] = []
+    for scene in scenes:
+        news = scene.news
+        if kept and _leads_up_to(kept[-1], scene) and describe(kept[-1].step).kind == "exists":
+            continue  # kube-apiserver only confirms it
+        while kept and _leads_up_to(kept[-1], scene):
+            if kept[-1].news.topic == "restore":
+                news = kept[-1].news
+            kept.pop()
+        kept.append(replace(scene, news=news))
+    return kept
+
+
+def _leads_up_to(earlier: OutageScene, later: OutageScene) -> bool:
+    """Stopping and starting the members are part of a restore, and a read is part of an update."""
+    if earlier.step.command is not later.step.command:
+        return False
+    if earlier.news.topic == "request" and later.step.record is not NO_REQUEST:
+        return (earlier.step.record.actor == KUBECTL) == (later.step.record.actor == KUBECTL)
+    if later.news.topic == "restore":
+        return earlier.news.topic in OF_MEMBERS
+    return (earlier.news.topic, later.news.topic) == ("restore", "quorum back")
