@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
 from http import HTTPStatus
+from textwrap import wrap
 from typing import Literal
 
 from learnetcd.etcd.kubernetes.keys import parse_key
@@ -33,6 +34,7 @@ APISERVER = "kube-apiserver"
 KUBECTL = "kubectl"
 EVENTS = "/registry/events/"
 POD_TEMPLATE_HASH = re.compile(r"-[0-9b-f]{8,10}-")
+DETAIL_WIDTH = 76
 MAX_CHANGES = 2
 MAX_NAME_LENGTH = 60
 WRITES = ("create", "update", "mark", "delete")
@@ -88,7 +90,7 @@ class Narrator:
         line = describe(step)
         fold = fold_after(self._previous, line)
         command = self._causes.attribute(step).command
-        if command is step.command or not fold:
+        if not (fold and self._is_told(command)):
             yield from self.announce(command)
         if fold:
             self._folded[fold] += 1
@@ -96,15 +98,18 @@ class Narrator:
             self._previous = line
             yield line.text
             below = self._explain(step) if self._explain else line.detail
-            yield from (f"    {text}" for text in below.splitlines())
+            for text in below.splitlines():
+                yield from (f"    {part}" for part in wrap(text, DETAIL_WIDTH))
 
     def announce(self, command: Command | None) -> Iterator[str]:
         """Yield a command's heading, unless it is the latest one."""
         if command and not (self._told and command is self._told[-1]):
             yield from self.count_folded()
-            is_told = any(command is earlier for earlier in self._told)
-            yield f"{heading(command)}  (continued)" if is_told else heading(command)
+            yield heading(command) + ("  (continued)" if self._is_told(command) else "")
             self._told.append(command)
+
+    def _is_told(self, command: Command | None) -> bool:
+        return any(command is earlier for earlier in self._told)  # an equal one is a repetition
 
     def count_folded(self) -> Iterator[str]:
         """Yield a line about the folded requests since the last such line, if there are any."""

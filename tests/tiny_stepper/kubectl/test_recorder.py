@@ -64,6 +64,15 @@ def test_a_call_causes_only_requests_for_its_own_resource(tmp_path, resource, ke
         assert log.cause_of(api.Range(api.only(f"/registry/{key}")), 15)[0] == actor
 
 
+def test_a_list_is_not_ascribed_to_a_controller_that_creates_an_object_meanwhile(tmp_path):
+    with closing(AuditLog(tmp_path)) as log:
+        calls = call("kubectl/v1", 10, 20, "list", name=None)
+        calls += call(CONTROLLER, 10, 20, "create", name=None)
+        (tmp_path / "audit.log").write_text(calls)
+        log.read(since=0)
+        assert log.cause_of(api.Range(api.only("/registry/deployments")), 15)[0] == "kubectl"
+
+
 @pytest.mark.outside
 def test_a_request_waits_for_the_status_of_its_call(monkeypatch):
     monkeypatch.setattr("learnetcd.tiny_stepper.kubectl.live.recorder.time.time", lambda: 16)

@@ -16,6 +16,7 @@ from math import inf
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from learnetcd.etcd.kubernetes.keys import parse_key
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.kubectl.story import APISERVER, is_event, resource_of
 
@@ -26,6 +27,7 @@ POLICY = {
 }
 """The level `Metadata` leaves out the objects themselves."""
 WRITES = ("create", "update", "patch", "delete", "deletecollection")
+LISTS = ("list", "deletecollection")
 WATCH_START_S = 1
 """A watch lasts for minutes, but creates a watcher only at its start."""
 
@@ -116,7 +118,8 @@ def _could_cause(call: Call, request: object) -> bool:
             if expected and call.verb == "create" and "name" not in target:
                 return False  # a new Pod has no name yet, but it is not this older object
         case api.Range(api.Keys(key)):
-            fits = call.verb != "watch"
+            is_list = parse_key(key.encode("latin-1", "replace")) is None
+            fits = call.verb in LISTS if is_list else call.verb != "watch"
         case api.Watch(api.Keys(key)):
             fits = call.verb == "watch" and is_event(key)  # any other is the watch cache's
         case _:
