@@ -23,7 +23,7 @@ DEFINITIONS: dict[Term, str] = {
     "condition": "Each write has a condition on mod_revision, the revision of the key's last "
     "write. For a key that does not exist yet, that is 0.",
 }
-FAILED_CONDITIONS = ("exists", "conflict", "retried")
+FAILED_CONDITIONS: tuple[Kind, ...] = ("exists", "conflict", "retried")
 SENTENCES: dict[Kind, str] = {
     **dict.fromkeys(FAILED_CONDITIONS, "{result}, so etcd writes nothing"),
     **dict.fromkeys(("read", "stale"), "etcd responds that its {result}"),
