@@ -19,10 +19,11 @@ from types import FunctionType, ModuleType
 
 from learnetcd.errors import UserError
 from learnetcd.student_code.feedback import CallResult
-from learnetcd.student_code.guarded_call import call, count_steps
+from learnetcd.student_code.guarded_call import MAX_ITERATIONS, call
 from learnetcd.student_code.parts import FUNCTIONS, PARTS
-from learnetcd.util.blame import EndlessLoop, error_text, last_line
+from learnetcd.util.blame import error_text, last_line
 from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.loop_guard import LoopGuard
 from learnetcd.util.text import join_with_and, read_text
 
 
@@ -77,10 +78,8 @@ def _execute(path: Path, text: str) -> dict[str, object]:
     module.__file__ = str(path)
     sys.modules[module.__name__] = module  # dataclasses look up field types there
     try:
-        with count_steps(str(path), line=1) as steps:
+        with LoopGuard([path], MAX_ITERATIONS):
             exec(compile(text, str(path), "exec"), vars(module))
-    except EndlessLoop as error:
-        raise UserError(f"{path}, line {steps.last}: {error}, while loading the file.") from None
     except SyntaxError as error:
         where = f"{path}, line {error.lineno}" if error.lineno else str(path)
         raise UserError(f"{where}: syntax error: {error.msg}.") from None

@@ -41,11 +41,6 @@ class Implementation:
         """The module whose requests the store expects."""
         return self.methods["Store.restore"].__globals__["api"]
 
-    @property
-    def is_released(self) -> bool:
-        """Whether this is the result of `released`."""
-        return self is released()
-
     @cached_property
     def methods(self) -> dict[str, FunctionType]:
         """Each method, by a name such as `Store.range`."""

@@ -66,7 +66,7 @@ class Replay:
     """A store and its watchers, part of the way through a recording."""
 
     def __init__(self, snapshot: str, code: Implementation, *, is_guarded: bool = True) -> None:
-        """The guard ends endless loops, but makes edited code about twice as slow."""
+        """The guard ends endless loops, but makes the code about twice as slow."""
         self.code = code
         self.snapshot = snapshot
         self.store: Any = None
@@ -76,8 +76,7 @@ class Replay:
         """The position of the latest item."""
         self.command: Command | None = None
         self._files = [*code.texts] or [code.methods[m].__code__.co_filename for m in code.edited]
-        is_needed = is_guarded and not code.is_released
-        self._guard = LoopGuard(self._files if is_needed else (), MIN_ITERATIONS)
+        self._guard = LoopGuard(self._files if is_guarded else (), MIN_ITERATIONS)
         self._guard.limit += ITERATIONS_PER_CHANGE * snapshot.count('"Event"')
 
     @property

@@ -3,7 +3,7 @@
     raft.py, line 12, in tick: this loop never ends.
         while True:
 
-Each guard detects an endless loop by the means that its platform has, and raises `EndlessLoop`.
+`loop_guard` raises `EndlessLoop`.
 """
 
 from __future__ import annotations

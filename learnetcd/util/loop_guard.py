@@ -7,13 +7,14 @@ It counts iterations, so it stops at the same place on every machine, in any thr
 browser, however long a debugger pauses. It needs no trace function, which a debugger or the
 recording of a call may be using. `blame` then finds the loop to quote.
 
-Left out: a call that never returns by itself, such as `sum(itertools.count())`.
+Left out: a call that takes forever without a loop in those files, such as `sum(itertools.count())`.
 """
 
 import sys
-import threading
 from collections.abc import Callable, Iterable
 from pathlib import Path
+from threading import get_ident
+from time import process_time
 from types import CodeType
 
 from learnetcd.util.blame import EndlessLoop
@@ -21,69 +22,75 @@ from learnetcd.util.blame import EndlessLoop
 TOOL = 4
 """An ID of `sys.monitoring` that is not reserved for debuggers, coverage or profilers."""
 
-_guarded_paths: set[str] = set()
-"""Those of every guard so far. All other code runs at full speed."""
-
-
-class _Thread(threading.local):
-    guards: tuple[LoopGuard, ...] = ()
-
-
-_thread = _Thread()
+_guards: dict[int, tuple[LoopGuard, ...]] = {}
+"""Those that each thread has entered, innermost first."""
+_ignored_files: dict[str, None] = {}
+"""Their loops have run without a guard, so Python no longer reports them. That costs no time."""
 
 
 class LoopGuard:
     """Limits the iterations that one thread runs in some files or folders."""
 
-    def __init__(
-        self, paths: Iterable[str | Path], limit: int, progress: Callable[[], object] = lambda: None
-    ) -> None:
-        """Each time that `progress` returns something new, the code gets another `limit`."""
+    def __init__(self, paths: Iterable[str | Path], limit: int, grace_s: float = 0) -> None:
+        """Where no limit is safe for correct code, a loop may go on for `grace_s` of CPU time."""
         self.paths = tuple(map(str, paths))
-        self.limit = limit
-        self._progress = progress
+        self.limit, self.grace_s = limit, grace_s
+        self.progress: Callable[[], object] = lambda: None
+        """The time of grace starts again whenever this returns something new."""
+        self.is_paused = False
+        self._checked_files: list[str] = []
         self.renew()
-        _monitor(self.paths)
+        if sys.monitoring.get_tool(TOOL) is None:
+            sys.monitoring.use_tool_id(TOOL, "learnetcd")
+            sys.monitoring.register_callback(TOOL, sys.monitoring.events.JUMP, _on_jump)
+            sys.monitoring.set_events(TOOL, sys.monitoring.events.JUMP)
 
     def __enter__(self) -> None:
         self.renew()
-        _thread.guards += (self,)
+        _guards[get_ident()] = self, *_guards.get(get_ident(), ())
+        if (files := list(_ignored_files)) != self._checked_files:
+            self._checked_files = files
+            if any(file.startswith(self.paths) for file in files):
+                self._checked_files = []
+                _ignored_files.clear()
+                sys.monitoring.restart_events()
 
     def __exit__(self, *_: object) -> None:
-        _thread.guards = _thread.guards[:-1]
+        if outer := _guards.pop(get_ident())[1:]:
+            _guards[get_ident()] = outer
 
     def renew(self) -> None:
         """Allow another `limit` iterations."""
         self._iterations = 0
-        self._position: object = None
+        self._stalled: tuple[object, float] | None = None
 
     def count(self) -> None:
         """Count one iteration."""
+        if self.is_paused:
+            return
         self._iterations += 1
         if self._iterations > self.limit:
-            previous, self._position = self._position, self._progress()
             self._iterations = 0
-            if self._position == previous:
+            if not (self.grace_s and self._has_grace()):
                 raise EndlessLoop
 
-
-def _monitor(paths: tuple[str, ...]) -> None:
-    monitoring = sys.monitoring
-    if monitoring.get_tool(TOOL) is None:
-        monitoring.use_tool_id(TOOL, "learnetcd")
-        monitoring.register_callback(TOOL, monitoring.events.JUMP, _on_jump)
-        monitoring.set_events(TOOL, monitoring.events.JUMP)
-    if not _guarded_paths.issuperset(paths):
-        _guarded_paths.update(paths)
-        monitoring.restart_events()  # their loops may have run already, as any other code
+    def _has_grace(self) -> bool:
+        position = self.progress()
+        if self._stalled is None or position != self._stalled[0]:
+            self._stalled = position, process_time()
+        return process_time() < self._stalled[1] + self.grace_s
 
 
 def _on_jump(code: CodeType, source: int, target: int) -> object:
     """Each iteration of a loop or a comprehension ends with a jump backward."""
     if target > source:
         return sys.monitoring.DISABLE
-    for guard in reversed(_thread.guards):
-        if code.co_filename.startswith(guard.paths):
+    file = code.co_filename
+    for guard in _guards.get(get_ident(), ()):
+        if file.startswith(guard.paths):
             guard.count()
             return None
-    return None if code.co_filename.startswith(tuple(_guarded_paths)) else sys.monitoring.DISABLE
+    if any(file.startswith(guard.paths) for guards in list(_guards.values()) for guard in guards):
+        return None  # another thread needs it
+    _ignored_files[file] = None
+    return sys.monitoring.DISABLE

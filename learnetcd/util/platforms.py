@@ -278,7 +278,7 @@ def raise_file_limit() -> None:
 
 # --- clocks and alarms ----------------------------------------------------------------------------
 #
-# Windows has no timer signals. It never generates SIGILL or SIGTERM, so a thread simulates those.
+# Windows has no timer signals. It never generates SIGTERM, so a thread simulates that.
 
 
 def uptime_s() -> float:
@@ -287,30 +287,6 @@ def uptime_s() -> float:
         clock = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)  # macOS lacks the former
         return time.clock_gettime(clock)
     return time.monotonic()
-
-
-@contextmanager
-def cpu_alarms(handler: SignalHandler, interval_s: float) -> Iterator[None]:
-    """Call `handler` in the main thread whenever the process has computed for `interval_s`."""
-    if IS_UNIX:
-        with _handling(signal.SIGVTALRM, handler):
-            signal.setitimer(signal.ITIMER_VIRTUAL, interval_s, interval_s)
-            try:
-                yield
-            finally:
-                signal.setitimer(signal.ITIMER_VIRTUAL, 0)
-        return
-
-    due_s = time.process_time() + interval_s
-
-    def call_if_due(number: int, frame: FrameType | None) -> None:
-        nonlocal due_s
-        if time.process_time() >= due_s:
-            due_s = time.process_time() + interval_s
-            handler(number, frame)
-
-    with _handling(signal.SIGILL, call_if_due), _sending(signal.SIGILL, lambda: POLL_INTERVAL_S):
-        yield
 
 
 @contextmanager

@@ -120,7 +120,7 @@ def test_a_stub_loads_and_raises_not_implemented(name):
     [
         ("return 1 / 0", "grant_vote, line 2 of mine.py: ZeroDivisionError: division by zero"),
         ("return None", "line 2 of mine.py: expected True or False, but it returned None"),
-        ("while True: pass", "line 2 of mine.py: it did not finish within 500,000 steps"),
+        ("while True: pass", "line 2 of mine.py: this loop never ends"),
         ("return grant_vote(a, b)", "line 2 of mine.py: infinite recursion"),
         ("raise SystemExit", "line 2 of mine.py: SystemExit"),
         ("a.voted_for = 3", "line 2 of mine.py: FrozenInstanceError"),
@@ -139,7 +139,7 @@ def test_an_error_in_student_code_is_one_line_with_its_location(body, fault):
     [
         ("def grant_vote(", "mine.py, line 1: syntax error"),
         ("x = 1\nraise ValueError('no')", "mine.py, line 2: ValueError: no, while loading"),
-        ("x = 1\nwhile x: pass", "mine.py, line 2: it did not finish within 500,000 steps"),
+        ("x = 1\nwhile x: pass", "mine.py, line 2: this loop never ends"),
         ("x = 1", "mine.py does not define"),
         ("grant_vote = 3", "grant_vote must be a function"),
         (

@@ -1,13 +1,11 @@
 """Load a student's `raft.py`, and turn its exceptions, loops and deadlocks into line numbers.
 
-A CPU timer notices a call that never returns. That takes a second, which is too slow for the many
-replays of shrinking, so those count the executed lines instead. A call that waits uses no CPU, so a
-thread interrupts it, and does so sooner at a line that is already known to wait. A browser
-has neither timers nor threads, so code that may run there counts the iterations of its loops.
+A call may compute for a second before it counts as endless. That is too slow for the many replays
+of shrinking, and a browser cannot measure it, so those only count iterations. A call that waits
+uses no CPU, so a thread interrupts it, and does so sooner at a line that is already known to wait.
 """
 
 import ast
-import gc
 import re
 import sys
 import threading
@@ -24,9 +22,9 @@ from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.errors import UserError
 from learnetcd.util.blame import EndlessLoop, error_text, outermost_loop, own_locations
 from learnetcd.util.debuggers import is_in_debugger
-from learnetcd.util.platforms import cpu_alarms, wall_clock_alarms
+from learnetcd.util.loop_guard import LoopGuard
+from learnetcd.util.platforms import wall_clock_alarms
 from learnetcd.util.text import read_text
-from learnetcd.util.trace_function import set_trace
 
 ENDLESS_LOOP = "Endless loop"
 DEADLOCK = "Deadlock"
@@ -38,10 +36,11 @@ BUSY_S = 0.01
 """More CPU time than this between two alarms is work, not waiting."""
 CLOCK_CALL = re.compile(r"(\w+\.)*(time|monotonic|perf_counter|process_time)(_ns)?|.*datetime\.now")
 OUTPUT_CALL = re.compile(r"print|.*\.(debug|info|warning|write)")
-MAX_LINES = 5_000
-"""The lines that one call may execute while they are counted."""
+MIN_ITERATIONS = 5_000
+"""The iterations that one call may always run."""
 MAX_ITERATIONS = 100_000
-"""The loop iterations that one call may execute, if they are limited."""
+"""The same, for code that may run in a browser."""
+GRACE_S = 1
 MAX_CALLERS = 3
 """How many callers the report of an exception lists."""
 NAMES = ("Raft", "Message", "HardState", "Entry", "Snapshot")
@@ -68,14 +67,10 @@ class Program:
         self.module: Any = module
         self.path = Path(str(module.__file__))
         self.source = read_text(self.path, "Python file") if source is None else source
-        self.counts_lines = False
-        """Whether to detect an endless loop by counting lines, as replays do."""
+        self._loops = LoopGuard([self.path], MIN_ITERATIONS, GRACE_S)
         self.around_call: Callable[[], AbstractContextManager[object]] = nullcontext
         """Entered around each call. A film uses it to record which lines run."""
         self._calls = 0
-        self._calls_at_alarm = 0
-        self._lines = 0
-        self._iterations = 0
         self._is_running = False
         self._waits: list[_Wait] = []
         """One item for each consecutive alarm that found the same wait."""
@@ -91,11 +86,10 @@ class Program:
         module.__file__ = str(path)
         sys.modules[module.__name__] = module  # `dataclass` looks it up
         program = Program(module)
+        if limits_loops:
+            program._loops = LoopGuard([program.path], MAX_ITERATIONS)
         try:
-            tree = ast.parse(program.source, str(path))
-            if limits_loops:
-                program._limit_loops(tree)
-            program._code = compile(tree, str(path), "exec")
+            program._code = compile(program.source, str(path), "exec")
             with program.watchdog():
                 program.reset()
         except SyntaxError as error:
@@ -112,19 +106,17 @@ class Program:
         assert self._code
         self.call(exec, self._code, vars(self.module))
 
+    def expect_endless_loop(self, is_expected: bool) -> None:
+        """Stop a loop sooner, for the replays of a run that has ended in one."""
+        grace_s = 0 if is_expected else GRACE_S
+        self._loops = LoopGuard([self.path], MIN_ITERATIONS, grace_s)
+
     def call[Result](self, function: Callable[..., Result], *arguments: object) -> Result:
         """Call a function that runs the student's code."""
-        was_collecting = gc.isenabled()
-        gc.disable()  # the timer would take a long collection for an endless loop
         self._calls += 1
         self._is_running = True
-        self._iterations = 0
-        if self.counts_lines:
-            self._lines = 0
-            tracer = sys.gettrace()
-            set_trace(self._count_line)
         try:
-            with self.around_call():
+            with self._loops, self.around_call():
                 return function(*arguments)
         except PropertyError:
             raise
@@ -136,22 +128,15 @@ class Program:
             raise PropertyError(type(error).__name__, self._describe_exception(error)) from None
         finally:
             self._is_running = False
-            if self.counts_lines:
-                set_trace(tracer)
-            if was_collecting:
-                gc.enable()
 
     @contextmanager
     def watchdog(self) -> Iterator[None]:
-        """Interrupt any call that computes or waits without end."""
+        """Interrupt any call that waits without end."""
         is_main = threading.current_thread() is threading.main_thread()
         if sys.platform == "emscripten" or not is_main:  # no signals
             yield
             return
-        with (
-            cpu_alarms(self._on_cpu_alarm, TIMER_S),
-            wall_clock_alarms(self._on_wall_clock_alarm, self._alarm_interval_s),
-        ):
+        with wall_clock_alarms(self._on_wall_clock_alarm, self._alarm_interval_s):
             yield
 
     def find_clock(self) -> str:
@@ -205,36 +190,6 @@ class Program:
             return WAITING_ALARMS * TIMER_S / REPLAY_TIMER_S
         return WAITING_ALARMS
 
-    # -- detecting an endless loop -------------------------------------------------------------
-
-    def _on_cpu_alarm(self, _: int, frame: FrameType | None) -> None:
-        """Interrupt a call that was already running at the previous alarm."""
-        if self._is_running and self._calls == self._calls_at_alarm and not is_in_debugger(frame):
-            raise EndlessLoop
-        self._calls_at_alarm = self._calls
-
-    def _count_line(self, frame: FrameType, *_: object) -> Any:  # noqa: ANN401 (itself, or None)
-        if frame.f_globals is not vars(self.module):
-            return None
-        self._lines += 1
-        if self._lines > MAX_LINES:
-            raise EndlessLoop
-        return self._count_line
-
-    def _limit_loops(self, tree: ast.Module) -> None:
-        """Begin the body of each loop with a call of `_count_iteration`."""
-        self.module.__iterate__ = self._count_iteration
-        for loop in ast.walk(tree):
-            if isinstance(loop, ast.While | ast.For):
-                call = ast.Expr(ast.Call(ast.Name("__iterate__", ast.Load()), [], []))
-                header = loop.test if isinstance(loop, ast.While) else loop.target
-                loop.body.insert(0, ast.fix_missing_locations(ast.copy_location(call, header)))
-
-    def _count_iteration(self) -> None:
-        self._iterations += 1
-        if self._iterations > MAX_ITERATIONS:
-            raise EndlessLoop
-
     # -- describing a failure ------------------------------------------------------------------
 
     def _source_line(self, line: int) -> str:
@@ -264,8 +219,6 @@ class Program:
 
     def _describe_loop(self, error: EndlessLoop) -> str:
         locations = own_locations(error, [str(self.path)])
-        if not locations:
-            return "a call never returns."
         if loop := outermost_loop(locations, {str(self.path): self.source}):
             return self._quote(loop.line, loop.function, "this loop never ends.")
         return self._quote(locations[-1].line, locations[-1].function, "this never returns.")

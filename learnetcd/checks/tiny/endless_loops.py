@@ -1,25 +1,20 @@
 """Find an endless loop: the code computes, but trio's clock or the outermost call never moves."""
 
-from __future__ import annotations
-
-from collections import Counter
+import sys
 from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager
 from pathlib import Path
-from threading import current_thread, main_thread
 from traceback import walk_stack, walk_tb
-from types import FrameType
 
 import trio
 
 from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.util.blame import EndlessLoop, Location, outermost_loop, own_locations
-from learnetcd.util.debuggers import is_in_debugger
-from learnetcd.util.platforms import cpu_alarms
+from learnetcd.util.loop_guard import LoopGuard
 
-ALARM_S = 0.05
-MAX_ALARMS = 20
-"""How many alarms may find a run at the same instant."""
+ITERATIONS = 1000
+GRACE_S = 1
+"""How long a run may then compute at one instant."""
 
 
 class EndlessLoopError(UserError):
@@ -30,24 +25,18 @@ class EndlessLoopError(UserError):
 def reporting_endless_loops(path: Path) -> Iterator[None]:
     """Interrupt an endless loop in a file or a folder, and raise `EndlessLoopError`."""
     path = path.resolve()
-    alarms = Counter[object]()
 
-    def on_alarm(_: int, frame: FrameType | None) -> None:
-        if frame is None or is_in_debugger(frame):
-            return
-        own = [each for each, _ in walk_stack(frame) if _is_in(each.f_code.co_filename, path)]
-        instant: object
+    def instant() -> object:
         try:
-            instant = trio.lowlevel.current_trio_token(), trio.current_time()
+            return trio.lowlevel.current_trio_token(), trio.current_time()
         except RuntimeError:  # this code runs without trio
-            instant = own[-1] if own else None
-        alarms[instant] += 1
-        if alarms[instant] > MAX_ALARMS and own:
-            alarms.clear()
-            raise EndlessLoop
+            frames = (frame for frame, _ in walk_stack(sys._getframe()))
+            return [frame for frame in frames if _is_in(frame.f_code.co_filename, path)][-1:]
 
+    guard = LoopGuard([path], ITERATIONS, GRACE_S)
+    guard.progress = instant
     try:
-        with cpu_alarms(on_alarm, ALARM_S) if current_thread() is main_thread() else nullcontext():
+        with guard:
             yield
     except* EndlessLoop as group:
         error = unwrap_exception_group(group)

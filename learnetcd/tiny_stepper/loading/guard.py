@@ -1,9 +1,8 @@
 """The guard: turns a student's exception, endless loop or blocking call into a line number.
 
-It counts the lines that run, which finds a loop at the same line in every replay. Nothing can
-interrupt a thread that is blocked, so the host notices that the count has stopped, and replays the
-run with a guard that raises `Blocked` at that line. The lab's guard uses signals instead, which
-only the main thread receives. The guard stands aside for a debugger.
+`LoopGuard` finds a loop at the same line in every replay. Nothing can interrupt a thread that is
+blocked, so this guard counts the lines that run. The host notices that the count has stopped, and
+replays the run with a guard that raises `Blocked` at that line. Both stand aside for a debugger.
 
 Left out: a call that never releases Python's global lock, such as `sum(itertools.count())`.
 """
@@ -28,11 +27,12 @@ from learnetcd.tiny_stepper.system.threads import Blocked
 from learnetcd.tiny_stepper.system.unsupported import Unsupported
 from learnetcd.util.blame import EndlessLoop, error_text, outermost_loop, own_locations
 from learnetcd.util.debuggers import NoPrompt, is_from_debugger
+from learnetcd.util.loop_guard import LoopGuard
 from learnetcd.util.trace_function import set_trace
 from learnetcd.view_model.code.tracer import TraceFunction, parse_source
 
-MAX_LINES = 50_000
-"""The lines that may run in one step."""
+MAX_ITERATIONS = 25_000
+"""The iterations of loops that may run in one step."""
 SLEEPS = ("time.sleep", "sleep")
 """These block only in a class that was given, since the folder's modules get a simulated clock."""
 NO_VERDICT = "Your code may be correct: run it as real processes, with `python -m FOLDER`."
@@ -97,7 +97,8 @@ class Guard:
         """Whether the thread is running the student's code or a hook, as opposed to the engine."""
         self.is_abandoned = False
         """Nobody waits for the thread any more, so no further line may run."""
-        self._limit = MAX_LINES
+        self.loops = LoopGuard(() if sources.is_ours else sources.texts, MAX_ITERATIONS)
+        """The members' thread enters it."""
         self._is_needed = not sources.is_ours
 
     @property
@@ -106,8 +107,8 @@ class Guard:
         return Place(*self._place)
 
     def renew(self) -> None:
-        """Allow another `MAX_LINES`."""
-        self._limit = self.total_lines + MAX_LINES
+        """Allow another `MAX_ITERATIONS`."""
+        self.loops.renew()
 
     def watch(self, tracer: TraceFunction | None) -> None:
         """Set a trace function that calls `trace`, or None. Python removes one that raises."""
@@ -137,6 +138,7 @@ class Guard:
         self._is_own_code = is_own_code
         has_debugger = self.debugging.switch(is_own_code=is_own_code)
         self.debugging.is_guarded = tracer is not None and not has_debugger
+        self.loops.is_paused = not self.debugging.is_guarded
         if not has_debugger:
             set_trace(tracer)
 
@@ -148,18 +150,15 @@ class Guard:
         if event == "line":
             self.total_lines += 1
             self._place = path, frame.f_lineno
-            if self._blocking or self.total_lines > self._limit or self.is_abandoned:
+            if self._blocking or self.is_abandoned:
                 self._check(self.place)
         return self.trace
 
     def _check(self, place: Place) -> None:
         if place in self._blocking and self.total_lines >= self._blocking[place]:
             raise Blocked
-        if self.total_lines <= self._limit and not self.is_abandoned:
-            return
         # A `with` line also runs at the end of its block, where raising would skip `__exit__`.
-        if not self._sources.line(*place).startswith(("with ", "async with ")):
-            self.renew()  # for the other members
+        if self.is_abandoned and not self._sources.line(*place).startswith(("with", "async with")):
             raise EndlessLoop
 
     def describe(self, error: BaseException) -> Failure:
@@ -194,7 +193,7 @@ class Guard:
 def _problem(error: BaseException) -> str:
     match error:
         case EndlessLoop():
-            return f"this loop never ends, or exceeds the simulator's {MAX_LINES:,} lines."
+            return f"this loop never ends, or exceeds {MAX_ITERATIONS:,} iterations in a step."
         case Blocked():
             return "this line blocks every task of the member."
         case Unsupported():

@@ -107,7 +107,7 @@ def _failures(program: Program) -> Iterator[Failure | None]:
 
 
 def _shrink(program: Program, failure: Failure) -> Iterator[Failure | None]:
-    program.counts_lines = failure.error.title == ENDLESS_LOOP
+    program.expect_endless_loop(failure.error.title == ENDLESS_LOOP)
     shrinker = Shrinker(program, failure)
     replays = shrinker.shrink_in_parts()
     while True:

@@ -180,7 +180,7 @@ def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None
     unrecorded = sources.paths["codec"], sources.paths.get("v3.api")
     texts = {path: text for path, text in sources.texts.items() if path not in unrecorded}
     guard.watch(guard.trace)  # `record` keeps it running
-    with ending, code_view.record(texts) as calls:
+    with guard.loops, ending, code_view.record(texts) as calls:
         trio.run(serve, clock=clock, instruments=[Tracing(sources, guard, calls)])
 
 

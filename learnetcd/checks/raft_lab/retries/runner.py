@@ -89,7 +89,7 @@ def first_failure(program: Program, extra_seeds: tuple[int, ...] = ()) -> RetryF
     with program.watchdog():
         for test in TESTS:
             if failure := run_test(program, test, extra_seeds):
-                program.counts_lines = failure.error.title == ENDLESS_LOOP
+                program.expect_endless_loop(failure.error.title == ENDLESS_LOOP)
                 return _shrink(program, failure)
     return None
 
