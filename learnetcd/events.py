@@ -44,6 +44,7 @@ __all__ = [
     "KeyChanged",
     "LeaderLearned",
     "LeaseExpired",
+    "LeaseGranted",
     "LeaseRevoked",
     "LinkCut",
     "LinkHealed",
@@ -67,6 +68,7 @@ __all__ = [
     "SteppedDown",
     "StoreCompacted",
     "TermChanged",
+    "TransactionCompared",
     "VoteGranted",
     "VoteRejected",
     "WalSynced",
@@ -392,11 +394,29 @@ class KeyChanged(Event):
 
 
 @dataclass(frozen=True, slots=True, repr=False)
+class TransactionCompared(Event):
+    """A member executes a transaction. `results` says which of its comparisons hold."""
+
+    component = "store"
+    results: tuple[bool, ...]
+    succeeded: bool
+
+
+@dataclass(frozen=True, slots=True, repr=False)
 class StoreCompacted(Event):
     """A member discards the history before a revision."""
 
     component = "store"
     revision: int
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class LeaseGranted(Event):
+    """A member adds a lease to its store."""
+
+    component = "store"
+    lease: int
+    ttl_s: int
 
 
 @dataclass(frozen=True, slots=True, repr=False)

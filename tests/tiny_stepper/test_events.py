@@ -16,6 +16,8 @@ FULL_EDITION_ONLY = {
     events.ReadConfirmed,
     events.MembershipChanged,
     events.StoreCompacted,
+    events.TransactionCompared,
+    events.LeaseGranted,
     events.LeaseExpired,
     events.LeaseRevoked,
     events.MemberPaused,

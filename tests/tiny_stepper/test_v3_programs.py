@@ -62,6 +62,8 @@ def leases_program(cluster):
 FIELDS = {
     events.KeyChanged: lambda event: (event.key, event.value, event.revision),
     events.StoreCompacted: lambda event: event.revision,
+    events.TransactionCompared: lambda event: (event.results, event.succeeded),
+    events.LeaseGranted: lambda event: event.ttl_s,
     events.LeaseExpired: lambda event: event.name,
     events.LeaseRevoked: lambda event: event.keys,
     events.ReadConfirmed: lambda event: event.name,
@@ -90,6 +92,25 @@ def observe(program, cluster):
 @pytest.mark.parametrize("program", [keys_program, leases_program])
 def test_a_program_has_the_same_results_and_events(program):
     assert observe(program, TinyV3()) == observe(program, Cluster())
+
+
+@pytest.mark.parametrize("kind", [TinyV3, Cluster])
+def test_each_comparison_of_concurrent_transactions_is_reported(kind):
+    cluster = kind()
+    leader = cluster.wait_for_leader()
+    when = [Key("{x}").version == 0, Key("y").version == 0]
+    race = [cluster.txn(when=when, then=[put("{x}", "1")], wait=False) for _ in range(3)]
+    assert [bool(request.result()) for request in race] == [True, False, False]
+    seen = [event for event in cluster.trace(events.TransactionCompared) if event.member == leader]
+    assert [event.results for event in seen] == [(True, True), (False, True), (False, True)]
+    assert "else branch" in seen[-1].sentence
+
+
+def test_leases_that_run_out_together_each_have_an_event(cluster):
+    grants = [cluster.grant_lease(2, wait=False) for _ in range(3)]
+    cluster.run(seconds=4)
+    expired = [event.lease for event in cluster.trace(events.LeaseExpired)]
+    assert sorted(expired) == sorted(grant.result() for grant in grants)
 
 
 def test_only_the_first_compaction_may_be_at_revision_0(cluster):

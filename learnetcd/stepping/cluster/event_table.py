@@ -31,6 +31,7 @@ from learnetcd.etcd.tracing import (
     storage,
     v3,
 )
+from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantResponse
 from learnetcd.etcd.wire.rpcpb.values import Response
 from learnetcd.events import Event, Origin
 from learnetcd.hooks.entry import Entry
@@ -235,6 +236,20 @@ def each_changed_key(builder: EventBuilder, traced: storage.EntryApplied) -> Ite
         yield {"key": change.key, "value": change.value, "revision": revision, "origin": origin}
 
 
+def granted_lease(_builder: EventBuilder, traced: storage.EntryApplied) -> Iterator[Fields]:
+    """Make an event if an applied entry has created a lease."""
+    if isinstance(traced.result, LeaseGrantResponse):
+        sentence = "{member} grants lease {lease:x} for {ttl_s} s."
+        origin = Origin(sentence, "learnetcd.etcd.store_v3.mvcc:Mvcc.apply")
+        yield {"lease": traced.result.ID, "ttl_s": traced.result.TTL, "origin": origin}
+
+
+def comparisons(_builder: EventBuilder, traced: v3.BranchTaken) -> Iterator[Fields]:
+    """Leave the comparisons' words to the sentence."""
+    results = tuple(holds for holds, _ in traced.comparisons)
+    yield {"results": results, "succeeded": traced.succeeded}
+
+
 def _replay_if_batched(builder: EventBuilder, traced: storage.EntryApplied) -> Mvcc:
     """Return a store whose history holds the changes of an applied entry.
 
@@ -305,6 +320,8 @@ TABLE = (
     Row(storage.LogSynced, events.WalSynced, durable_index),
     Row(storage.EntryApplied, events.EntryApplied, applied_entry),
     Row(storage.EntryApplied, events.KeyChanged, each_changed_key),
+    Row(storage.EntryApplied, events.LeaseGranted, granted_lease),
+    Row(v3.BranchTaken, events.TransactionCompared, comparisons),
     Row(v3.KeysCompacted, events.StoreCompacted, copy("revision")),
     Row(v3.LeaseTimeUp, events.LeaseExpired, copy("lease")),
     Row(v3.LeaseEnded, events.LeaseRevoked, copy("lease", "keys")),

@@ -47,6 +47,7 @@ OPTIONS = {
 TINY_EVENTS = ALL_EVENTS - {events.MemberPaused, events.MemberResumed}
 V3_EVENTS = frozenset(
     {events.ReadConfirmed, events.StoreCompacted, events.LeaseExpired, events.LeaseRevoked}
+    | {events.LeaseGranted, events.TransactionCompared}
 )
 
 

@@ -4,5 +4,5 @@ The code that runs emits none. They are observed on the clients' connections, on
 in each member's state and files.
 
 Modules, in reading order: `recorded` (how an event is built), `members` (a member's own), `steps`
-(all others), `entries`.
+(all others), `transactions`, `entries`.
 """

@@ -9,6 +9,7 @@ from learnetcd import events
 from learnetcd.events import Event
 from learnetcd.hooks.entry import Change
 from learnetcd.tiny import raft
+from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.events.entries import decode_entry
 from learnetcd.tiny_stepper.events.recorded import (
@@ -23,7 +24,7 @@ from learnetcd.tiny_stepper.events.recorded import (
     member,
 )
 from learnetcd.tiny_stepper.frames.drawing import added_flags
-from learnetcd.tiny_stepper.frames.v3_labels import skips_log, text_of
+from learnetcd.tiny_stepper.frames.v3_labels import requests_in, skips_log, text_of
 from learnetcd.tiny_stepper.simulation.state import Log, State
 
 
@@ -192,6 +193,16 @@ def _store_events(step: Step, *, v3: bool) -> Iterator[Event]:
         if new.compacted != old.compacted:
             place = at(step.name, store, "{member} compacts its store at revision {revision}.")
             yield events.StoreCompacted(*place, new.compacted)
+        requests = [one for entry in step.applied for one in requests_in(entry.command)]
+        if any(isinstance(request, api.Txn) for request in requests):
+            # lazy: most runs have no transaction
+            from learnetcd.tiny_stepper.events.transactions import transaction_events
+
+            yield from transaction_events(step, old, requests)
+        for lease, ttl_s in new.leases.items():
+            if lease not in old.leases:
+                place = at(step.name, store, "{member} grants lease {lease:x} for {ttl_s} s.")
+                yield events.LeaseGranted(*place, lease, ttl_s)
         for lease in sorted(old.leases.keys() - new.leases.keys()):
             keys = sorted(text_of(key) for key, one in old.current.items() if one.lease == lease)
             place = at(step.name, store, "{member} revokes lease {lease:x}.")

@@ -9,6 +9,7 @@ from typing import cast
 from learnetcd import events
 from learnetcd.events import Event
 from learnetcd.hooks.literals import Kind
+from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.events.members import member_events
 from learnetcd.tiny_stepper.events.recorded import (
@@ -23,6 +24,7 @@ from learnetcd.tiny_stepper.events.recorded import (
     message,
     request,
 )
+from learnetcd.tiny_stepper.frames.v3_labels import expired_in, skips_log
 from learnetcd.tiny_stepper.simulation.client import status_of
 from learnetcd.tiny_stepper.simulation.world import Packet
 
@@ -51,9 +53,8 @@ def events_of(step: Step, id_of: Callable[[Packet], str], *, v3: bool) -> Iterat
     for packet in step.lost:
         place = at(packet.message.receiver, NETWORK, "{kind} from {sender} to {member} is lost.")
         yield events.MessageDropped(*place, *about(packet))
-    if lease := step.expired_lease:
-        place = at(step.name, V3_MEMBER, "{member} finds that lease {lease:x} has expired.")
-        yield events.LeaseExpired(*place, lease=lease)
+    if v3:
+        yield from _expiries(step)
     yield from _ends_of_requests(step, server)
     for name, invariant, reason in step.violations:
         yield events.InvariantViolated(*at(name, SAFETY, "{reason}"), invariant, reason)
@@ -75,11 +76,25 @@ def _changes_of_links(step: Step) -> Iterator[Event]:
         yield events.LinkHealed(*at(name, NETWORK, "{member} reaches {peer} again."), member(peer))
 
 
+def _expiries(step: Step) -> Iterator[Event]:
+    """Of the leases that run out together, some may wait for the leader's next entry."""
+    for own in step.by_member():
+        entries = own.appended if own.old.role == own.new.role == "leader" else ()
+        for lease in (lease for entry in entries for lease in expired_in(entry.command)):
+            place = at(own.name, V3_MEMBER, "{member} finds that lease {lease:x} has expired.")
+            yield events.LeaseExpired(*place, lease=lease)
+
+
 def _ends_of_requests(step: Step, server: str) -> Iterator[Event]:
     notifies = "{member} notifies {request.command}."
     if step.cause == "response" and step.request and step.request.notices:
         yield events.WatchNotified(*at(step.name, server, notifies), request(step.request.id))
     for done in step.finished:
+        if isinstance(done.message, api.Txn) and skips_log(done.message):
+            # lazy: most runs have no transaction
+            from learnetcd.tiny_stepper.events.transactions import read_only_events
+
+            yield from read_only_events(step, done)
         if done.verb == "watch" and done.response.action:
             yield events.WatchNotified(*at(done.name, server, notifies), request(done.id))
         yield events.RequestCompleted(

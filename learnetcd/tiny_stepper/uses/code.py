@@ -16,14 +16,14 @@ from learnetcd.view_model.code import CodeLine, CodeView, record, view_of
 from learnetcd.view_model.code.tracer import own_lines, parse_source
 
 RECIPES = Path(recipes.__file__).parent
-METHODS: dict[type, tuple[str, ...]] = {
-    api.Range: ("range",),
-    api.Txn: ("txn", "holds"),
-    api.Put: ("put",),
-    api.Delete: ("delete",),
-    api.Revoke: ("revoke",),
+METHODS: dict[type, dict[str, str]] = {
+    api.Range: {"range": "found ="},
+    api.Txn: {"txn": "succeeded =", "holds": "RELATIONS"},
+    api.Put: {"put": "history.append"},
+    api.Delete: {"delete": "history.append"},
+    api.Revoke: {"revoke": "history.append"},
 }
-"""What is worth reading for each request."""
+"""What is worth reading for each request, with some text from the line that matters most."""
 
 
 def calling_line(program: str) -> CodeView | None:
@@ -51,7 +51,7 @@ def _view_of_frame(frame: FrameType, path: Path, program: str) -> CodeView:
         CodeLine(
             number,
             source.lines[number - 1][function.col_offset :],
-            ran=number <= marked[-1],
+            ran=number == function.lineno or number in marked,
             value=values if number == marked[-1] else "",
             is_decisive=number in marked,
         )
@@ -87,7 +87,7 @@ def store_views(
     """
     store = code.store()
     end = max((at for at, logged in enumerate(log) if logged == request), default=None)
-    wanted = METHODS.get(type(request), ())
+    wanted = METHODS.get(type(request), {})
     for logged in log[:end]:
         if end is None and store.revision >= revision:
             break
@@ -97,4 +97,4 @@ def store_views(
         store.apply(code.api.decode(api.encode(request)))
     first_calls = {call.function: call for call in reversed(calls)}
     shown = (first_calls[name] for name in wanted if name in first_calls)
-    return [apply_folds(view_of(call, "etcd"), folds) for call in shown]
+    return [apply_folds(view_of(call, "etcd", wanted[call.function]), folds) for call in shown]

@@ -83,7 +83,8 @@ class Performance(TinyCluster):
         self._furthest = State("")
         """The member that has applied the most, as it was before any crash."""
         self._isolated: set[str] = set()
-        self._leader = self.wait_for_leader().name
+        self._settle(lambda: self._run.moment.has_caught_up, "No leader was elected")
+        self._leader = self._run.moment.leader
         self.program = _PerformedProgram(self)
         self._began_ms = self._shown_ms = self._disturbed_ms = self.now_ms
         self._shown = self._previous = self._store

@@ -129,6 +129,7 @@ def test_a_hook_sees_what_the_trace_lists(seed):
 def run_with_rare_events():
     cluster = Cluster(3)
     cluster.put("{x}", "{0}", lease=cluster.grant_lease(2))
+    cluster.compare_and_swap("{x}", "other", "1")
     cluster.run_until(events.LeaseRevoked)
     cluster.act(f"v3 compact {cluster.leader} 2").result()
     cluster.add_member()

@@ -27,12 +27,13 @@ ROOMY_HEIGHT = 40
 SWITCH = Key("o,O", "o", "switch", "go", "switch between the recipe and its naive version")
 SAVE = Key("w", "w", "save", "open", "save this run")
 FAULT_KEYS: dict[Key, FaultVerb] = {
+    Key("U", "U", "resume", "break", "resume a program, or restart a member", "resume"): "resume",
+    Key("H", "H", "reconnect", "break", "reconnect a program or a member", "reconnect"): "heal",
     Key("K", "K", "kill", "break", "kill a program, or crash a member", short="kill"): "kill",
     Key("Z", "Z", "pause", "break", "pause a program", short="pause"): "pause",
     Key("C,c", "C", "isolate", "break", "cut off a program or a member", short="cut off"): "cut",
-    Key("U", "U", "resume", "break", "resume a program, or restart a member", "resume"): "resume",
-    Key("H", "H", "reconnect", "break", "reconnect a program or a member", "reconnect"): "heal",
 }
+"""The footer has room for three, and lists those that are possible."""
 CODE = KeyHint("e", "e", "code")
 
 
@@ -76,7 +77,7 @@ class UseApplication(RunApplication):
         other = "recipe" if self.use.is_naive else "naive version"
         hints = [keys.BACK] if step.verdict else [keys.NEXT, keys.BACK]
         hints.append(KeyHint(SWITCH.name, SWITCH.label, other))
-        hints.append(CODE._replace(text="next call") if self.pane.tab == "code" else CODE)
+        hints.append(CODE._replace(text="next call") if state.shows_code else CODE)
         if self.pane.tab:
             hints.append(keys.CLOSE)
         for key, verb in FAULT_KEYS.items():
@@ -111,9 +112,10 @@ class UseApplication(RunApplication):
 
     def _show_next_call(self) -> None:
         self.player.pause()
-        if self.pane.tab == "code" and self.use.call + 1 < len(self.use.step.calls):
+        shows_code = self.state is not None and self.state.shows_code
+        if shows_code and self.use.call + 1 < len(self.use.step.calls):
             self.use.call += 1
-        elif self.pane.tab == "code":
+        elif shows_code:
             self.player.next()
         self.player.land()
         self.pane.open("code")
