@@ -37,11 +37,13 @@ NAIVE_VERSIONS = {
 LEASE = "a lease: a timer in etcd that deletes the key, unless its owner keeps renewing it."
 REASONS = {
     Action.KILLED: "Nobody tells etcd. It can only notice that a lease is no longer renewed.",
-    Action.PAUSED: "Any program can freeze, as when a laptop sleeps. Meanwhile, it renews nothing.",
+    Action.PAUSED: "Any program can freeze for a while, as when a laptop sleeps.",
     Action.CUT_OFF: "To etcd, a program that is cut off looks just like a dead one.",
     Action.RESUMED: "The program goes on at the line where it stopped.",
     Action.RESTARTS: "The program has given up on a request, and starts over.",
     Action.SERVES: f"Its key in the list has {LEASE}",
+    Action.RECEIVES: "etcd keeps its changes, and sends all that follow the last one Bob has seen.",
+    Action.STARTS: "etcd keeps each change, so Bob cannot miss one that follows the read.",
     Action.HOLDS_LOCK: "The oldest key holds the lock. The token is etcd's revision, a count of "
     "its changes, so a later holder always gets a higher one.",
     Action.WRITES: "The storage remembers this token, and will reject any lower one.",
@@ -56,9 +58,13 @@ REASONS = {
 }
 NAIVE_REASONS = {
     Action.SERVES: "Its key has no lease, so it stays in the list until someone deletes it.",
+    Action.RECEIVES: "Bob asks for the next message only after handling this one.",
+    Action.AWAITS_SIGNAL: "A signal between Bob's read and Bob's wait will go unnoticed.",
+    Action.STARTS: "The signal did not happen to come between Bob's read and Bob's wait.",
+    Action.CALLS_IN_VAIN: "The proxy never reads the list again, so it will keep trying.",
     Action.WRITES: "This storage does not check tokens.",
 }
-"""They replace those above in a naive version that is about them."""
+"""They replace those above in a naive version."""
 
 UNRENEWED = "A lease is a timer in etcd. When it runs out, etcd deletes the key by itself."
 EXPIRIES = {
@@ -69,9 +75,11 @@ EXPIRIES = {
     "election": "Without leases, a dead leader would never be replaced.",
 }
 DELETIONS = {
-    "lock": "That is how a program releases the lock.",
-    "election": "That is how a program gives up its place.",
+    "/locks/": "That is how a program releases the lock.",
+    "/elections/": "That is how a program gives up its place.",
+    "/claims/": "That is how a worker releases a claim.",
 }
+"""By a part of the key."""
 MEMBER_FAULTS = {
     "kill": "crashes",
     "resume": "restarts",
@@ -85,7 +93,8 @@ NO_MAJORITY = "etcd needs two of its three members. Press Shift-U to restart, or
 
 def reason_for(use: str, report: Report, *, naive: bool) -> str:
     """The line below a report."""
-    if naive and use != "balance" and report.action in NAIVE_REASONS:  # there, the proxy is naive
+    has_lease = (use, report.action) == ("balance", Action.SERVES)  # only its proxy is naive
+    if naive and report.action in NAIVE_REASONS and not has_lease:
         return NAIVE_REASONS[report.action]
     return REASONS.get(report.action, "")
 
@@ -101,7 +110,8 @@ def describe_expiry(use: str, owners: Sequence[str]) -> tuple[str, str]:
 def describe_change(use: str, author: str, change: Version, keys: Sequence[str]) -> tuple[str, str]:
     """A caption and a reason for a change that no program has reported, given the current keys."""
     if change.value is None:
-        return f"{author} deletes a key from etcd.", DELETIONS.get(use, "")
+        reasons = (reason for part, reason in DELETIONS.items() if part in change.key)
+        return f"{author} deletes a key from etcd.", next(reasons, "")
     if use in ("lock", "election") and len(keys) > 1:
         reason = f"An older key is ahead, so {author} waits until etcd reports that it is gone."
         return f"{author} puts a key into etcd, to get in line.", reason

@@ -70,6 +70,10 @@ class UseApplication(RunApplication):
         """The line below the caption already says why."""
         return "code"
 
+    @property
+    def _shows_code(self) -> bool:
+        return self.pane.tab == "code" or self.pane.fills_room
+
     def screen_state(self) -> StageState:
         """The verdict offers the other version."""
         state = super().screen_state()
@@ -77,7 +81,7 @@ class UseApplication(RunApplication):
         other = "recipe" if self.use.is_naive else "naive version"
         hints = [keys.BACK] if step.verdict else [keys.NEXT, keys.BACK]
         hints.append(KeyHint(SWITCH.name, SWITCH.label, other))
-        hints.append(CODE._replace(text="next call") if state.shows_code else CODE)
+        hints.append(CODE._replace(text="next call") if self._shows_code else CODE)
         if self.pane.tab:
             hints.append(keys.CLOSE)
         for key, verb in FAULT_KEYS.items():
@@ -112,10 +116,9 @@ class UseApplication(RunApplication):
 
     def _show_next_call(self) -> None:
         self.player.pause()
-        shows_code = self.state is not None and self.state.shows_code
-        if shows_code and self.use.call + 1 < len(self.use.step.calls):
+        if self._shows_code and self.use.call + 1 < len(self.use.step.calls):
             self.use.call += 1
-        elif shows_code:
+        elif self._shows_code:
             self.player.next()
         self.player.land()
         self.pane.open("code")
