@@ -12,8 +12,7 @@ from learnetcd.stepping.simulator.language.library import scene_text
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.keys import HIDDEN, KEYS
-from learnetcd.views.controller.lists import ListRow
-from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.menu.item import ListRow, MenuItem
 from learnetcd.views.pages.catalog import SECTIONS
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import AMBIGUOUS_NAMES, PICTURES, view_places

@@ -238,7 +238,12 @@ def scenarios_for(name: str, folder: Path) -> tuple[Scenario, ...]:
         if lab.violation:
             problem = describe_unrepeated(lab.violation)
     else:
-        return find_scenarios(name)
+        try:
+            return find_scenarios(name)
+        except UserError:
+            from learnetcd.tiny_stepper.scenarios import listing  # lazy: it loads the recipes
+
+            raise listing.unknown_scenario_error(name) from None
     if scenario is None:
         raise UserError(f"The scenario {name} needs a failing run. {problem} Omit --scenario.")
     return (scenario,)

@@ -22,31 +22,11 @@ from learnetcd.views.controller.acts import file_export
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.differences import DIFFERENCES
 from learnetcd.views.controller.glossary import ENTRIES
+from learnetcd.views.controller.menu.item import ListRow
 from learnetcd.views.controller.menu.session_items import FILTERS, menu_items
 from learnetcd.views.controller.start_here import START_HERE
 
 NO_STATUS = ""
-
-
-@fast_dataclass(frozen=True, slots=True)
-class ListRow:
-    """One line of a list."""
-
-    name: str
-    """The value that this row selects."""
-    status: str
-    """A short status shown before the name: `on`, `OFF` or `here`."""
-    text: str
-    """A one-sentence description."""
-    group: str = ""
-    """The heading under which this row is grouped."""
-    keywords: tuple[str, ...] = ()
-    """Additional search terms, which are not displayed."""
-
-    def __str__(self) -> str:
-        """Format the row for `--narrate`."""
-        status = f" ({self.status})" if self.status else ""
-        return f"{self.name}{status}: {self.text}"
 
 
 @fast_dataclass(frozen=True, slots=True)

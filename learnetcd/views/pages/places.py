@@ -5,8 +5,8 @@ from __future__ import annotations
 from learnetcd.stepping.session.session import Session
 from learnetcd.view_model.pictures import TITLES
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows, scene_rows
-from learnetcd.views.controller.menu.item import Group, Kind, Place
+from learnetcd.views.controller.lists import export_rows, profile_rows, scene_rows
+from learnetcd.views.controller.menu.item import Group, Kind, ListRow, Place
 from learnetcd.views.pages.attached import is_offered
 from learnetcd.views.pages.catalog import SECTIONS
 

@@ -13,6 +13,7 @@ taken. Left out: the keys of every run, such as `→` and `K`, which `RunControl
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
@@ -29,6 +30,7 @@ if TYPE_CHECKING:
     from learnetcd_tui.app.tiny_application import TinyApplication
 
 BACK = "You are back in the tiny edition, where you left it."
+BACK_IN_RUN = "You are back in your earlier run, where you left it."
 SAVE_PROMPT = "save the run as: tiny.run, or tiny.run! to overwrite it"
 DIALOG_WIDTH = 80
 
@@ -71,6 +73,36 @@ def _open_full_edition(app: TinyApplication) -> None:
         command += " --no-animation"
     has_run = handover.run_command(app, command, {handover.KEY_VARIABLE: key})
     app.player.notice = BACK if has_run else f"Run `{handover.FULL_EDITION}` in a terminal."
+
+
+def _choose_scenario(app: TinyApplication) -> None:
+    # lazy, like the glossary
+    from learnetcd.tiny_stepper.scenarios.listing import scenario_groups
+    from learnetcd.views.controller.menu.item import ListRow
+    from learnetcd_tui.dialogs.list_dialog import ListDialog
+
+    rows = [
+        ListRow(name, "", summary, title)
+        for title, summaries in scenario_groups().items()
+        for name, summary in summaries.items()
+    ]
+    app.player.pause()
+    app.push_screen(ListDialog("Scenarios", rows), partial(_open_scenario, app))
+
+
+def _open_scenario(app: TinyApplication, name: str | None) -> None:
+    """It runs on the same code, while this run waits behind it."""
+    if name is None:
+        return
+    command = handover.TINY_EDITION
+    if app.folder and (folder := app.folder.own_watcher.folder):
+        command += f" {shlex.quote(folder.resolve().as_posix())}"
+    command += f" --scenario {name}"
+    if not app.player.animates:
+        command += " --no-animation"
+    has_run = handover.run_command(app, command, {})
+    app.player.notice = BACK_IN_RUN if has_run else f"Run `{command}` in a terminal."
+    app.redraw()
 
 
 def _start_tour(app: TinyApplication) -> None:
@@ -129,6 +161,8 @@ TINY_KEYS = (
             _switch_run, needs_folder=True),
     TinyKey(SWITCH, _open_full_edition),
     TinyKey(Key("tour", "tour", "tour", HIDDEN, "take the tour, from the first step"), _start_tour),
+    TinyKey(Key("scenarios", "scenarios", "scenarios", HIDDEN,
+                "open a scenario: a lock, kubectl, a power failure ..."), _choose_scenario),
     # These mean the same as in the full edition, whose table has their words.
     TinyKey(KEYS_BY_NAME["dollar_sign"], _ask_for_command),
     TinyKey(KEYS_BY_NAME["w"], _ask_for_file),

@@ -14,7 +14,8 @@ from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene
 from learnetcd.stepping.simulator.language.scene_index import USES
 from learnetcd.util.search import normalize, search
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.controller.lists import ListRow, scene_rows
+from learnetcd.views.controller.lists import scene_rows
+from learnetcd.views.controller.menu.item import ListRow
 from learnetcd.views.controller.start_here import START_HERE
 from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.guide import CourseSearch, SearchResult

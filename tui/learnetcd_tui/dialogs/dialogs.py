@@ -16,9 +16,9 @@ from learnetcd.view_model.target import Target
 from learnetcd.views.controller.acts import file_export, membership
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.controller.glossary import GLOSSARY
-from learnetcd.views.controller.lists import LISTS, ListRow
+from learnetcd.views.controller.lists import LISTS
 from learnetcd.views.controller.menu.cluster import QUOTA_ITEM
-from learnetcd.views.controller.menu.item import MenuItem, Place
+from learnetcd.views.controller.menu.item import ListRow, MenuItem, Place
 from learnetcd.views.pages.branches import compare_branches
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION

@@ -19,7 +19,7 @@ from learnetcd.stepping.stage.frames.messages import packet_target
 from learnetcd.util.text import member_name
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller.glossary import ALIASES, ENTRIES
-from learnetcd.views.controller.lists import ListRow
+from learnetcd.views.controller.menu.item import ListRow
 
 
 class Example(NamedTuple):

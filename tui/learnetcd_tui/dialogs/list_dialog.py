@@ -9,7 +9,7 @@ from textual.content import Content
 
 from learnetcd.util.search import search
 from learnetcd.util.text import printable
-from learnetcd.views.controller.lists import ListRow
+from learnetcd.views.controller.menu.item import ListRow
 from learnetcd_tui.canvas import fit, width_of, wrap
 from learnetcd_tui.dialogs.picker import DialogChoice, PickerDialog
 

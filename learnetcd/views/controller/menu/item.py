@@ -1,4 +1,4 @@
-"""The items of the menu, and their groups."""
+"""The items of the menu and their groups, and the rows of the lists that it opens."""
 
 from __future__ import annotations
 
@@ -75,3 +75,24 @@ class Place(MenuItem):
     def identifier(self) -> str:
         """Its kind and its name."""
         return f"{self.kind} {self.name}"
+
+
+@dataclass(frozen=True, slots=True)
+class ListRow:
+    """One line of a list."""
+
+    name: str
+    """The value that this row selects."""
+    status: str
+    """A short status shown before the name: `on`, `OFF` or `here`."""
+    text: str
+    """A one-sentence description."""
+    group: str = ""
+    """The heading under which this row is grouped."""
+    keywords: tuple[str, ...] = ()
+    """Additional search terms, which are not displayed."""
+
+    def __str__(self) -> str:
+        """Format the row for `--narrate`."""
+        status = f" ({self.status})" if self.status else ""
+        return f"{self.name}{status}: {self.text}"
