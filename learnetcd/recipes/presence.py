@@ -115,9 +115,13 @@ class Presence:
             await trio.sleep(RETRY_DELAY_S)
 
     async def _try_create(self) -> Node | None:
-        """Create the key, or refresh it if we already own it. Return None if unconfirmed."""
+        """Create the key with a time to live (TTL), which on v3 is a lease.
+
+        Refresh it if we already own it. Return None if unconfirmed.
+        """
         try:
-            return (await self._client.create(self.key, self.value, ttl_s=self.ttl_s)).node
+            created = await self._client.create(self.key, self.value, ttl_s=self.ttl_s)
+            return created.node
         except OutcomeUnknownError:
             return None  # if the write succeeded, the next attempt finds our own key
         except KeyExistsError as taken:

@@ -27,7 +27,7 @@ def store_with(key, value):
 def test_a_paused_holder_is_contradicted_once_its_key_is_gone():
     store = store_with("/locks/db/1", "Alice")
     reports = Report("Alice", Action.HOLDS_LOCK, token=2), Report("Alice", Action.PAUSED)
-    belief = ("(paused) holds the lock, with token 2", "active")
+    belief = ("(paused) holds the lock: token 2", "active")
     assert notes(rows("lock", store, *reports)["Alice"]) == [belief]
     store.apply(api.Revoke(1))
     first, second = notes(rows("lock", store, *reports)["Alice"])
@@ -40,7 +40,7 @@ def test_a_dead_service_is_listed_until_its_lease_ends():
     board = draw_use("discovery", DemoState(("web1",), reports), Keyspace.of(store), {1: 1500})
     server, key = board.rows
     assert notes(server) == [("dead, but still listed", "bad")]
-    assert (key.card.ring.text, key.card.lines[0].tone) == ("1.5 s", "bad")
+    assert (key.card.ring.text, key.card.lines[0].tone) == ("lease 1.5 s", "bad")
     store.apply(api.Revoke(1))
     board = draw_use("discovery", DemoState(("web1",), reports), Keyspace.of(store), {})
     assert notes(board.rows[0]) == [("dead, and no longer listed", "plain")]

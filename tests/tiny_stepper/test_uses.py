@@ -30,6 +30,8 @@ def test_only_the_naive_version_fails_within_twenty_presses(use, naive):
     assert run.step.verdict.held != naive
     assert run.view().at_end
     assert len(run.moments) < 20
+    rows = [row for moment in run.moments for row in moment.step.board.rows]
+    assert max(len(note.text) for row in rows for note in row.notes) <= 37, "for 80 columns"
 
 
 def test_the_code_is_the_programs_line_and_then_the_stores_method():

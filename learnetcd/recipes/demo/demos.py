@@ -137,6 +137,7 @@ async def demo_pubsub(runner: DemoRunner, naive: bool) -> DemoResult:
                 await receive(program, message)
 
     async def receive(program: Program, message: Node) -> None:
+        await program.simulate_work(0.1)  # so that the publisher gets its response first
         text = message.value or ""
         if text not in received:  # a publisher that gets no response sends it again
             received.append(text)
@@ -222,24 +223,30 @@ async def demo_coordinate(runner: DemoRunner, naive: bool) -> DemoResult:
     async def wait(program: Program) -> None:
         program.report(Action.AWAITS_SIGNAL)
         if naive:
-            await coordinate.wait_until_naively(
-                program.client, "/config/start", "yes", lambda: program.simulate_work(WORK_S)
-            )
+            await coordinate.wait_until_naively(program.client, "/config/start", "yes", hesitate)
         else:
-            await coordinate.wait_until(
-                program.client, "/config/start", lambda current: current.values() == ["yes"]
-            )
+            await coordinate.wait_until(program.client, "/config/start", is_signaled)
         program.report(Action.STARTS)
 
-    is_prepared = await alice.run(prepare)
+    def is_signaled(mirror: Mirror) -> bool:
+        if mirror.values() == ["no"]:
+            bob.report(Action.FINDS_NO_SIGNAL)
+        return mirror.values() == ["yes"]
+
+    async def hesitate() -> None:
+        bob.report(Action.FINDS_NO_SIGNAL)
+        await bob.simulate_work(WORK_S)
+
+    guarantee = "a program that waits for a condition continues once it is true"
+    if not await alice.run(prepare):
+        return DemoResult(True, guarantee, "Alice could not create the key")
     bob.start(wait)
     await trio.sleep(WORK_S / 2)
     await runner.inject_fault(bob)
-    has_signaled = is_prepared and await alice.run(signal)
+    has_signaled = await alice.run(signal)
     await runner.run_for(EXPIRY_S)
     runner.clear_fault(bob)
     await runner.settle(EXPIRY_S)
-    guarantee = "a program that waits for a condition continues once it is true"
     if select(runner.reports, Action.STARTS):
         return DemoResult(True, guarantee, "Bob has started")
     if bob.faults or not has_signaled:

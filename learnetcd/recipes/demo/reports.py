@@ -32,6 +32,7 @@ class Action(Enum):
     RECEIVES = "receives {subject}"
 
     AWAITS_SIGNAL = "waits for the start signal"
+    FINDS_NO_SIGNAL = "reads the key, which still says no"
     SIGNALS = "has sent the start signal"
     STARTS = "sees the start signal, and starts"
 

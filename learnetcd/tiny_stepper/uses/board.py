@@ -1,17 +1,18 @@
 """The picture Data for a use: what each program believes, above the keys that etcd really has.
 
                      revision     2         3         4
-    ┏ Alice                    (paused) holds the lock, with token 2
-    ┃ paused                   and does not know that Alice's key is gone
-    ┏ Bob                      holds the lock, with token 4
+    ┏ Alice                    (paused) holds the lock: token 2
+    ┃ paused                   and does not know the key is gone
+    ┏ Bob                      holds the lock: token 4
     ┏ the storage              accepted Bob's write: token 4
     ─ etcd: /locks/db/ ───────────────────────────────────────
-    ┏ 1                        [ Alice ]───────────[ deleted ]
-    ┏ 2 ▇▇▇▁ 3.1 s                       [  Bob  ]────────────
+    ┏ Alice's key              [ Alice ]───────────[ deleted ]
+    ┏ Bob's key ▇▇▇▁ lease 3.1 s         [  Bob  ]────────────
 
 Only the revisions of the drawn versions get a column.
 """
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from learnetcd.recipes.demo.reports import (
@@ -26,7 +27,7 @@ from learnetcd.recipes.queue import DONE_BY
 from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace, Version
 from learnetcd.tiny_stepper.frames.v3_labels import key_name, text_of
 from learnetcd.view_model.facts.boards import build_board
-from learnetcd.view_model.labels import value_label
+from learnetcd.view_model.labels import Label, value_label
 from learnetcd.view_model.model.board import (
     MAX_NOTES,
     REVISION_AXIS,
@@ -59,20 +60,22 @@ OWNS_A_KEY = (Action.HOLDS_LOCK, Action.LEADS, Action.COMMANDS_LATE, Action.CLAI
 MISTAKES = (Action.OVERWRITES, Action.COMMANDS_LATE, Action.CALLS_IN_VAIN)
 NOTES = {
     Action.RESTARTS: "restarts after an error",
-    Action.FINDS: "last saw this list: {subject}",
+    Action.FINDS: "last saw: {subject}",
     Action.CALLS: "called {subject}, which responded",
     Action.CALLS_IN_VAIN: "called {subject}, and got no response",
-    Action.STARTS: "has seen the start signal, and started",
+    Action.FINDS_NO_SIGNAL: "has read no, and waits for yes",
+    Action.STARTS: "saw the signal, and has started",
+    Action.HOLDS_LOCK: "holds the lock: token {token}",
     Action.WRITES: "wrote with token {token}",
-    Action.OVERWRITES: "wrote with token {token}, after losing the lock",
+    Action.OVERWRITES: "wrote too late, with token {token}",
     Action.IS_REJECTED: "tried to write with token {token}",
     Action.CLAIMS: "works on {subject}",
     Action.TAKES: "works on {subject}",
-    Action.DISCARDS: "has discarded the work on {subject}",
+    Action.DISCARDS: "discarded the work on {subject}",
     Action.COMMANDS_LATE: "still leads, with token {token}",
     Action.STEPS_DOWN: "has stopped leading",
 }
-"""What remains of an action, unless its own sentence says so."""
+"""What remains of an action, unless its own sentence says so. 80 columns leave 37 for a note."""
 
 
 def draw_use(name: str, state: DemoState, store: Keyspace, left_ms: Mapping[int, int]) -> Board:
@@ -95,9 +98,9 @@ def draw_use(name: str, state: DemoState, store: Keyspace, left_ms: Mapping[int,
     group = f"etcd: {DIRECTORIES[name]}"
     for versions in shown:
         key = versions[-1].key
-        label = key_name(_shorten(key.removeprefix(DIRECTORIES[name])))
+        label = _key_label(key.removeprefix(DIRECTORIES[name]), versions, state.programs)
         card = _lease_card(versions, state, store, left_ms)
-        parts.append(BoardRow(f"key {key}", label, card, group, is_code=True))
+        parts.append(BoardRow(f"key {key}", label, card, group))
         parts += _tiles(versions, revisions)
     if not shown:
         parts.append(BoardRow("empty", "", group=group, notes=(Text("no keys yet", "muted"),)))
@@ -125,13 +128,13 @@ def _program(program: str, reports: Sequence[Report], store: Keyspace) -> BoardR
     if select(own, Action.SERVES):
         notes = [_listing(condition, has_key)]
     elif not own or Action.KILLED in faults_of(reports, program):
-        notes = [Text(condition, "bad")] if condition else []
+        notes = [Text(f"is {condition}", "bad")] if condition else []
     else:
         notes = _beliefs(own)
         if condition:
             notes[0] = Text(f"({condition}) {notes[0].text}", notes[0].tone)
         if own[-1].action in OWNS_A_KEY and not has_key:
-            notes.append(Text(f"and does not know that {program}'s key is gone", "bad"))
+            notes.append(Text("and does not know the key is gone", "bad"))
     status = Text(condition, "bad") if condition else Text("running", "muted")
     card = Card((status,), "bad" if condition else "plain")
     return BoardRow(f"program {program}", program, card, notes=tuple(notes[-MAX_NOTES:]))
@@ -150,7 +153,7 @@ def _beliefs(own: Sequence[Report]) -> list[Text]:
     latest = own[-1]
     if latest.action in (Action.PUBLISHES, Action.RECEIVES):
         verb = "published" if latest.action is Action.PUBLISHES else "received"
-        return [Text(f"has {verb} {', '.join(one.subject for one in select(own, latest.action))}")]
+        return [Text(f"{verb} {', '.join(one.subject for one in select(own, latest.action))}")]
     if latest.action in (Action.CALLS, Action.CALLS_IN_VAIN):
         calls = select(own, Action.CALLS, Action.CALLS_IN_VAIN)
         latest_round = calls[-1:] if len(calls) % 2 else calls[-2:]
@@ -205,12 +208,13 @@ def _job(job: str, reports: Sequence[Report], store: Keyspace) -> BoardRow:
     return BoardRow(f"job {job}", job, Card(tone=note.tone), notes=(note,))
 
 
-def _shorten(name: str) -> str:
-    """Cut the padding of a job's or a message's number, or the end of a lease's ID."""
-    directory, slash, file = name.rpartition("/")
-    if file.isdecimal() and file.startswith("0"):
-        return f"{directory}{slash}{int(file)}"
-    return name[:4] if len(name) > 12 and name.isalnum() else name
+def _key_label(name: str, versions: Sequence[Version], programs: Sequence[str]) -> str:
+    """A key's owner, or else its name, without the padding of a job's or a message's number."""
+    latest = versions[-1] if versions[-1].value is not None else versions[0]
+    owner = _owner(latest)
+    if owner not in programs:
+        return Label("key ", key_name(re.sub(r"\b0+(?=\d+$)", "", name)))
+    return f"{owner}'s key" if latest.lease else f"{owner}'s key: no lease"
 
 
 def _lease_card(
@@ -226,7 +230,7 @@ def _lease_card(
     ring = CountdownRing(1.0, "no clock", measures="stopped-time")
     if (left := left_ms.get(current.lease)) is not None:
         fraction = min(1, left / max(1, 1000 * store.leases[current.lease]))
-        ring = CountdownRing(fraction, f"{left / 1000:.1f} s")
+        ring = CountdownRing(fraction, f"lease {left / 1000:.1f} s")
     owner = _owner(current)
     if owner not in state.programs:
         return Card((Text("ends with its lease"),), ring=ring)
