@@ -63,7 +63,7 @@ NOTES = {
     Action.FINDS: "last saw: {subject}",
     Action.CALLS: "called {subject}, which responded",
     Action.CALLS_IN_VAIN: "called {subject}, and got no response",
-    Action.FINDS_NO_SIGNAL: "has read no, and waits for yes",
+    Action.FINDS_NO_SIGNAL: "read no, and waits for yes",
     Action.STARTS: "saw the signal, and has started",
     Action.HOLDS_LOCK: "holds the lock: token {token}",
     Action.WRITES: "wrote with token {token}",
