@@ -40,7 +40,7 @@ def test_a_dead_service_is_listed_until_its_lease_ends():
     board = draw_use("discovery", DemoState(("web1",), reports), Keyspace.of(store), {1: 1500})
     server, key = board.rows
     assert notes(server) == [("dead, but still listed", "bad")]
-    assert (key.card.ring.text, key.card.lines[0].tone) == ("lease 1.5 s", "bad")
+    assert (key.card.ring.text, key.card.lines[0].tone) == ("1.5 s", "bad")
     store.apply(api.Revoke(1))
     board = draw_use("discovery", DemoState(("web1",), reports), Keyspace.of(store), {})
     assert notes(board.rows[0]) == [("dead, and no longer listed", "plain")]

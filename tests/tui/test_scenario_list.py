@@ -3,6 +3,7 @@
 from learnetcd.cli import main
 from learnetcd.tiny_stepper.scenarios import catalog
 from learnetcd.tiny_stepper.scenarios.listing import scenario_groups
+from learnetcd_tui import kubectl
 from learnetcd_tui.app import handover
 from tests.tui.screen_helpers import SMALL, tiny_app
 from tests.tui.terminal_user import use
@@ -13,7 +14,7 @@ NAMES = [name for group in scenario_groups().values() for name in group]
 def test_each_scenario_of_the_catalog_is_listed_once():
     groups = [value for value in vars(catalog).values() if isinstance(value, tuple)]
     known = {one.name for group in groups for one in group if isinstance(one, catalog.Scenario)}
-    assert known <= set(NAMES)
+    assert known | set(kubectl.SCENARIOS) <= set(NAMES)
     assert len(NAMES) == len(set(NAMES))
 
 

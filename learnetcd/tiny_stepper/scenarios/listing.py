@@ -11,6 +11,7 @@ from learnetcd.tiny_stepper.scenarios.catalog import Scenario
 
 RECORDINGS = {
     catalog.KUBECTL: "follow kubectl's requests through etcd",
+    "kubectl-outage": "follow kubectl while etcd's members fail",
 }
 
 

@@ -7,7 +7,7 @@
     ┏ the storage              accepted Bob's write: token 4
     ─ etcd: /locks/db/ ───────────────────────────────────────
     ┏ Alice's key              [ Alice ]───────────[ deleted ]
-    ┏ Bob's key ▇▇▇▁ lease 3.1 s         [  Bob  ]────────────
+    ┏ Bob's key ▇▇▇▁ 3.1 s               [  Bob  ]────────────
 
 Only the revisions of the drawn versions get a column.
 """
@@ -230,7 +230,7 @@ def _lease_card(
     ring = CountdownRing(1.0, "no clock", measures="stopped-time")
     if (left := left_ms.get(current.lease)) is not None:
         fraction = min(1, left / max(1, 1000 * store.leases[current.lease]))
-        ring = CountdownRing(fraction, f"lease {left / 1000:.1f} s")
+        ring = CountdownRing(fraction, f"{left / 1000:.1f} s")
     owner = _owner(current)
     if owner not in state.programs:
         return Card((Text("ends with its lease"),), ring=ring)
