@@ -5,6 +5,7 @@ from textwrap import indent
 
 from learnetcd.checks.tiny import editions, member_faults
 from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
+from learnetcd.tiny_stepper.loading.sources import read_sources, with_changes
 from learnetcd.util.debuggers import handling_breakpoints
 
 RUNS = 4
@@ -37,7 +38,8 @@ def check(folder: Path, edition: editions.Edition) -> int:
     if not failure:
         print(f"{runs} runs in which members join and leave under faults: no violation.")
         return 0
+    if is_other_design and not with_changes(read_sources(folder)).changes:
+        print(f"{UNTESTED} our layers do not fit a program of your own. Keep its members fixed.")
+        return 0
     print(f"A change of members fails under faults:\n\n{indent(failure.summary(), '  ')}")
-    if is_other_design:
-        print("\nYour code may be correct for fixed members, so this does not fail the check.")
-    return 0 if is_other_design else 1
+    return 1

@@ -168,7 +168,7 @@ def test_a_stall_is_explained_only_if_the_follower_acknowledges_what_it_lacks(tm
     folder = copy_with(tmp_path, "raft.py", change)
     watcher = ScenarioWatcher(folder, find_scenarios("missed-delete"))
     assert watcher.failure.endswith("acknowledges entries that it lacks.")
-    assert "“send a snapshot that lacks a key” fails here" in watcher.notice
+    assert watcher.notice.startswith("This run fails here.")
     save(folder, "raft.py", {"max(self.commit_index, request.commit_index)": "0"})
     failure = ScenarioWatcher(folder, find_scenarios("missed-delete")).failure
     assert failure.endswith("S3 does not catch up with the committed entry 2.")

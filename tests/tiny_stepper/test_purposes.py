@@ -4,16 +4,18 @@ import ast
 
 import pytest
 
-from learnetcd.tiny_stepper.loading.imports import simulated_files
+from learnetcd.tiny_stepper.loading.imports import PROCESS_FILES
 from learnetcd.tiny_stepper.loading.sources import read_sources, with_changes
-from learnetcd.tiny_stepper.scenarios.catalog import TREE_FILES
 from learnetcd.tiny_stepper.scenarios.purposes import OTHER_LINES, functions, read_purposes
 from learnetcd.tiny_stepper.scenarios.reasons import find_purpose
 from learnetcd.util.edits import code_lines, released_texts
 from tests.tiny_stepper.copies import copy_with
 
-FILES = sorted(set(simulated_files(v3=True)) - {"raft.py", "v3/__init__.py"})
-FILES += ["layers/membership.py", "layers/backup.py", *sorted(TREE_FILES)]
+FILES = sorted(
+    name
+    for name in released_texts().keys() - PROCESS_FILES - {"raft.py"}
+    if name.endswith(".py") and not name.endswith("__init__.py")
+)
 
 
 @pytest.mark.parametrize("file", FILES)

@@ -14,7 +14,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import NamedTuple
 
-from learnetcd.checks.tiny import connections, damage, editions, v3_exchanges
+from learnetcd.checks.tiny import connections, damage, editions, operators, v3_exchanges
 from learnetcd.checks.tiny.cluster import Cluster, MissingWalAttributeError, simulate
 from learnetcd.checks.tiny.endless_loops import EndlessLoopError, reporting_endless_loops
 from learnetcd.hooks.determinism import deterministic
@@ -23,6 +23,11 @@ from learnetcd.util.blame import error_text
 type Observer = Callable[[Cluster], Awaitable[str | None]]
 """It returns None if the copy has another design, to which the exchange does not apply."""
 
+TREE = {
+    f"layers/{name}.py" for name in ("commands", "deadlines", "formats", "keys", "tree", "watches")
+}
+MEMBERS = {f"layers/{name}.py" for name in ("backup", "gossip", "members", "membership", "with_v3")}
+PROCESS = {"__main__.py", "guards.py", "identity.py", "options.py", "process.py", "outboxes.py"}
 GROUPS: list[tuple[set[str], str, Mapping[str, Observer]]] = [
     ({"server.py", "codec.py", "member.py"}, "member", connections.EXCHANGES),
     ({"wal.py"}, "member", damage.EXCHANGES),
@@ -31,6 +36,12 @@ GROUPS: list[tuple[set[str], str, Mapping[str, Observer]]] = [
         "v3.member",
         v3_exchanges.EXCHANGES,
     ),
+    ({"v3/order.py"}, "v3.order", v3_exchanges.QUERIES),
+    ({"v3/old_logs.py"}, "v3.member", v3_exchanges.OLD_LOGS),
+    ({"outboxes.py"}, "member", connections.OUTBOXES),
+    (TREE, "member", operators.exchanges("keys")),
+    (PROCESS, "member", operators.exchanges("process")),
+    (PROCESS | MEMBERS, "member", operators.exchanges("members")),
 ]
 """The files whose edits a group can show, the module of its members, and its exchanges."""
 _expected: dict[str, str | None] = {}
@@ -51,10 +62,11 @@ class Exchange(NamedTuple):
 
     @property
     def summary(self) -> str:
-        """One short paragraph, without the steps with which both outcomes begin."""
+        """One short paragraph, without the steps with which both outcomes begin and end."""
         ours, theirs = (str(each).split(", ") for each in (self.expected, self.actual))
-        while len(ours) > 1 and len(theirs) > 1 and ours[0] == theirs[0]:
-            del ours[0], theirs[0]
+        for end in 0, -1:
+            while len(ours) > 1 and len(theirs) > 1 and ours[end] == theirs[end]:
+                del ours[end], theirs[end]
         return f"{self.action} With your edit: {', '.join(theirs)}. Originally: {', '.join(ours)}."
 
     def __str__(self) -> str:
@@ -71,7 +83,21 @@ def compare(folder: Path) -> Iterator[Exchange]:
                 for action, observer in observers.items():
                     if action not in _expected:
                         _expected[action] = _observe(original, ours, observer)
-                    yield Exchange(action, _expected[action], _observe(folder, theirs, observer))
+                    actual = _observe(folder, theirs, observer)
+                    yield _narrow(Exchange(action, _expected[action], actual))
+
+
+def _narrow(exchange: Exchange) -> Exchange:
+    """Of an operator's script, keep only the first line that has another outcome."""
+    action, expected, actual = exchange
+    if not (exchange.differs and expected and actual and "\t" in expected):
+        return exchange
+    if "\t" not in actual:
+        return Exchange(action, "no error", actual)
+    pairs = zip(expected.splitlines(), actual.splitlines(), strict=True)
+    ours, theirs = next(pair for pair in pairs if pair[0] != pair[1])
+    step, _, outcome = ours.partition("\t")
+    return Exchange(f"{action} {step}", outcome, theirs.partition("\t")[2])
 
 
 def _load(folder: Path, module: str) -> editions.Edition:

@@ -182,6 +182,32 @@ async def v2_request(client: Client) -> str:
         return f"error {error.code}"
 
 
+async def query(client: Client, **options: object) -> str:
+    """Send a query alone, and in each branch of a transaction."""
+    api = client.api
+    await client.put("b", "c", "a", "b")
+    request = import_module(f"{api.__package__}.order").Query(api.Keys(), **options)
+    never = [api.Compare("a", "version", "=", 0)]
+    words = []
+    for each in request, api.Txn([], [request]), api.Txn(never, [], [request]):
+        for page in (await client.member.call(each)).results:
+            more = " and more" if getattr(page, "more", False) else ""
+            words.append(f"{' '.join(kv.key for kv in page.kvs)}{more} (count {page.count})")
+    return ", ".join(dict.fromkeys(words))
+
+
+async def old_log(client: Client) -> str:
+    """A log of 0.19 has a renewal, a revocation that it has overtaken, and then another."""
+    api = client.api
+    writes = import_module(f"{api.__package__}.writes")
+    await client.member.call(api.Grant(60, 7))
+    words = []
+    for request in api.TimeLeft(7), api.Renew(7), api.Revoke(7, 0), api.Revoke(7, 1):
+        client.member.execute(writes.pack([writes.line_of("", request)]))
+        words.append("exists" if client.member.v3.leases else "is gone")
+    return f"the lease {words[-2]} and then {words[-1]}"
+
+
 async def _observe(script: Callable[[Client], Awaitable[str]], cluster: Cluster) -> str:
     await cluster.start()
     if not await cluster.wait_until(cluster.leader):
@@ -208,3 +234,18 @@ SCRIPTS = (
     v2_request,
 )
 EXCHANGES = {str(script.__doc__): partial(_observe, script) for script in SCRIPTS}
+OLD_LOGS = {str(old_log.__doc__): partial(_observe, old_log)}
+OPTIONS: tuple[dict[str, object], ...] = (
+    {"sort_target": "CREATE", "limit": 1},
+    {"sort_target": "CREATE", "sort_order": "DESCEND", "limit": 1, "max_create_revision": 3},
+    {"sort_target": "MOD", "min_create_revision": 3, "limit": 2},
+    {"sort_target": "MOD", "min_mod_revision": 4},
+    {"max_mod_revision": 4},
+    {"sort_target": "VERSION", "revision": 3},
+)
+QUERIES = {
+    f"A client puts b, c, a and b, and reads with {each}.": partial(
+        _observe, partial(query, **each)
+    )
+    for each in OPTIONS
+}

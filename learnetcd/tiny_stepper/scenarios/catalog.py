@@ -104,6 +104,7 @@ STORE_STORIES = (
     _v3_alone("atomic-txn", "take a branch, or fail in one", store_stories.atomic_transaction),
     _v3_alone("compacted-history", "read after a compaction", store_stories.compacted_history),
     _v3_alone("revoked-lease", "revoke one of two leases", store_stories.revoked_lease),
+    _v3_alone("expiring-lease", "let a short lease end", store_stories.expiring_lease),
     _v3_alone("restored-history", "restart from a snapshot", store_stories.restored_history, 5),
 )
 WATCH_STORIES = (
@@ -118,6 +119,9 @@ WATCH_STORIES = (
 )
 WRITE_STORIES = (
     _v3("retried-put", "put at a follower that hears nothing back", stories.retried_put),
+    _v3("batched-puts", "put from four clients at once", stories.batched_puts),
+    _v3("lost-requests", "lose a read and a put on their way", stories.lost_requests),
+    _v3("lost-leader", "read and put during an election", stories.lost_leader),
     _v3("racing-transactions", "let two updates race", stories.racing_transactions),
 )
 STORIES = (*STORE_STORIES, *WRITE_STORIES, *READ_STORIES, *WATCH_STORIES, *LEASE_STORIES)

@@ -2,6 +2,7 @@
 
 In `purposes.toml`, each file has a table for each function, and `module` for the lines outside
 them. A key is a piece of a line, and `"*"` stands for the other lines, and for any that are added.
+The files that only start a process have no tables, because their docstrings say enough.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from functools import cache
 from pathlib import Path
 
 from learnetcd.tiny_stepper.edits.changes import Change
-from learnetcd.tiny_stepper.loading.imports import file_name
+from learnetcd.tiny_stepper.loading.imports import PROCESS_FILES, file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
 
 FILE = Path(__file__).with_name("purposes.toml")
@@ -33,11 +34,14 @@ def describe_line(sources: Sources, change: Change) -> str:
     text = sources.texts[change.path]
     line = change.line if change.added else change.position
     code = "\n".join(change.deleted) or text.split("\n")[line - 1]
-    place = "module"
-    for name, function in functions(ast.parse(text)):
+    module = ast.parse(text)
+    place, docstring = "module", ""
+    for name, function in functions(module):
         is_within = function.lineno <= line and code.startswith(" " * (function.col_offset + 1))
         if function.lineno == line or (is_within and change.line <= (function.end_lineno or 0)):
-            place = name
+            place, docstring = name, ast.get_docstring(function) or ""
+    if file_name(change.path) in PROCESS_FILES and docstring:
+        return f"The job of `{place}`: {docstring.splitlines()[0]}"
     texts = read_purposes().get(file_name(change.path), {}).get(place, {})
     for deleted in change.deleted:
         for piece, purpose in texts.items():

@@ -63,12 +63,17 @@ def find_purpose(sources: Sources, change: Change) -> str:
     return listed or describe_line(sources, change)
 
 
+def latest_change(sources: Sources, earlier: Sequence[Change]) -> Change:
+    """A change that is not among the `earlier` ones, if there is one."""
+    known = {change.deleted for change in earlier}
+    return min(sources.changes, key=lambda change: change.deleted in known)
+
+
 def find_reason(sources: Sources, earlier: Sequence[Change] = ()) -> Reason:
-    """Why no run fails after the latest edit, which is one that is not among the `earlier` ones."""
+    """Why no run fails after the latest edit."""
     if not sources.changes:
         return Reason()
-    known = {change.deleted for change in earlier}
-    change = min(sources.changes, key=lambda change: change.deleted in known)
+    change = latest_change(sources, earlier)
     if change.path == sources.paths["raft"] and _is_reordered(sources):
         return Reason(REORDERED)
     gone, added = _compare(sources, change)

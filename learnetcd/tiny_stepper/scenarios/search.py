@@ -13,9 +13,16 @@ from pathlib import Path
 
 from learnetcd.checks.tiny import editions
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.edits.changes import Change
+from learnetcd.tiny_stepper.edits.changes import Change, view_of_changes
 from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.loading.sources import FOLDER, Sources, read_sources, with_changes
+from learnetcd.tiny_stepper.loading.imports import UNSIMULATED, file_name
+from learnetcd.tiny_stepper.loading.sources import (
+    FOLDER,
+    Sources,
+    read_sources,
+    with_changes,
+    with_unsimulated,
+)
 from learnetcd.tiny_stepper.scenarios.catalog import (
     LAB,
     LEASE_STORIES,
@@ -25,7 +32,6 @@ from learnetcd.tiny_stepper.scenarios.catalog import (
     RESPONSES,
     SCENARIOS,
     STORE_STORIES,
-    STORIES,
     TREE_FILES,
     TREE_STORIES,
     V3_RESPONSES,
@@ -36,26 +42,40 @@ from learnetcd.tiny_stepper.scenarios.catalog import (
 )
 from learnetcd.tiny_stepper.scenarios.comparison import COMPARED_FILES, Comparison
 from learnetcd.tiny_stepper.scenarios.from_lab import LabSearch, describe_unrepeated
-from learnetcd.tiny_stepper.scenarios.reasons import find_reason
+from learnetcd.tiny_stepper.scenarios.reasons import find_reason, latest_change
 from learnetcd.tiny_stepper.scenarios.trial import Trial
 from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
 from learnetcd.util.debuggers import handling_breakpoints
 from learnetcd.util.platforms import shell_command
+from learnetcd.view_model.code import CodeView
 
 FOR_REQUESTS = {"first-write", "forward", "deposed-leader", "store", "missed-delete", "snapshot"}
 LAYER_FILES = TREE_FILES | MEMBER_FILES
 V3_STORE = {"v3/api.py", "v3/store.py", "v3/watch.py"}
 """The files whose edits the comparison of v3 stores can show."""
+
+
+def _named(names: str) -> tuple[Scenario, ...]:
+    return tuple(story for name in names.split() for story in find_scenarios(name))
+
+
 STORIES_BY_FILE = {
     "v3/api.py": (*STORE_STORIES, *WATCH_STORIES),
     "v3/store.py": (*STORE_STORIES, *WATCH_STORIES),
     "v3/watch.py": WATCH_STORIES,
     "v3/streams.py": WATCH_STORIES,
-    "v3/writes.py": (*STORE_STORIES, *WRITE_STORIES),
-    "v3/reads.py": READ_STORIES,
-    "v3/peers.py": READ_STORIES,
-    "v3/leases.py": LEASE_STORIES,
+    "v3/writes.py": (*WRITE_STORIES, *_named("atomic-txn")),
+    "v3/reads.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
+    "v3/peers.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
+    "v3/messages.py": _named("lagging-read forwarded-renewal"),
+    "v3/leases.py": (*_named("expiring-lease"), *LEASE_STORIES),
+    "v3/member.py": _named(
+        "atomic-txn expiring-lease restored-history slow-watcher retried-put batched-puts "
+        "lagging-read deposed-read deposed-renewal"
+    ),
 }
+"""What an edit can fail. To keep a verdict quick, the other stories are left to `check tiny`."""
+NO_RUN = "Your edit fails a test that cannot be stepped."
 VERDICTS = {
     "harmless": "Raft stays correct with this edit.",
     "out of reach": "The line is needed, but no run here shows it.",
@@ -64,13 +84,15 @@ VERDICTS = {
 
 
 def read_edit(watcher: Watcher) -> Sources:
-    """A watcher's code. An edit of `v3/` or `layers/` is included, even if its run lacks it."""
+    """A watcher's code. An edit of any file is included, even if its run lacks that file."""
     folder = watcher.folder or FOLDER
-    if not watcher.run.sources.has_layers and editions.edited_files(folder) & LAYER_FILES:
-        return with_changes(read_sources(folder, layers=True))
-    if watcher.run.sources.is_v3 or not any(map(_is_v3, editions.edited_files(folder))):
-        return watcher.run.sources
-    return with_changes(read_sources(folder, v3=True))
+    edited = editions.edited_files(folder)
+    sources = watcher.run.sources
+    if not sources.has_layers and edited & LAYER_FILES:
+        sources = with_changes(read_sources(folder, layers=True))
+    elif not sources.is_v3 and any(map(_is_v3, edited)):
+        sources = with_changes(read_sources(folder, v3=True))
+    return with_unsimulated(sources, folder, edited & UNSIMULATED)
 
 
 class Search:
@@ -81,7 +103,7 @@ class Search:
         self.sources = read_edit(watcher)
         self.progress = "the first run"
         self.found: ScenarioWatcher | None = None
-        self.verdict = ""
+        self.headline = self.explanation = ""
         """What to tell the user once it is over, if it has found no run."""
         self.is_over = False
         self._earlier = earlier
@@ -90,6 +112,18 @@ class Search:
         """A failure that has no run."""
         self._folder = watcher.folder
         self._work = self._search()
+
+    @property
+    def verdict(self) -> str:
+        """The headline, with its explanation."""
+        return f"{self.headline} {self.explanation}".strip()
+
+    @property
+    def edit(self) -> CodeView | None:
+        """The edit that the verdict is about, among its neighboring lines."""
+        if not self.sources.changes:
+            return None
+        return view_of_changes([latest_change(self.sources, self._earlier)], self.sources.texts)
 
     def poll(self) -> bool:
         """Take one step, and return whether it was the last."""
@@ -101,13 +135,14 @@ class Search:
 
     def _search(self) -> Iterator[object]:
         with _copy_of(self.sources) as copy:
-            edited = editions.edited_files(copy)
+            files = editions.edited_files(copy)
+            edited = files - UNSIMULATED
             stages = []
             if edited & TREE_FILES:
                 stages.append(self._play(TREE_STORIES, self.sources))
             if edited & MEMBER_FILES:
                 stages.append(self._play(MEMBER_STORIES, self.sources))
-            if not edited or not all(map(_is_v3, edited - LAYER_FILES)):
+            if not files or not all(map(_is_v3, edited - LAYER_FILES)):
                 stages.append(self._search_v2(edited))
             if any(map(_is_v3, edited)):
                 stages.append(self._search_v3(set(filter(_is_v3, edited)), copy))
@@ -117,7 +152,7 @@ class Search:
                         if self.found:
                             return
                         yield step
-        self.verdict = self._describe_passes()
+        self.headline, self.explanation = self._describe_passes()
 
     def _search_v2(self, edited: set[str]) -> Iterator[object]:
         sources = self.sources
@@ -181,14 +216,16 @@ class Search:
             self.found = watcher
             yield watcher
 
-    def _describe_passes(self) -> str:
+    def _describe_passes(self) -> tuple[str, str]:
         command = shell_command("learnetcd", "check", "tiny", *filter(None, [self._folder]))
         if self._passed < self._tried and not self.problem:
             skipped = f"{self._tried - self._passed} of {self._tried} scenarios"
-            return f"No run fails, but {skipped} cannot be finished. `{command}` says why."
+            return f"No run fails, but {skipped} cannot be finished.", f"`{command}` says why."
         reason = find_reason(self.sources, self._earlier)
-        verdict = self.problem or VERDICTS[reason.kind]
-        return f"{verdict} {reason.text or f'`{command}` tries more.'}"
+        purpose = reason.text or f"`{command}` tries more."
+        if self.problem:
+            return NO_RUN, f"{self.problem} {purpose}"
+        return VERDICTS[reason.kind], purpose
 
 
 def v2_scenarios_for(edited: set[str]) -> list[Scenario]:
@@ -199,7 +236,7 @@ def v2_scenarios_for(edited: set[str]) -> list[Scenario]:
 
 def v3_scenarios_for(edited: set[str]) -> list[Scenario]:
     """The stories that can show an edit of these files."""
-    stories = [each for file in sorted(edited) for each in STORIES_BY_FILE.get(file, STORIES)]
+    stories = [each for file in sorted(edited) for each in STORIES_BY_FILE.get(file, ())]
     return list(dict.fromkeys(stories))
 
 
@@ -217,6 +254,9 @@ def _copy_of(sources: Sources) -> Iterator[Path]:
                 file = file.with_suffix("") / "__init__.py"
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(sources.texts[path], "utf-8")
+        for change in sources.changes:
+            if file_name(change.path) in UNSIMULATED:
+                (folder / file_name(change.path)).write_text(sources.texts[change.path], "utf-8")
         yield folder
 
 

@@ -198,7 +198,8 @@ class ScenarioWatcher(Watcher):
             return f"The simulator cannot finish the scenario {name} with this code."
         if _is_broken_by_edit(self._trial):
             target = "the cause" if self.knows_cause else "the first difference"
-            return f"{title} fails here. Press F for {target}."
+            # It has no title, because it may fail long before it gets to its own subject.
+            return f"This run fails here. Press F for {target}."
         # The caption already says what has gone wrong, or why a member has stopped.
         reason = reason.removeprefix(self.failure).strip()
         if self.run.moment.failures or not reason:

@@ -1,5 +1,7 @@
 """Stories of the v3 store: its revisions, transactions, compactions, leases and snapshots."""
 
+from functools import partial
+
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.api import Compare, Put, Range, Txn
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
@@ -15,8 +17,8 @@ def key_history(driver: Driver) -> Script:
     yield from call(driver, "Alice", Put("image", "v1"), revision=2)
     yield from call(driver, "Alice", Put("image", "v2"), revision=3, keys="image=v1", count=1)
     why = "Alice has created it at revision 2, and has put it again at 3."
-    numbers = {"version": 2, "create_revision": 2, "mod_revision": 3}
-    yield from call(driver, "Bob", Range(IMAGE), "", keys="image=v2", **numbers, why=why)
+    read = Range(IMAGE)
+    yield from call(driver, "Bob", read, version=2, create_revision=2, mod_revision=3, why=why)
     yield from call(driver, "Alice", api.Delete(IMAGE), revision=4, keys="image=v2", count=1)
     yield from call(driver, "Bob", Range(IMAGE), keys="no key", why="Alice has deleted it.")
     yield from call(driver, "Bob", Range(IMAGE, revision=2), keys="image=v1", why=why)
@@ -50,14 +52,14 @@ def atomic_transaction(driver: Driver) -> Script:
     yield from call(driver, "Alice", both, branch="success", revision=2, why=why)
     why = "Alice has created a and b at revision 2, so Bob's transaction only reads."
     yield from call(driver, "Bob", both, branch="failure", keys="a=1, b=1", revision=2, why=why)
+    a_is, b_is = partial(Compare, "a", "value"), partial(Compare, "b", "value")
     conditions = {
-        "a=1, but b=1 too, and every condition must hold.": [("a", "=", "1"), ("b", "=", "2")],
-        "A condition on the value of a missing key is always false.": [("c", "!=", "1")],
-        "The value of a is 1, which is not less than 1.": [("a", "<", "1")],
-        "The value of a is 1, which is not greater than 1.": [("a", ">", "1")],
+        "Every condition must hold, but b is not 2.": [a_is("=", "1"), b_is("=", "2")],
+        "A condition on a missing key's value is always false.": [Compare("c", "value", "!=", "1")],
+        "The value of a is 1, which is not less than 1.": [a_is("<", "1")],
+        "The value of a is 1, which is not greater than 1.": [a_is(">", "1")],
     }
-    for why, tests in conditions.items():
-        compares = [Compare(key, "value", relation, value) for key, relation, value in tests]  # type: ignore[arg-type]
+    for why, compares in conditions.items():
         yield from call(driver, "Bob", Txn(compares, [Put("c", "2")]), branch="failure", why=why)
     halfway = Txn(success=[Put("a", "2"), Put("b", "2", lease=7)])
     why = "Its second put names lease 7, which nobody has granted."
@@ -83,8 +85,7 @@ def compacted_history(driver: Driver) -> Script:
 def revoked_lease(driver: Driver) -> Script:
     """A revocation deletes the keys that its lease has now, at one revision."""
     yield from driver.elect()
-    why = "A lease must be able to outlast an election."
-    yield from call(driver, "Alice", api.Grant(1, id=1), TTL=2, why=why)
+    yield from call(driver, "Alice", api.Grant(60, id=1), TTL=60)
     yield from call(driver, "Bob", api.Grant(60, id=2))
     yield from refused(driver, "Bob", api.Grant(60, id=1), api.LEASE_EXISTS, "Alice has lease 1.")
     yield from call(driver, "Alice", Txn(success=[Put(key, "Alice", lease=1) for key in "abc"]))
@@ -97,6 +98,21 @@ def revoked_lease(driver: Driver) -> Script:
     yield from call(driver, "Bob", api.Delete(api.only("c")))
     why = "Only a change to a key makes a new revision, and lease 2 has no key left."
     yield from call(driver, "Bob", api.Revoke(2), revision=5, why=why)
+
+
+def expiring_lease(driver: Driver) -> Script:
+    """A lease lasts at least two seconds. To ask for its time does not renew it."""
+    yield from driver.elect()
+    why = "A lease must be able to outlast an election."
+    yield from call(driver, "Alice", api.Grant(1, id=1), TTL=2, why=why)
+    yield from call(driver, "Alice", Put("lock", "Alice", lease=1))
+    yield from driver.run(1500)
+    why = "Half a second of its TTL is left, which is rounded down."
+    yield from call(driver, "Bob", api.TimeLeft(1), TTL=0, why=why)
+    yield from driver.run(1500)
+    why = "Alice's lease of 2 s was granted 3 s ago, and nobody has renewed it."
+    yield from call(driver, "Bob", ALL, keys="no key", why=why)
+    yield from refused(driver, "Alice", api.Renew(1), api.LEASE_NOT_FOUND, why)
 
 
 def restored_history(driver: Driver) -> Script:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.moment import Command, v3_command
 from learnetcd.tiny_stepper.scenarios.driver import ELECTION_MS, NO_LEADER, Driver, Script, require
 from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.tiny_stepper.v3.story_clients import Steps, call, receive, send, spread
@@ -100,11 +100,16 @@ def lagging_read(driver: Driver) -> Script:
     yield from driver.run(0)  # the first read index is now on its way
     yield from driver.wait_for((yield from send(driver, "Alice", api.Put("image", "v2"))))
     second = yield from send(driver, "Alice", READ_IMAGE, follower)
+    third = yield from send(driver, "Eve", api.Txn(success=[READ_IMAGE]), follower)
     driver.situation = f"{follower} had not applied that write, which ended before this read began."
     driver.delayed_links = frozenset()
     yield from driver.run(0, drops_entries=True)
     yield from receive(driver, first)
     yield from receive(driver, second)
+    require(
+        (yield from receive(driver, third)).revision == 3,
+        "Eve's read-only transaction misses image=v2, which was acknowledged before it began.",
+    )
     yield from spread(driver)
 
 
@@ -120,6 +125,61 @@ def retried_put(driver: Driver) -> Script:
     yield from spread(driver)
     why = f"Alice has sent one put, to {follower}. Each put that is applied adds a version."
     yield from call(driver, "Bob", READ_IMAGE, keys="image=v1", version=1, why=why)
+
+
+def batched_puts(driver: Driver) -> Script:
+    """Puts that arrive together share an entry, and each client gets its own response."""
+    yield from driver.elect()
+    leader, follower = driver.moment.leader, driver.followers[0]
+    puts = []
+    for client, name in ("Alice", follower), ("Bob", follower), ("Eve", follower), ("Dan", leader):
+        puts.append((yield from send(driver, client, api.Put(client.lower(), "1"), name)))
+    revisions = []
+    for put in puts:
+        revisions.append((yield from receive(driver, put)).revision)
+    require(
+        sorted(revisions) == [2, 3, 4, 5],
+        f"The four clients' puts get the revisions {revisions}, but each should get one of 2 to 5.",
+    )
+    create = api.Txn([api.Compare("lock", "version", ">", 0)], [], [api.Put("lock", "Alice")])
+    yield from call(driver, "Alice", create, follower)
+    why = f"{follower} has told Alice that her transaction, which puts that key, is done."
+    yield from call(driver, "Bob", api.Range(api.only("lock")), keys="lock=Alice", why=why)
+
+
+def lost_requests(driver: Driver) -> Script:
+    """A lost question is asked again, and a lost put does not block the next."""
+    yield from driver.elect()
+    follower = driver.followers[0]
+    read = yield from _send_and_lose(driver, READ_IMAGE, follower)
+    yield from receive(driver, read)
+    yield from _send_and_lose(driver, api.Put("image", "v1"), follower)
+    yield from call(driver, "Alice", api.Put("image", "v2"), follower)
+
+
+def lost_leader(driver: Driver) -> Script:
+    """A read and a put wait at a follower until there is a new leader."""
+    yield from driver.elect()
+    follower = driver.followers[0]
+    yield from driver.crash(driver.moment.leader)
+    yield v3_command(READ_IMAGE, follower, "Bob")
+    read = driver.moment.requests[-1]
+    yield from driver.time_out(follower)
+    yield v3_command(api.Put("image", "v1"), follower, "Alice")
+    yield from receive(driver, driver.moment.requests[-1])
+    yield from receive(driver, read)
+
+
+def _send_and_lose(driver: Driver, message: object, follower: str) -> Steps[Request]:
+    """Let Bob send a follower a request, and lose what it forwards to the leader."""
+    yield from spread(driver)
+    driver.delayed_links = frozenset({(follower, driver.moment.leader)})
+    request = yield from send(driver, "Bob", message, follower)
+    yield from driver.run(0)
+    for forwarded in driver.moment.beat.after.messages:
+        yield Command("drop", message=forwarded.id)
+    driver.delayed_links = frozenset()
+    return request
 
 
 def outliving_lease(driver: Driver) -> Script:

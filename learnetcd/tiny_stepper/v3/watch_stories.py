@@ -137,7 +137,8 @@ def slow_watcher(driver: Driver) -> Script:
     yield from _write_while_slow(driver, PENDING, RUNNING)
     require_events(driver, bob, [2, 3], why)
     yield from _write_while_slow(driver, DELETE, PENDING, RUNNING, api.Compact(6))
-    require_events(driver, bob, [2, 3, 4, 5, 6], why)
+    yield from call(driver, "Alice", DELETE)
+    require_events(driver, bob, [2, 3, 4, 5, 6, 7], why)
 
 
 def watched_keys(driver: Driver) -> Script:

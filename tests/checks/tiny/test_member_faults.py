@@ -34,3 +34,13 @@ def test_a_raft_that_lacks_what_a_change_needs_passes(tmp_path, capsys):
     file.write_text(file.read_text("utf-8").replace("match_index", "stored"), "utf-8")
     assert check_tiny_members.check(folder, editions.load(folder)) == 0
     assert "need `Raft.match_index`" in capsys.readouterr().out
+
+
+def test_a_small_edit_outside_the_layers_that_fails_a_run_fails_the_check(tmp_path, capsys):
+    folder = copy_with(
+        tmp_path / "mine", "../raft", "self.save(HardState(self.term, voted_for=candidate))", "pass"
+    )
+    file = folder / "raft.py"
+    file.write_text(file.read_text("utf-8").replace(">= self.quorum", ">= 1"), "utf-8")
+    assert check_tiny_members.check(folder, editions.load(folder)) == 1
+    assert "fails under faults" in capsys.readouterr().out

@@ -78,15 +78,23 @@ class EditSearch:
         if self._watcher.is_replaying:
             return state
         keys = (*state.keys[:2], *self._step_keys(state), *self._run_keys(), *state.keys[2:])
+        if self.latest and self.shows_verdict:
+            beat = replace(state.view.beat, caption=self.latest.headline, code=self.latest.edit)
+            state = replace(state, view=replace(state.view, beat=beat))
         return replace(state, keys=keys, notice=self._notice(state.notice))
+
+    @property
+    def shows_verdict(self) -> bool:
+        """Whether the verdict and the edit take the place of the step's caption and its code."""
+        return self._mode is Mode.VERDICT and not self._watcher.problem
 
     def _notice(self, latest: str) -> str:
         """`latest` is the response to the latest key or save."""
         watcher = self._watcher
         if self.latest and self._is_waiting:
             return f"{latest} {SEARCHING.format(self.latest.progress)}".lstrip()
-        if self.latest and self._mode is Mode.VERDICT and not watcher.problem:
-            return self.latest.verdict
+        if self.latest and self.shows_verdict:
+            return self.latest.explanation
         if self._is_at_cause and (self._mode is Mode.CAUSE or not watcher.notice):
             return latest or watcher.problem or f"{watcher.instead} {watcher.purpose}".rstrip()
         return latest or watcher.notice
@@ -171,7 +179,7 @@ class EditSearch:
         """Go to the first changed step. A changed disk opens in the pane: the picture has none."""
         step = self._watcher.difference
         if step is None and self._finding is Finding.NO_FAILURE:
-            self._mode = Mode.VERDICT
+            self._show_verdict()
             return
         if step is None:
             self._player.notice = NO_DIFFERENCE
@@ -196,7 +204,7 @@ class EditSearch:
             self._show_result(self.latest)
         else:
             search = self.latest or Search(self._watcher)
-            if search.sources.texts == search.sources.original().texts:
+            if not search.sources.changes and search.sources.is_released:
                 raise UserError(NOT_EDITED.format(search.sources.paths["raft"]))
             self.latest, self._mode = search, Mode.WAITING
 
@@ -204,7 +212,7 @@ class EditSearch:
 
     def after_edit(self) -> None:
         """Start at once, or "The scenario passes" would read as the verdict."""
-        if self._mode is Mode.CAUSE:
+        if self._mode in (Mode.CAUSE, Mode.VERDICT):
             self._mode = Mode.STEPPING
         self.update()
 
@@ -258,4 +266,9 @@ class EditSearch:
             return
         if self._watcher is not self._folder.own_watcher:  # that run was about an earlier edit
             self._folder.open(self._folder.own_watcher)
+        self._show_verdict()
+
+    def _show_verdict(self) -> None:
         self._mode = Mode.VERDICT
+        if self.latest and self.latest.edit:
+            self._app.pane.open("code")
