@@ -3,6 +3,7 @@
 from learnetcd.recipes.demo.demos import DEMOS
 from learnetcd.tiny_stepper.uses.run import UseRun
 from learnetcd_tui.app.use_application import UseApplication
+from learnetcd_tui.narrate_tiny import Narrator
 from learnetcd_tui.option_names import USES
 from tests.tui.terminal_user import use
 
@@ -25,3 +26,11 @@ def test_the_naive_version_is_one_key_away_and_a_fault_asks_whom_it_hits():
         assert "alive, and listed" in user.screen
 
     use(UseApplication(UseRun("discovery"), "", (), animates=False), scenario, size=(80, 24))
+
+
+def test_narration_has_the_naive_version_and_the_faults():
+    said = []
+    application = UseApplication(UseRun("discovery"), "", (), animates=False)
+    Narrator(application, said.append).run(["o", "", "K web1", "U"])
+    assert "web1: dead, dead, but still listed." in said
+    assert said[-1] == "There is nobody to resume."

@@ -81,12 +81,18 @@ class Narrator:
         """A line holds a key with its argument, or several keys, as in `2 K`."""
         label, _, rest = line.partition(" ")
         rest = rest.strip()
+        spoken = {key.label: act for key, act in self._application.spoken_keys().items()}
         if label.lower() in NEXT:
             self._change(self._player.controller.next)
         elif label.lower() in BACK:
             self._change(self._player.controller.back)
         elif label == CODE:
             self._tell_page("code")
+        elif own := spoken.get(label):
+            self._player.notice = ""
+            self._change(partial(own, rest))
+            self._say(self._player.notice)
+            return
         elif (key := key_of_label(label)) is None:
             raise UserError(f"Unknown key {label!r}. F1 lists all keys.")
         elif key.prompt or key.action in ARGUMENT_ACTIONS:
@@ -197,7 +203,7 @@ class Narrator:
 
     def _list_keys(self) -> None:
         self._say(*(f"{label}: {text}" for label, text in OWN_KEYS.items()))
-        for key in filter(self._has_key, KEYS):
+        for key in (*self._application.spoken_keys(), *filter(self._has_key, KEYS)):
             if key.label not in ("enter", "I"):
                 self._say(f"{key.label}: {key.help}")
         self._say("An argument follows its key, as in: P x=1, G x, C 1|23, $ lease grant 5")

@@ -108,11 +108,19 @@ class UseApplication(RunApplication):
         elif key is None:
             super().press(name)
         elif key == SWITCH:
-            self.player.move(partial(self.use.start_again, naive=not self.use.is_naive))
+            self._switch()
         elif key == SAVE:
             self.ask("save the run as: use.run, or use.run! to overwrite it", self.saver.save)
         else:
             self._ask_for_target(key)
+
+    def spoken_keys(self) -> dict[Key, Callable[[str], object]]:
+        """A fault's target follows its key, as in `K Bob`."""
+        faults = {key: partial(self._inject, key) for key in FAULT_KEYS}
+        return {SWITCH: lambda _: self._switch(), **faults, SAVE: self.saver.save}
+
+    def _switch(self) -> None:
+        self.player.move(partial(self.use.start_again, naive=not self.use.is_naive))
 
     def _show_next_call(self) -> None:
         self.player.pause()
@@ -128,20 +136,21 @@ class UseApplication(RunApplication):
 
     def _ask_for_target(self, key: Key) -> None:
         self.player.pause()
-        targets = self._targets(FAULT_KEYS[key])
-        if self.use.step.verdict:
-            self.player.notice = "The run is over. Press ← to go back, and then try a fault."
-        elif not targets:
-            self.player.notice = f"There is nobody to {key.short}."
-        else:
+        if targets := self._targets(FAULT_KEYS[key]):
             others = f"type {', '.join(targets[1:])}, or just " if targets[1:] else ""
-            prompt = f"{key.short}: {others}Enter for {targets[0]}"
-            self.ask(prompt, partial(self._inject, key, targets))
+            self.ask(f"{key.short}: {others}Enter for {targets[0]}", partial(self._inject, key))
+        else:
+            self._inject(key, "")
 
-    def _inject(self, key: Key, targets: list[str], answer: str) -> None:
+    def _inject(self, key: Key, answer: str) -> None:
+        targets = self._targets(FAULT_KEYS[key])
         typed = answer.strip().lower()
         if name := next((name for name in targets if name.lower().startswith(typed)), ""):
             self.player.move(partial(self.use.inject, UseFault(FAULT_KEYS[key], name)))
+        elif self.use.step.verdict:
+            self.player.notice = "The run is over. Press ← to go back, and then try a fault."
+        elif not targets:
+            self.player.notice = f"There is nobody to {key.short}."
         else:
             self.player.notice = f"Expected one of {', '.join(targets)}, but got {answer!r}."
 
