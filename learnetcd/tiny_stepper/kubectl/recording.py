@@ -62,7 +62,8 @@ def write_recording(recording: Recording, path: Path) -> None:
 
 def encode_item(item: Item) -> str:
     """One line of the file."""
-    return json.dumps({name: getattr(item, name) for name in type_hints(type(item))})
+    kind: type = type(item)
+    return json.dumps({name: getattr(item, name) for name in type_hints(kind)})
 
 
 def read_recording(path: Path = BUNDLED) -> Recording:

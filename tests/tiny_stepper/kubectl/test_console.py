@@ -9,12 +9,13 @@ from learnetcd.tiny_judge.implementation import released
 from learnetcd.tiny_judge.recording import Recording
 from learnetcd.tiny_stepper.kubectl.live import command
 from learnetcd.tiny_stepper.kubectl.live.session import Tape
-from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.kubectl.outage.story import NO_EFFECT
+from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording
 from learnetcd.util.edits import FOLDER
 
 
-def console_for(items, when_drained=lambda: None):
-    tape = Tape(released(), Recording(read_recording().snapshot))
+def console_for(items, when_drained=lambda: None, snapshot=""):
+    tape = Tape(released(), Recording(snapshot or read_recording().snapshot))
     waiting = iter(items)
 
     def follow(delay_s=0):
@@ -43,3 +44,14 @@ def test_requests_are_recorded_while_the_tui_is_open(tmp_path, monkeypatch):
     held = console._follow_during([sys.executable, "-c", program])
     assert list(held) == list(console_for(read_recording().items)._follow())[-4:]
     assert held[-1].startswith("    etcd responds that its mod_revision is")
+
+
+def test_a_failed_request_is_told_below_its_command_with_its_reason():
+    recording = read_recording(OUTAGE)
+    lines = list(console_for(recording.items, snapshot=recording.snapshot)._follow())
+    start = lines.index("$ kubectl create configmap b")
+    assert lines[start + 3 : start + 5] == [
+        "kubectl's request to create ConfigMap b times out.",
+        f"    {NO_EFFECT}",
+    ]
+    assert sum(line.startswith("The quorum is lost") for line in lines[:start]) == 1

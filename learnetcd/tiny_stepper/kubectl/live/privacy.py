@@ -79,6 +79,7 @@ PUBLIC_FLAGS = {
     "--chunk-size",
     "--cascade",
     "--timeout",
+    "--request-timeout",
     "--for",
 }
 SWITCHES = {

@@ -31,7 +31,7 @@ MAX_TICKETS = 10_000
 QUORUM_IS = "A quorum is a majority of the members. etcd needs one for elections and writes."
 NO_EFFECT = "It never got to a leader, so it has had no effect."
 HAS_EFFECT = "Yet the write has taken effect. Only the response was lost."
-UNKNOWN_EFFECT = "Other members may have stored the write, so it can still take effect."
+UNKNOWN_EFFECT = "It has had no effect yet. But a member may have stored it, so it still can."
 
 Topic = Literal[
     "down", "up", "leader", "quorum lost", "quorum back", "wait", "failure", "late write",
@@ -135,7 +135,10 @@ class Outage:
         else:
             text = f"{subject} is canceled, since no response has come."
         if isinstance(message, api.Range):
-            return News("failure", text, "etcd would rather give no response than an outdated one.")
+            reason = "etcd would rather give no response than an outdated one."
+            if stall.error == api.TIMEOUT or stall.member not in self.members.up:
+                reason = "A read changes nothing, so kube-apiserver tries again."
+            return News("failure", text, reason)
         return News("failure", text, self._effect_of(stall))
 
     def _effect_of(self, stall: Stall) -> str:
