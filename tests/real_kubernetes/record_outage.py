@@ -2,8 +2,8 @@
 
     python -m tests.real_kubernetes.record_outage [FILE]       default: the bundled recording
 
-It needs `etcdctl` and `jq`. Each recording has other names and revisions, which
-docs/kubernetes.md quotes.
+It needs `etcdctl` and `jq`. Each recording has other names and revisions, which chapter 20's
+stored outputs have.
 """
 
 import os

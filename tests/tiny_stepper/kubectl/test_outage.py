@@ -39,7 +39,7 @@ STORY = [
     ("wait", ""),
     ("failure", "Unable to connect"),
     ("cache list", "\n3"),
-    ("reload", ""),
+    ("cache dropped", ""),
     ("cache list", "rror|Unable to connect"),
     ("quorum back", ""),
     ("request", r"AGE\na .*s$"),

@@ -10,7 +10,7 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.tiny_judge.implementation import FILES, load
 from learnetcd.tiny_stepper.kubectl.outage.reasons import REPAIR
-from learnetcd.tiny_stepper.kubectl.outage.run import open_story
+from learnetcd.tiny_stepper.kubectl.outage.run import OutageRun, open_story
 from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.view_model.run import Run
@@ -49,7 +49,8 @@ class KubectlApplication(RunApplication):
         super().__init__(run, **options)  # type: ignore[arg-type]
         self._folder, self._path = folder, path
         self._seen = self._tried = self._read()
-        self.pane.use_spare_room(True)
+        # An outage begins with no terms of etcd, so its code waits until it is asked for.
+        self.pane.use_spare_room(not isinstance(run, OutageRun))
 
     def on_mount(self) -> None:
         """Start watching. Textual calls the base classes' handlers too."""
@@ -87,6 +88,7 @@ class KubectlApplication(RunApplication):
             aside = aside.partition("\n")[0]
         elif view.at_end:
             aside += f"\n{self._ending()}"
+        is_cramped = self.size.height < ROOMY_HEIGHT
         return replace(
             state,
             aside=aside,
@@ -94,9 +96,9 @@ class KubectlApplication(RunApplication):
             marks=("wrong response",) if story.is_at_difference else (),
             clock=f"{view.number + 1}/{len(view.stops)}",
             can_play=False,
-            subtitle="" if self.pane.tab == "code" else story.subtitle,
+            subtitle="" if is_cramped and self.pane.tab == "code" else story.subtitle,
             is_in_flight=False,  # or the last caption would stand below the next command
-            prefers_pane=self.size.height < ROOMY_HEIGHT,
+            prefers_pane=is_cramped,
             keys=self._keys(state),
         )
 

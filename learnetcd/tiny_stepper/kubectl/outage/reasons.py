@@ -31,7 +31,7 @@ REPAIR = (
 
 # The differences are from the same outage on etcd 3.4.23 and 3.5.30.
 DETAILS: dict[Topic, str] = {
-    "failure": "Real etcd words a timeout differently. With 3.4.23, kubectl's write fails after "
+    "failure": "Without a quorum, real etcd fails a write differently. 3.4.23 does so after "
     "7 s with `context deadline exceeded`. With 3.5.30, kube-apiserver repeats it, and gives up "
     "after 34 s with `Timeout: request did not complete`.",
     "late write": "A new leader completes every write that is in its log. Had no follower "

@@ -35,9 +35,10 @@ UNKNOWN_EFFECT = "It has had no effect yet. But a member may have stored it, so 
 
 Topic = Literal[
     "down", "up", "leader", "quorum lost", "quorum back", "wait", "failure", "late write",
-    "reload", "restore", "cache ahead", "stale list", "missed write", "request", "cache list",
+    "cache dropped", "restore", "cache ahead", "stale list", "missed write", "request",
+    "cache list",
 ]  # fmt: skip
-OF_MEMBERS = "down", "up", "leader", "quorum lost", "quorum back", "reload", "restore"
+OF_MEMBERS = "down", "up", "leader", "quorum lost", "quorum back", "cache dropped", "restore"
 """The topics that no kubectl command has caused."""
 
 
@@ -155,7 +156,7 @@ class Outage:
         self.reloading.add(resource_of(_start_of(message)))
         text = "kube-apiserver drops its cache, as it does after 30 s without a leader."
         reason = "To fill it again, it must read from etcd, and that needs a quorum."
-        return News("reload", text, reason) if is_first else None
+        return News("cache dropped", text, reason) if is_first else None
 
     def _tell_late_write(self, step: Step) -> News | None:
         stall = self._failed.pop(step.record.ticket, None)
