@@ -69,7 +69,7 @@ def _check_sorted_read(replay: Replay, random: Random) -> str:
     request = replay.code.api.Range(read.keys, limit=read.limit, **fields)
     plain, found = replay.play([record_of(api.Range(read.keys)), record_of(request)])
     assert plain.outcome.response
-    page = order.arrange(order.Query(**vars(read), **fields), plain.outcome.response.results[0])
+    page = order.arrange(order.Query(**vars(read) | fields), plain.outcome.response.results[0])
     results = [api.Result(page.kvs, page.count)]
     expected = Outcome(replace(plain.outcome.response, results=results))
     if found.outcome == expected:

@@ -45,7 +45,7 @@ def step_pairs(difference: Difference) -> Iterator[StepPair]:
         if len(items) - expected.number <= MAX_STEPS:
             try:
                 contents = _contents(theirs)
-            except AttributeError, TypeError:
+            except AttributeError, TypeError, ValueError:
                 contents = None
             yield StepPair(expected, found, _contents(ours), contents)
 

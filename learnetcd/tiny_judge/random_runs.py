@@ -53,7 +53,8 @@ def random_steps(random: Random) -> Iterator[Message]:
         return api.Put(pick(names), pick(VALUES), pick([0, 0, 7, 8]))
 
     def operation() -> api.Operation:
-        return pick([api.Range(keys()), api.Delete(keys()), put(), put()])
+        choices: list[api.Operation] = [api.Range(keys()), api.Delete(keys()), put(), put()]
+        return pick(choices)
 
     def compare() -> api.Compare:
         target = pick(TARGETS)
@@ -72,7 +73,7 @@ def random_steps(random: Random) -> Iterator[Message]:
     yield api.Watch(api.Keys(), wants_previous=True)
     for number in range(STEPS):
         revision, lease = random.randint(1, 3 + number // 4), pick([7, 8])
-        yield pick([
+        steps: list[Message] = [
             put(), put(), put(), txn(), txn(), POLL, POLL, RESTART,
             api.Range(keys(), pick([0, revision]), limit=pick([0, 1, 2])),
             api.Range(api.Keys(), revision),
@@ -80,7 +81,8 @@ def random_steps(random: Random) -> Iterator[Message]:
             api.Compact(revision),
             api.Watch(keys(), pick([0, revision, revision]), pick([True, True, False])),
             api.Grant(60, lease), api.Grant(60, lease), api.Revoke(lease),
-        ])  # fmt: skip
+        ]  # fmt: skip
+        yield pick(steps)
     # Chance seldom makes a transaction fail after several writes, all of which it must undo.
     *first, last = names
     yield api.Txn(success=[*(api.Put(name, "1") for name in first), api.Put(last, "1", lease=9)])

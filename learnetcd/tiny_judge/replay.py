@@ -9,7 +9,7 @@ As in a member, each watcher belongs to a `Stream`, which is polled after each n
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, get_type_hints
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import Implementation
@@ -30,6 +30,7 @@ ITERATIONS_PER_CHANGE = 2000
 """What one request may run, for each change that the history can have by then."""
 MIN_ITERATIONS = 20_000
 UNWRITTEN = "this is not written yet"
+KEY_VALUE_TYPES = get_type_hints(api.KeyValue)
 
 
 class WrongValueError(TypeError):
@@ -205,11 +206,14 @@ def _convert_event(event: Any) -> api.Event:  # noqa: ANN401 (a copy's class)
 
 def _convert_kv(kv: Any) -> api.KeyValue:  # noqa: ANN401 (a copy's class)
     expect(api.KeyValue, kv, "each version of a key")
-    return api.KeyValue(**{name: getattr(kv, name) for name in api.KeyValue.__dataclass_fields__})
+    fields = KEY_VALUE_TYPES.items()
+    return api.KeyValue(*(expect(kind, getattr(kv, name), f"`{name}`") for name, kind in fields))
 
 
 def expect(kind: type, value: Any, subject: str) -> Any:  # noqa: ANN401 (a student's value)
     """Each copy has its own classes, so compare their names."""
+    if type(value) is kind:
+        return value
     if kind.__name__ not in (base.__name__ for base in type(value).__mro__):
         raise WrongValueError(f"{subject} must be {kind.__name__}, not {type(value).__name__}")
     return value

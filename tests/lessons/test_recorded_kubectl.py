@@ -8,7 +8,7 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.lesson import Cell, Prose
-from learnetcd_lessons.grading import my_etcd
+from learnetcd_lessons.grading import my_etcd, recorded_kubectl
 from learnetcd_lessons.grading.recorded_kubectl import STEP_COMMAND, replay_commands, replay_outage
 from learnetcd_lessons.terminal.output import outputs
 
@@ -42,6 +42,16 @@ def test_a_wrong_store_ends_the_replay_at_its_first_wrong_response(program):
         assert "marks Pod" not in text
         assert text.endswith(STEP_COMMAND)
     assert "The bug is in Store.txn" in replay_outage(program, "quorum")
+
+
+def test_the_page_of_a_wrong_store_opens_at_its_wrong_response(program, monkeypatch):
+    file = program / "v3/watch.py"
+    file.write_text(file.read_text("utf-8").replace("in keys]", "in keys and event.kv.version]"))
+    monkeypatch.setattr(recorded_kubectl, "render_page", lambda script, **_: script)
+    script = recorded_kubectl.render_kubectl_page(program)
+    why = script["beats"][script["number"]]["why"]
+    assert "Expected: the watcher gets 1 event" in why
+    assert "Yours: the watcher gets no event" in why
 
 
 def test_an_unknown_command_is_answered_with_the_recorded_ones(program):

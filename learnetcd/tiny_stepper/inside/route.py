@@ -16,7 +16,7 @@ from learnetcd.tiny.raft import Entry
 from learnetcd.tiny_stepper.frames.v3_labels import is_answer, is_read, skips_log
 from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.client import CLIENT, Request
-from learnetcd.tiny_stepper.simulation.read_rounds import Round
+from learnetcd.tiny_stepper.simulation.read_rounds import ReadRound
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.view_model.inside import (
     HTTP,
@@ -68,7 +68,7 @@ class Route:
         """For each box, the step that has added or finished it."""
         self._head = CLIENT
         self._step = 0
-        self._round: Round | None = None
+        self._round: ReadRound | None = None
         """The round of a v3 read or renewal, as it was at the previous moment."""
 
     def follow(self, request: Request, moments: Sequence[Moment]) -> None:

@@ -6,7 +6,7 @@ from textwrap import fill
 
 from learnetcd.tiny_judge import comparison
 from learnetcd.tiny_judge.implementation import Implementation
-from learnetcd.tiny_judge.reasons import find_reason
+from learnetcd.tiny_judge.reasons import Reason, find_reason
 from learnetcd.tiny_judge.recording import Recording
 from learnetcd.tiny_judge.symptoms import Symptom, symptom_of
 from learnetcd.tiny_stepper.kubectl.story import POD_TEMPLATE_HASH, describe, heading, name_of
@@ -18,7 +18,7 @@ OBJECT_KEY = re.compile(r"/registry/[^\s@,]*[^\s@,.]")
 def find_difference(recording: Recording, code: Implementation) -> WrongResponse | None:
     """Find the first response that some code gets wrong."""
     found = comparison.find_difference(recording, code)
-    return found and WrongResponse(recording, code, found.steps, found.found)
+    return WrongResponse(recording, code, found.steps, found.found) if found else None
 
 
 class WrongResponse(comparison.Difference):
@@ -33,17 +33,21 @@ class WrongResponse(comparison.Difference):
         return symptom
 
     @cached_property
+    def rule(self) -> Reason | None:
+        """The one that the code has broken. What Kubernetes would then do is not known."""
+        if rule := find_reason(self):
+            text = OBJECT_KEY.sub(lambda key: _short_name(key[0]), rule.text)
+            return rule._replace(text=text.replace("@", " at "))
+        return None
+
+    @property
     def reason(self) -> str:
-        """The rule that the code has broken, or "". What Kubernetes would then do is not known."""
+        """What to say below the symptom, or ""."""
         if self.is_unwritten:
             return "Write that method, and the replay goes on."
-        reason = find_reason(self)
-        if reason is None:
-            return ""
-        text = OBJECT_KEY.sub(lambda key: _short_name(key[0]), reason.text).replace("@", " at ")
-        if reason.step.number < self.found.number:
-            return f"It goes wrong earlier, when {describe(reason.step).text}. {text}"
-        return text
+        if self.rule and self.rule.step.number < self.found.number:
+            return f"An earlier request has gone wrong. {self.rule.text}"
+        return self.rule.text if self.rule else ""
 
     @property
     def request(self) -> str:

@@ -56,7 +56,7 @@ Fields = dict[str, object]
 """The parts of a response, such as "status" and "node.value". There are none until it arrives."""
 
 
-class Call(NamedTuple):
+class PlannedRequest(NamedTuple):
     """A request, before which the member may restart."""
 
     verb: RequestVerb
@@ -66,7 +66,7 @@ class Call(NamedTuple):
     restarts: bool = False
 
 
-Calls = tuple[Call, ...]
+Calls = tuple[PlannedRequest, ...]
 
 
 class Comparison:
@@ -105,7 +105,7 @@ class Comparison:
 
     def _failing_part(self, calls: Calls) -> Generator[int, None, Calls]:
         """The calls up to the one at which the copy fails, or none if it passes."""
-        begun: list[Call] = []
+        begun: list[PlannedRequest] = []
         try:
             trial = Trial.unwatched(_scenario(calls, begun), self._sources)
         except UserError as error:
@@ -119,7 +119,7 @@ class Comparison:
 
 def random_calls(random: Random) -> Calls:
     """Use few keys and values, so that a condition is often true, and often just misses."""
-    calls = [Call("put", "x", "1"), Call("put", "x", "2")]
+    calls = [PlannedRequest("put", "x", "1"), PlannedRequest("put", "x", "2")]
     for verb in random.choices(list(VERBS), list(VERBS.values()), k=CALLS):
         share = 0.3 if verb == "put" else 0.6
         options = [(name, random.choice(values)) for name, values in OPTIONS[verb].items()]
@@ -128,15 +128,15 @@ def random_calls(random: Random) -> Calls:
             options = [(random.choice(list(OPTIONS[verb])), random.choice(["", "?"]))]
         value = random.choice("12") if verb == "put" else None
         restarts = random.random() < 0.08
-        calls.append(Call(verb, random.choice("xxxxy"), value, tuple(options), restarts))
+        calls.append(PlannedRequest(verb, random.choice("xxxxy"), value, tuple(options), restarts))
     return tuple(calls)
 
 
-def _scenario(calls: Calls, begun: list[Call]) -> Scenario:
+def _scenario(calls: Calls, begun: list[PlannedRequest]) -> Scenario:
     return Scenario(RESPONSES, SUMMARY, partial(_compare, calls, begun), SNAPSHOT_COUNT, size=1)
 
 
-def _compare(calls: Calls, begun: list[Call], driver: Driver) -> Script:
+def _compare(calls: Calls, begun: list[PlannedRequest], driver: Driver) -> Script:
     """Stop at the first difference. A write may also end earlier watches, so compare them all."""
     yield from driver.wait(lambda: driver.moment.leader)
     if not driver.moment.leader:  # the project `pre-vote` does not ask for this case
@@ -170,7 +170,7 @@ def _original_responses(calls: Calls) -> list[list[Fields]]:
     return responses
 
 
-def _make(driver: Driver, call: Call) -> Script:
+def _make(driver: Driver, call: PlannedRequest) -> Script:
     if call.restarts:
         yield from driver.crash(MEMBER)
         yield from driver.restart(MEMBER)

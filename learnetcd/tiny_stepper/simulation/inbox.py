@@ -12,7 +12,7 @@ import trio
 from learnetcd.tiny_stepper.frames.drawing import MEMBER_VERBS, command_text
 from learnetcd.tiny_stepper.frames.v3_labels import logged_form, requests_in
 from learnetcd.tiny_stepper.loading.imports import file_name
-from learnetcd.tiny_stepper.simulation.state import Stall, State
+from learnetcd.tiny_stepper.simulation.state import StalledLoop, State
 from learnetcd.tiny_stepper.system.threads import run_sync
 from learnetcd.view_model.labels import Label
 
@@ -145,7 +145,7 @@ def describe_stuck_loop(states: Iterable[State], now_ms: int) -> str:
     return text
 
 
-def find_stall(machine: Machine) -> Stall | None:
+def find_stall(machine: Machine) -> StalledLoop | None:
     """Look at a running member. Until a task has taken an input, its first task is the loop."""
     task = machine.loop_task if machine.loop_task in machine.tasks else None
     task = task or next(iter(machine.tasks), None)
@@ -160,4 +160,4 @@ def find_stall(machine: Machine) -> Stall | None:
             places.append(f"{code.co_name} ({file_name(code.co_filename)}, line {line})")
         elif code.co_qualname == trio.MemorySendChannel.send.__qualname__:
             is_own_inbox = frame.f_locals.get("self") is getattr(machine.member, "inbox", None)
-    return Stall(machine.last_input_ms, " › ".join(places), is_own_inbox) if places else None
+    return StalledLoop(machine.last_input_ms, " › ".join(places), is_own_inbox) if places else None

@@ -14,7 +14,7 @@ type Stack = Mapping[str, Mapping[str, Any]]
 
 
 @dataclass(frozen=True)
-class Round:
+class ReadRound:
     """What `Reads.run` or `Leases.run` is busy with."""
 
     requests: frozenset[int]
@@ -28,12 +28,12 @@ class Round:
     has_renewals: bool = False
     """Whether those wait for it, even a follower's."""
 
-    def has_ended(self, later: Round | None) -> bool:
+    def has_ended(self, later: ReadRound | None) -> bool:
         """Whether it has served its requests by a later time, if the leader is still the same."""
         return later is None or later.question not in (0, self.question)
 
 
-def rounds_of(member: Any, tasks: Iterable[Task]) -> tuple[Round | None, Round | None]:  # noqa: ANN401 (a student's class)
+def rounds_of(member: Any, tasks: Iterable[Task]) -> tuple[ReadRound | None, ReadRound | None]:  # noqa: ANN401 (a student's class)
     """A member's round of reads, and its round of renewals. An idle task has none."""
     stacks = [_stack(task) for task in tasks]
     reads = next((stack for stack in stacks if "Reads.run" in stack), {})
@@ -72,11 +72,11 @@ def _requests(stacks: Iterable[Stack]) -> frozenset[int]:
     return frozenset(one["serve_call"]["request"].id for one in stacks if "serve_call" in one)
 
 
-def _round(stack: Stack, requests: frozenset[int]) -> Round:
+def _round(stack: Stack, requests: frozenset[int]) -> ReadRound:
     asking = stack.get("Peers.ask", {})
     question = getattr(asking.get("question"), "id", 0)
     answered = (peer for peer in asking.get("answers", ()) if isinstance(peer, str))
-    return Round(requests, question, frozenset(answered))
+    return ReadRound(requests, question, frozenset(answered))
 
 
 def _read_index(stack: Stack) -> int | None:

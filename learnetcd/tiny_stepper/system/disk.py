@@ -73,7 +73,7 @@ class OpenFile:
     position: int = 0
 
 
-class Wait(NamedTuple):
+class WorkerWait(NamedTuple):
     """A call in which a worker thread waits: the fsync of a node, or a sleep."""
 
     instant: int
@@ -100,13 +100,13 @@ class Disk:
         self.descriptors: dict[int, OpenFile] = {}
         self.is_starting = True
         self.is_in_worker = False
-        self.waits: list[Wait] = []
+        self.waits: list[WorkerWait] = []
         """Workers run ahead. Whatever follows the first of their waits has not happened yet."""
 
     def wait(self, node: Node[Any] | None = None, seconds: float = 0) -> None:
         """Sync a node, or sleep. Outside a worker, no other task can run, so it takes no time."""
         if self.is_in_worker:
-            self.waits.append(Wait(next(_instants), node, seconds))
+            self.waits.append(WorkerWait(next(_instants), node, seconds))
         elif node:
             node.sync(next(_instants))
 

@@ -16,7 +16,7 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.recording import Command, Record, Recording, Restore
 from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Members, Stall
 from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
-from learnetcd.tiny_stepper.kubectl.live.recorder import Note, Recorder
+from learnetcd.tiny_stepper.kubectl.live.recorder import TapLine, TapRecorder
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.util.edits import FOLDER
 from tests.etcd.etcdctl.running import run_program
@@ -78,8 +78,8 @@ def test_a_request_waits_for_the_status_of_its_call(monkeypatch):
     monkeypatch.setattr("learnetcd.tiny_stepper.kubectl.live.recorder.time.time", lambda: 16)
     finished = call("kubectl/v1", 10, 16, "patch")
     begun = json.loads(finished) | {"stage": "RequestReceived", "responseStatus": {}}
-    with TemporaryDirectory() as folder, closing(Recorder(Path(folder))) as recorder:
-        recorder._arrived.put(Note(0, 1, False, 0, 15, "", api.encode(UPDATE)))
+    with TemporaryDirectory() as folder, closing(TapRecorder(Path(folder))) as recorder:
+        recorder._arrived.put(TapLine(0, 1, False, 0, 15, "", api.encode(UPDATE)))
         with Path(folder, "audit.log").open("a") as log:
             print(json.dumps(begun), file=log, flush=True)
             assert not list(recorder.take())
@@ -105,7 +105,7 @@ def test_no_call_is_lost_in_a_partial_line_or_a_rotation(tmp_path):
 def test_each_write_is_recorded_once_through_a_failover_and_a_restart():
     with ExitStack() as stack:
         folder = Path(stack.enter_context(TemporaryDirectory()))  # a socket needs a short path
-        recorder = stack.enter_context(closing(Recorder(folder)))
+        recorder = stack.enter_context(closing(TapRecorder(folder)))
         members = TinyMembers(FOLDER, folder, v3=True, tap=recorder.socket)
         stack.callback(members.close)
         members.start()
@@ -156,7 +156,7 @@ def test_each_write_is_recorded_once_through_a_failover_and_a_restart():
 def test_a_lost_quorum_a_failed_write_and_a_restore_are_recorded():
     with ExitStack() as stack:
         folder = Path(stack.enter_context(TemporaryDirectory()))
-        recorder = stack.enter_context(closing(Recorder(folder)))
+        recorder = stack.enter_context(closing(TapRecorder(folder)))
         members = TinyMembers(FOLDER, folder, v3=True, tap=recorder.socket)
         stack.callback(members.close)
         items = []

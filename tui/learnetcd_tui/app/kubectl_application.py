@@ -81,9 +81,12 @@ class KubectlApplication(RunApplication):
                 advice = "" if difference.is_unwritten else f"{difference.blame} Press e."
                 aside = "\n".join(filter(None, [aside, difference.reason, advice]))
         elif difference and view.number == story.cause and difference.cause:
-            symptom = difference.symptom
-            aside = f"Here {difference.methods[0]} does the damage. It shows later, when:"
-            aside += f"\nexpected: {symptom.expected}\nyours:    {symptom.found}"
+            symptom, rule = difference.symptom, difference.rule
+            aside = f"Here {difference.methods[0]} does the damage, which shows later.\n"
+            if rule and rule.step.number == story.step.number:
+                aside += rule.text
+            else:
+                aside += f"expected: {symptom.expected}\nyours:    {symptom.found}"
         elif self.pane.tab == "code":
             aside = aside.partition("\n")[0]
         elif view.at_end:

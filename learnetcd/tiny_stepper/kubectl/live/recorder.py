@@ -35,7 +35,7 @@ MAX_NOTES = 20_000
 CANCEL = api.encode(api.Cancel(0))
 
 
-class Note(NamedTuple):
+class TapLine(NamedTuple):
     """A line from a tap. Notes sort in the order of the log."""
 
     era: int
@@ -49,7 +49,7 @@ class Note(NamedTuple):
     request: str
 
 
-class Recorder:
+class TapRecorder:
     """Give its `socket` to the members, and its `flags` to kube-apiserver."""
 
     def __init__(self, folder: Path) -> None:
@@ -60,8 +60,8 @@ class Recorder:
         self._timed: list[tuple[float, Command | Report]] = []
         """What has no place in the log, and so goes by its time."""
         self.reports = Reports(lambda request, time: self._audit.cause_of(request, time)[0])
-        self._arrived: Queue[Note | Report] = Queue(MAX_NOTES)
-        self._held: list[Note] = []
+        self._arrived: Queue[TapLine | Report] = Queue(MAX_NOTES)
+        self._held: list[TapLine] = []
         self._last_write = 0, 0, False, 0
         self.last_time = 0.0
         """When the latest item that `take` has yielded happened."""
@@ -93,7 +93,7 @@ class Recorder:
         """Yield the new items that are at least so old, in their order."""
         until = time.time() - delay_s
         for note in [self._arrived.get() for _ in range(self._arrived.qsize())]:
-            if isinstance(note, Note):
+            if isinstance(note, TapLine):
                 self._held.append(note)
             else:
                 self._timed.append((note["time"], note))
@@ -118,7 +118,7 @@ class Recorder:
         """Whether nothing has happened for so long, and no request is being held back."""
         return not self._held and time.time() - self.last_time > seconds
 
-    def _is_due(self, note: Note, until: float, delay_s: float) -> bool:
+    def _is_due(self, note: TapLine, until: float, delay_s: float) -> bool:
         if self._audit.is_unfinished(note.time):  # only its status tells a retry from a Conflict
             until -= EXTRA_DELAYS * delay_s
         return note.time <= until or (not note.is_read and note[:4] <= self._last_write)
@@ -141,7 +141,7 @@ class Recorder:
                 yield from self.reports.read(item)
 
 
-def _read_notes(lines: Iterator[bytes], eras: dict[int, int]) -> Iterator[Note | Report]:
+def _read_notes(lines: Iterator[bytes], eras: dict[int, int]) -> Iterator[TapLine | Report]:
     """Parse one member's lines. When its process ends, so do its watchers.
 
     `eras` numbers the cluster IDs, and is shared by all members.
@@ -161,10 +161,10 @@ def _read_notes(lines: Iterator[bytes], eras: dict[int, int]) -> Iterator[Note |
             continue
         position, number, noted_at, watcher, request = line.decode().rstrip().split("\t")
         index = int(position)
-        yield Note(era, index, not number, int(number or 0), float(noted_at), watcher, request)
+        yield TapLine(era, index, not number, int(number or 0), float(noted_at), watcher, request)
         if watcher:  # the first line creates it, and the second removes it
             watchers ^= {watcher}
     for watcher in sorted(watchers):
-        yield Note(era, index, True, 0, time.time(), watcher, CANCEL)
+        yield TapLine(era, index, True, 0, time.time(), watcher, CANCEL)
     if name:
         yield {"time": time.time(), "member": name, "has_exited": True}

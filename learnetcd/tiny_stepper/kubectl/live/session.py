@@ -23,7 +23,7 @@ from learnetcd.tiny_judge.implementation import Implementation, load
 from learnetcd.tiny_judge.recording import Command, Item, Recording
 from learnetcd.tiny_judge.replay import Replay, Step
 from learnetcd.tiny_stepper.kubectl.incidents import Members
-from learnetcd.tiny_stepper.kubectl.live.recorder import DELAY_S, Recorder
+from learnetcd.tiny_stepper.kubectl.live.recorder import DELAY_S, TapRecorder
 from learnetcd.tiny_stepper.kubectl.recording import encode_item
 from learnetcd.tiny_stepper.kubectl.replay import checkpoint
 
@@ -75,7 +75,7 @@ class Session:
     ) -> None:
         """`flags` are for kube-apiserver."""
         with ExitStack() as stack:
-            self.recorder = stack.enter_context(closing(Recorder(folder)))
+            self.recorder = stack.enter_context(closing(TapRecorder(folder)))
             members = TinyMembers(source, folder, v3=True, output=output, tap=self.recorder.socket)
             self.members = stack.enter_context(closing(members))
             self.tape = Tape(load(source))
