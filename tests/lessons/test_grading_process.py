@@ -71,7 +71,7 @@ def test_printed_output_is_shown_and_cannot_fake_a_verdict(tmp_path: Path):
 def test_an_infinite_loop_is_reported_with_its_line(tmp_path: Path):
     verdict = grade(tmp_path, "    while True:\n        pass\n")
     assert "line 5" in verdict.sentence or "line 6" in verdict.sentence
-    assert "did not finish" in verdict.sentence
+    assert "this loop never ends" in verdict.sentence
 
 
 def test_an_endless_builtin_call_is_stopped(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):

@@ -123,8 +123,8 @@ def test_a_right_solution_passes(work, capsys):
 
 def test_an_endless_solution_is_stopped(work, monkeypatch):
     monkeypatch.setattr(grader_process, "CPU_LIMIT_S", 2)
-    # Without tracing, steps are not counted, so only the limit on CPU time remains.
-    save_like_notepad(work, f"import sys; sys.settrace(None)\n{ENDLESS}")
+    # The loop is in no file, so it is not counted, and only the limit on CPU time remains.
+    save_like_notepad(work, f"exec({ENDLESS!r})")
     assert "infinite loop" in grade(work, GRANT_VOTE).sentence
 
 
