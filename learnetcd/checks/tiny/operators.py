@@ -9,6 +9,7 @@ directory, and with connections in memory. Signals and real sockets are left out
 import io
 import json
 import os
+import re
 import shutil
 import tomllib
 from collections.abc import Awaitable, Callable
@@ -31,6 +32,7 @@ from learnetcd.checks.tiny.cluster import Cluster
 SCRIPTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
 START_S = 3
 PATIENCE_S = 8
+FAILS = "it stops with an error"
 FIELDS = """
     errorCode action node prevNode nodes key value dir ttl createdIndex modifiedIndex
     members name peerURLs clientURLs has_v3
@@ -96,7 +98,7 @@ class Operator:
                     await task(options)
             self.outcomes[line] = "it exits"
         except* OSError, SystemExit, self.module("wal").WalError:
-            self.outcomes[line] = "it stops with an error"
+            self.outcomes[line] = FAILS
 
     async def request(self, port: int, method: str, target: str, body: str) -> str:
         """Send a request. A backup is saved, and `$m1` stands for that member's ID."""
@@ -117,7 +119,9 @@ class Operator:
             Path("backup").write_text(content, "utf-8")
             Path("damaged").write_text(content.replace("/x", "/y"), "utf-8")
         fields = json.loads(content, object_hook=self._compared_fields)
-        return f"{text[9:12] or 'no response'} {json.dumps(fields) if fields else ''}".strip()
+        headers = re.findall(r"(?im)^(?:x-etcd-index|allow): [^\r]*", text)
+        parts = [text[9:12] or "no response", *headers, json.dumps(fields) if fields else ""]
+        return ", ".join(filter(None, parts))
 
     def _compared_fields(self, fields: dict[str, Any]) -> dict[str, Any]:
         if fields.get("name"):
@@ -165,8 +169,11 @@ class Operator:
         async def run_here(function: Callable[..., object], *args: object) -> object:
             return function(*args)
 
-        async def run_process(command: list[str], **_: object) -> None:
-            await self.run_program("", command[3:])
+        async def run_process(command: list[str], check: bool = True) -> None:
+            line = " ".join(command)
+            await self.run_program(line, command[3:])
+            if check and self.outcomes[line] == FAILS:
+                raise ChildProcessError(line)
 
         streams = {"open_tcp_stream": self.connect, "open_tcp_listeners": listen}
         return [

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.runs.moment import Command, Moment
 from learnetcd.tiny_stepper.runs.run import TinyRun
-from learnetcd.tiny_stepper.simulation.client import TIMEOUT, Request, RequestVerb, Response
+from learnetcd.tiny_stepper.simulation.client import CLIENT, TIMEOUT, Request, RequestVerb, Response
 from learnetcd.tiny_stepper.simulation.machine import NAMES
 
 Script = Iterator[Command]
@@ -215,6 +215,8 @@ class Driver:
         """Wait for the response to a request that no fault disturbs. It must not time out."""
         start_ms = self.now_ms
         what = f"`{request.label}` at {request.name}"
+        if request.client != CLIENT:
+            what = f"{request.client}'s {what}"
         yield from self.wait(
             lambda: self.response(request).state != "waiting", f"{what} got no response"
         )

@@ -58,6 +58,7 @@ def atomic_transaction(driver: Driver) -> Script:
         "A condition on a missing key's value is always false.": [Compare("c", "value", "!=", "1")],
         "The value of a is 1, which is not less than 1.": [a_is("<", "1")],
         "The value of a is 1, which is not greater than 1.": [a_is(">", "1")],
+        "The value of a is 1, which is not greater than 2.": [a_is(">", "2")],
     }
     for why, compares in conditions.items():
         yield from call(driver, "Bob", Txn(compares, [Put("c", "2")]), branch="failure", why=why)
