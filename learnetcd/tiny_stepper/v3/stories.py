@@ -9,7 +9,7 @@ from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.tiny_stepper.v3.story_clients import Steps, call, receive, send, spread
 
 READ_IMAGE = api.Range(api.only("image"))
-TTL_S = 5
+TTL_S = 3
 
 
 def racing_transactions(driver: Driver) -> Script:
