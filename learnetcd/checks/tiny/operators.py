@@ -147,7 +147,7 @@ class Operator:
                 await handler(stream)
 
         async with trio.open_nursery() as nursery:
-            self.ports[port] = partial(nursery.start_soon, handle)
+            self.ports[port] = lambda stream: nursery.start_soon(handle, stream)
             try:
                 await trio.sleep_forever()
             finally:
@@ -175,9 +175,9 @@ class Operator:
             if check and self.outcomes[line] == FAILS:
                 raise ChildProcessError(line)
 
-        streams = {"open_tcp_stream": self.connect, "open_tcp_listeners": listen}
         return [
-            patch.multiple(trio, **streams, serve_listeners=self.serve, run_process=run_process),
+            patch.multiple(trio, open_tcp_stream=self.connect, open_tcp_listeners=listen),
+            patch.multiple(trio, serve_listeners=self.serve, run_process=run_process),
             patch("trio.to_thread.run_sync", run_here),
             patch("os.fsync", lambda _: None),
             patch.dict(os.environ, clear=True),

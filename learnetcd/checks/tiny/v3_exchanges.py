@@ -235,7 +235,7 @@ SCRIPTS = (
 )
 EXCHANGES = {str(script.__doc__): partial(_observe, script) for script in SCRIPTS}
 OLD_LOGS = {str(old_log.__doc__): partial(_observe, old_log)}
-OPTIONS: tuple[dict[str, object], ...] = (
+OPTIONS: tuple[dict[str, Any], ...] = (
     {"sort_target": "CREATE", "limit": 1},
     {"sort_target": "CREATE", "sort_order": "DESCEND", "limit": 1, "max_create_revision": 3},
     {"sort_target": "MOD", "min_create_revision": 3, "limit": 2},
