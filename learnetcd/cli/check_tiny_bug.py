@@ -9,7 +9,7 @@ from learnetcd.checks.tiny import editions
 from learnetcd.cli.entry_point import execute
 from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
 from learnetcd.tiny_stepper.scenarios.trial import try_scenario
-from learnetcd.tiny_stepper.v3.etcd_bugs import ETCD_BUGS
+from learnetcd.tiny_stepper.v3.stories.etcd_bugs import ETCD_BUGS
 from learnetcd.util.edits import code_lines
 
 

@@ -2,11 +2,11 @@
 
 import pytest
 
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.captions.arrivals import VOTE_RULE
-from learnetcd.tiny_stepper.code_view.folds import FOLDS_FILE
 from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.loading.folds import FOLDS_FILE
 from learnetcd.tiny_stepper.loading.sources import read_sources
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
 from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher

@@ -6,7 +6,7 @@ from learnetcd.checks.tiny.editions import FOLDER, planted_copy
 from learnetcd.cli import main
 from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
 from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
-from learnetcd.tiny_stepper.v3.etcd_bugs import ETCD_BUGS
+from learnetcd.tiny_stepper.v3.stories.etcd_bugs import ETCD_BUGS
 from tests.tiny_stepper.copies import copy_with
 
 SYMPTOMS = {

@@ -24,7 +24,7 @@ from learnetcd.tiny_stepper.scenarios.search import (
     v3_scenarios_for,
 )
 from learnetcd.tiny_stepper.scenarios.trial import Trial
-from learnetcd.tiny_stepper.scenarios.v3_comparison import StoreComparison
+from learnetcd.tiny_stepper.v3.stories.random_runs import StoreComparison
 from learnetcd.util.edits import released_texts, write_released
 from tests.checks.raft_lab.mutation import mutate
 

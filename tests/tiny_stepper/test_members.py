@@ -9,9 +9,9 @@ from learnetcd import Cluster, TinyCluster, events
 from learnetcd.cli.check_tiny import Breakpoints, run_scenarios
 from learnetcd.errors import RequestRejectedError, UserError
 from learnetcd.tiny_stepper import inside
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.loading.sources import FOLDER, read_sources
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
 from learnetcd.tiny_stepper.scenarios.catalog import MEMBER_STORIES, find_scenarios

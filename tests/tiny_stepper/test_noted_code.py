@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from learnetcd.tiny_stepper.code_view.folds import Fold, apply_folds
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.loading.folds import Fold, apply_folds
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model import common_reasons
 from tests.tiny_stepper.copies import act, copy_with, play_until

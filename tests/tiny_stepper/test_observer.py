@@ -3,7 +3,7 @@
 from collections import Counter
 from random import Random
 
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.simulation.machine import NAMES
 from learnetcd.view_model.facts.quorum import slots_of

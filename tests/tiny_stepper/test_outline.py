@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from learnetcd.tiny_stepper.code_view.folds import FOLDS_FILE
+from learnetcd.tiny_stepper.loading.folds import FOLDS_FILE
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.view_model.target import Target

@@ -8,9 +8,9 @@ import pytest
 
 from learnetcd import TinyCluster
 from learnetcd.tiny_stepper.beats import recorder
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.frames import drawing
 from learnetcd.tiny_stepper.runs.lazy_run import LazyRun
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.view_model.labels import Label, label

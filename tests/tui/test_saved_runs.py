@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd.cli import build_parser
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
 from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios

@@ -20,8 +20,8 @@ from typing import Any
 from learnetcd.checks.bench.figure import Figure, ratio_figure
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.loading.sources import FOLDER
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.stage_app import StageApp

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.hooks.results import WhyResult
-from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.model import Beat
 from learnetcd.views.pages.why import explain_beat

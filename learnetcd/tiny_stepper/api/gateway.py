@@ -20,7 +20,7 @@ from learnetcd.etcd.wire.rpcpb.values import ResponseHeader
 from learnetcd.tiny.v3 import api, order
 from learnetcd.tiny_grpc import translation
 from learnetcd.tiny_grpc.services import LEADERLESS_SECONDS
-from learnetcd.tiny_stepper.runs.moment import Command, v3_command
+from learnetcd.tiny_stepper.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.simulation.client import CONNECTION_LOST, TIMEOUT, Request
 
 if TYPE_CHECKING:

@@ -23,9 +23,9 @@ from learnetcd.tiny_stepper.api.alternatives import (
 )
 from learnetcd.tiny_stepper.api.client import TinyClientMethods
 from learnetcd.tiny_stepper.api.requests import TinyRequest
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.events.entries import decode_entry
 from learnetcd.tiny_stepper.events.recorded import MemberName, RequestId, SentMessage
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.simulation.rosters import REMOVED
 from learnetcd.tiny_stepper.simulation.state import State
 

@@ -15,7 +15,7 @@ from learnetcd.hooks.programs.program import CommonProgram
 from learnetcd.hooks.programs.transport import URL_PREFIX, CommonTransport, check_name
 from learnetcd.tiny_stepper.api.gateway import TinyCall
 from learnetcd.tiny_stepper.api.handles import TinyMember
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 
 if TYPE_CHECKING:
     from learnetcd.tiny_stepper.api.cluster import TinyCluster

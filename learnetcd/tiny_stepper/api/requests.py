@@ -11,7 +11,7 @@ from learnetcd.hooks.common.request import CommonRequest
 from learnetcd.hooks.entry import Change
 from learnetcd.hooks.literals import Status
 from learnetcd.tiny.v3.api import Txn
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.simulation import client
 from learnetcd.tiny_stepper.simulation.client import is_swap, status_of
 from learnetcd.util.text import strictly_printable

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.runs.lazy_run import LazyRun
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.view_model.run import Bookmark
 
 

@@ -21,7 +21,7 @@ from learnetcd.hooks.common import v3_messages
 from learnetcd.hooks.entry import Change
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_grpc import translation
-from learnetcd.tiny_stepper.runs.moment import Command, v3_command
+from learnetcd.tiny_stepper.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.util.text import bytes_to_text
 

@@ -7,9 +7,9 @@ which is most of a step's cost. To be shown, the run is played again.
 from __future__ import annotations
 
 from learnetcd.tiny_stepper.beats import frames
+from learnetcd.tiny_stepper.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.beats.recorder import Recorder
 from learnetcd.tiny_stepper.beats.step import Step
-from learnetcd.tiny_stepper.runs.moment import Command, Moment
 from learnetcd.view_model import model
 
 

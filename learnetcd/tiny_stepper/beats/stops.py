@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.beats.moment import Moment
 
 MAX_REMEMBERED_STEPS = 20
 

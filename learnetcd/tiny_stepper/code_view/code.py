@@ -9,10 +9,10 @@ from typing import NamedTuple
 
 from learnetcd.tiny_stepper.beats.step import Effect, Step
 from learnetcd.tiny_stepper.captions.words import kind_of
-from learnetcd.tiny_stepper.code_view.folds import apply_folds
 from learnetcd.tiny_stepper.code_view.noted_code import noted_code
-from learnetcd.tiny_stepper.edits.changes import Change, with_marks
 from learnetcd.tiny_stepper.keys.code import tree_call
+from learnetcd.tiny_stepper.loading.changes import Change, with_marks
+from learnetcd.tiny_stepper.loading.folds import apply_folds
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.members.captions import explain

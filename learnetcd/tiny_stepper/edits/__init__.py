@@ -1,4 +1,4 @@
-"""What an edit changes: its lines, and the first step of a run that differs.
+"""What an edit changes: the first step of a run that differs.
 
-Modules, in reading order: `changes`, `difference`, `watcher`.
+Modules, in reading order: `difference`, `watcher`.
 """

@@ -10,7 +10,7 @@ from dataclasses import replace
 from itertools import product
 from textwrap import shorten
 
-from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.runs.replay import Part, changed_part
 from learnetcd.view_model.code import CodeView
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.loading.sources import Sources
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.view_model.facts.meters import majority
 

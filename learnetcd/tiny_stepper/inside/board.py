@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.inside.parts import rows
 from learnetcd.tiny_stepper.inside.recovery import (
     recovery_route,
@@ -19,7 +20,6 @@ from learnetcd.tiny_stepper.inside.route import (
     latest_request,
     steps_of,
 )
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.view_model.code.task_outline import TaskOutline
 from learnetcd.view_model.facts.boards import build_board

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.tiny.raft import Entry
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.captions.words import command_noun
 from learnetcd.tiny_stepper.frames.drawing import command_text
 from learnetcd.tiny_stepper.inside.route import Route
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.client import CLIENT, Request
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.util.text import count

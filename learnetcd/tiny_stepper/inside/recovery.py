@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.inside.route import Route
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.view_model.inside import RAFT, SNAPSHOT, STORE, WAL
 from learnetcd.view_model.model.board import BoardArrow

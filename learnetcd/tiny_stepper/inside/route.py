@@ -13,8 +13,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.tiny.raft import Entry
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.frames.v3_labels import is_answer, is_read, skips_log
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.client import CLIENT, Request
 from learnetcd.tiny_stepper.simulation.read_rounds import ReadRound
 from learnetcd.tiny_stepper.simulation.state import State

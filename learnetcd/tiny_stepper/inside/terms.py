@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.frames.v3_labels import is_read, skips_log
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.view_model.model import Beat
 from learnetcd.view_model.model.board import StepVerb
 

@@ -12,8 +12,8 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.etcdctl.client import KEYS
 from learnetcd.etcd.etcdctl.flags import UsageError, parse
 from learnetcd.etcd.etcdctl.settings import GLOBAL_FLAGS
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.keys import etcdctl
-from learnetcd.tiny_stepper.runs.moment import Command
 
 REFUSALS = {
     "exec-watch": "`exec-watch` runs a program, which the simulator cannot. Use `watch --forever`.",

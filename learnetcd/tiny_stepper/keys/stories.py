@@ -4,7 +4,7 @@ from collections.abc import Generator
 from dataclasses import replace
 from http import HTTPStatus
 
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.scenarios.driver import NO_LEADER, Driver, Script, require
 from learnetcd.tiny_stepper.simulation.client import Request
 

@@ -11,10 +11,10 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import Implementation
 from learnetcd.tiny_judge.recording import Recording
 from learnetcd.tiny_judge.replay import Replay, Step
-from learnetcd.tiny_stepper.code_view.folds import apply_folds, read_folds
-from learnetcd.tiny_stepper.edits.changes import with_marks
 from learnetcd.tiny_stepper.kubectl.implementation import changes_of
 from learnetcd.tiny_stepper.kubectl.story import key_of
+from learnetcd.tiny_stepper.loading.changes import with_marks
+from learnetcd.tiny_stepper.loading.folds import apply_folds, read_folds
 from learnetcd.view_model.code import Call, CodeLine, CodeView, record, view_of
 from learnetcd.view_model.code.tracer import own_lines
 

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.replay import Step
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.kubectl.story import KUBECTL, WRITES, describe, key_of
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.client import Response
 from learnetcd.tiny_stepper.v3.recording import RECORDED_CLIENT
 from learnetcd.util.text import printable

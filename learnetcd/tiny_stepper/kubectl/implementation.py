@@ -1,7 +1,7 @@
 """The lines in which the replayed code differs from the released code, so that Code marks them."""
 
 from learnetcd.tiny_judge.implementation import Implementation, released
-from learnetcd.tiny_stepper.edits.changes import Change, find_changes
+from learnetcd.tiny_stepper.loading.changes import Change, find_changes
 
 
 def changes_of(code: Implementation) -> tuple[Change, ...]:

@@ -1,4 +1,4 @@
 """From a folder to running code. A student's mistake in it never stops the simulator.
 
-Modules, in reading order: `imports`, `sources`, `modules`, `guard`.
+Modules, in reading order: `imports`, `changes`, `folds`, `sources`, `modules`, `guard`.
 """

@@ -1,7 +1,7 @@
 """The operator's commands that the user can type after `$`, in the form of etcdctl's v2."""
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.runs.moment import Command, operate
+from learnetcd.tiny_stepper.beats.moment import Command, operate
 
 ARGUMENTS = {
     "member list": (),

@@ -2,7 +2,7 @@
 
 from collections.abc import Generator
 
-from learnetcd.tiny_stepper.runs.moment import Command, operate
+from learnetcd.tiny_stepper.beats.moment import Command, operate
 from learnetcd.tiny_stepper.scenarios.driver import (
     ELECTION_MS,
     Driver,

@@ -10,10 +10,10 @@ from __future__ import annotations
 from functools import partial
 
 from learnetcd.tiny_stepper.beats.bare import BareRecorder
+from learnetcd.tiny_stepper.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.beats.recorder import Recorder
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.outside.hiding import hidden
-from learnetcd.tiny_stepper.runs.moment import Command, Moment
 from learnetcd.tiny_stepper.runs.rewind import rebuild
 from learnetcd.tiny_stepper.runs.run import TITLE, TinyRun, in_context
 from learnetcd.tiny_stepper.simulation.host import Host

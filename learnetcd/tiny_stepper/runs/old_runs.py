@@ -15,10 +15,10 @@ from zipfile import ZipFile
 
 from learnetcd.tiny.v3.api import Revoke
 from learnetcd.tiny_stepper.beats.bare import BareRecorder
+from learnetcd.tiny_stepper.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.frames.v3_labels import requests_in
 from learnetcd.tiny_stepper.loading.sources import read_sources
-from learnetcd.tiny_stepper.runs.moment import Command, Moment
 from learnetcd.tiny_stepper.runs.replay import find_obstacle, same_message
 from learnetcd.tiny_stepper.runs.run import TinyRun
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.beats.recorder import Recorder
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.simulation.host import Host
 from learnetcd.tiny_stepper.simulation.world import World
 from learnetcd.util.progress import checkpoint

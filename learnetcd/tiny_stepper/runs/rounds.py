@@ -14,6 +14,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.tiny_stepper.beats.cards import with_past
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.captions.arrivals import WITHHOLDS_VOTE
 from learnetcd.tiny_stepper.captions.clients import (
     describe_forwarded_request,
@@ -24,7 +25,6 @@ from learnetcd.tiny_stepper.captions.statements import OWN_VOTE
 from learnetcd.tiny_stepper.captions.words import Statement
 from learnetcd.tiny_stepper.frames.drawing import with_replaced_entries
 from learnetcd.tiny_stepper.frames.v3_labels import question_name
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.view_model import wording
 from learnetcd.view_model.facts.losses import with_losses
 from learnetcd.view_model.focus.nouns import colored, element_looks

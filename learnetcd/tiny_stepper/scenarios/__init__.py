@@ -5,5 +5,5 @@ the whole program is too slow for a search, which `checks.tiny` does on Raft and
 
 Modules, in reading order: `driver`; the scripts `elections`, `catching_up`, `faults` and `store`,
 and those of the course's projects, `ttl`, `pre_vote` and `read_index`; `catalog`, `listing`,
-`trial`, `watcher`, `from_lab`, `comparison`, `v3_comparison`, `purposes`, `reasons`, `search`.
+`trial`, `watcher`, `from_lab`, `comparison`, `purposes`, `reasons`, `search`.
 """

@@ -23,8 +23,8 @@ from learnetcd.tiny_stepper.scenarios import (
     ttl,
 )
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
-from learnetcd.tiny_stepper.v3 import scenario as v3
-from learnetcd.tiny_stepper.v3 import store_stories, stories, watch_stories
+from learnetcd.tiny_stepper.v3.stories import requests, short_runs, watches
+from learnetcd.tiny_stepper.v3.stories import store as v3_store
 
 
 @dataclass(frozen=True)
@@ -84,55 +84,55 @@ SCENARIOS = (
 """What every copy must pass."""
 
 READ_STORIES = (
-    Scenario("deposed-read", "read at a replaced leader", stories.deposed_read, v3=True),
-    Scenario("early-read", "read at a leader that has just won", stories.early_read, v3=True),
-    Scenario("lagging-read", "read twice at a slow follower", stories.lagging_read, v3=True),
-    Scenario("stale-read", "read at a member that is cut off", stories.stale_read, v3=True),
+    Scenario("deposed-read", "read at a replaced leader", requests.deposed_read, v3=True),
+    Scenario("early-read", "read at a leader that has just won", requests.early_read, v3=True),
+    Scenario("lagging-read", "read twice at a slow follower", requests.lagging_read, v3=True),
+    Scenario("stale-read", "read at a member that is cut off", requests.stale_read, v3=True),
 )
 LEASE_STORIES = (
-    Scenario("forwarded-renewal", "renew at a follower", stories.forwarded_renewal, v3=True),
-    Scenario("deposed-renewal", "renew at a replaced leader", stories.deposed_renewal, v3=True),
-    Scenario("late-renewal", "renew at the last moment", stories.late_renewal, v3=True),
-    Scenario("overdue-renewal", "renew during a revocation", stories.overdue_renewal, v3=True),
-    Scenario("outliving-lease", "crash a leader during a lease", stories.outliving_lease, v3=True),
+    Scenario("forwarded-renewal", "renew at a follower", requests.forwarded_renewal, v3=True),
+    Scenario("deposed-renewal", "renew at a replaced leader", requests.deposed_renewal, v3=True),
+    Scenario("late-renewal", "renew at the last moment", requests.late_renewal, v3=True),
+    Scenario("overdue-renewal", "renew during a revocation", requests.overdue_renewal, v3=True),
+    Scenario("outliving-lease", "crash a leader during a lease", requests.outliving_lease, v3=True),
 )
 _v3 = partial(Scenario, v3=True)
 _v3_alone = partial(Scenario, v3=True, size=1)
 STORE_STORIES = (
-    _v3_alone("key-history", "write a key, and read its past", store_stories.key_history),
-    _v3_alone("key-ranges", "read and delete ranges of keys", store_stories.key_ranges),
-    _v3_alone("atomic-txn", "take a branch, or fail in one", store_stories.atomic_transaction),
-    _v3_alone("compacted-history", "read after a compaction", store_stories.compacted_history),
-    _v3_alone("revoked-lease", "revoke one of two leases", store_stories.revoked_lease),
-    _v3_alone("expiring-lease", "let a short lease end", store_stories.expiring_lease),
-    _v3_alone("restored-history", "restart from a snapshot", store_stories.restored_history, 5),
+    _v3_alone("key-history", "write a key, and read its past", v3_store.key_history),
+    _v3_alone("key-ranges", "read and delete ranges of keys", v3_store.key_ranges),
+    _v3_alone("atomic-txn", "take a branch, or fail in one", v3_store.atomic_transaction),
+    _v3_alone("compacted-history", "read after a compaction", v3_store.compacted_history),
+    _v3_alone("revoked-lease", "revoke one of two leases", v3_store.revoked_lease),
+    _v3_alone("expiring-lease", "let a short lease end", v3_store.expiring_lease),
+    _v3_alone("restored-history", "restart from a snapshot", v3_store.restored_history, 5),
 )
 WATCH_STORIES = (
-    _v3_alone("watched-keys", "watch some of the keys", watch_stories.watched_keys),
-    _v3_alone("compacted-delete", "watch from a compaction", watch_stories.compacted_deletion),
-    _v3("moving-watcher", "resume a watch at a member that lags", watch_stories.moving_watcher),
-    _v3_alone("future-watcher", "watch from a future revision", watch_stories.future_watcher),
-    _v3_alone("watch-progress", "ask for a slow watch's progress", watch_stories.watch_progress),
-    _v3_alone("slow-watcher", "write and compact past a slow watcher", watch_stories.slow_watcher),
-    _v3("compacted-watcher", "compact past a watcher", watch_stories.compacted_watcher),
-    _v3("silent-watcher", "cut off a watcher's member", watch_stories.silent_watcher),
+    _v3_alone("watched-keys", "watch some of the keys", watches.watched_keys),
+    _v3_alone("compacted-delete", "watch from a compaction", watches.compacted_deletion),
+    _v3("moving-watcher", "resume a watch at a member that lags", watches.moving_watcher),
+    _v3_alone("future-watcher", "watch from a future revision", watches.future_watcher),
+    _v3_alone("watch-progress", "ask for a slow watch's progress", watches.watch_progress),
+    _v3_alone("slow-watcher", "write and compact past a slow watcher", watches.slow_watcher),
+    _v3("compacted-watcher", "compact past a watcher", watches.compacted_watcher),
+    _v3("silent-watcher", "cut off a watcher's member", watches.silent_watcher),
 )
 WRITE_STORIES = (
-    _v3("retried-put", "put at a follower that hears nothing back", stories.retried_put),
-    _v3("batched-puts", "put from four clients at once", stories.batched_puts),
-    _v3("lost-requests", "lose a read and a put on their way", stories.lost_requests),
-    _v3("lost-leader", "read and put during an election", stories.lost_leader),
-    _v3("racing-transactions", "let two updates race", stories.racing_transactions),
+    _v3("retried-put", "put at a follower that hears nothing back", requests.retried_put),
+    _v3("batched-puts", "put from four clients at once", requests.batched_puts),
+    _v3("lost-requests", "lose a read and a put on their way", requests.lost_requests),
+    _v3("lost-leader", "read and put during an election", requests.lost_leader),
+    _v3("racing-transactions", "let two updates race", requests.racing_transactions),
 )
 STORIES = (*STORE_STORIES, *WRITE_STORIES, *READ_STORIES, *WATCH_STORIES, *LEASE_STORIES)
 """The hard parts of v3, which are meant to be watched."""
 
 V3_SCENARIOS = (
-    Scenario("v3-revisions", "read a key's past", v3.revisions, size=1, v3=True),
-    Scenario("v3-transactions", "take both branches", v3.transactions, size=1, v3=True),
-    Scenario("v3-watches", "watch across a compaction", v3.watches, size=1, v3=True),
-    Scenario("v3-leases", "renew and end leases", v3.leases, size=1, v3=True),
-    Scenario("v3-faults", "read at a follower, and cut the power", v3.faults, 3, v3=True),
+    Scenario("v3-revisions", "read a key's past", short_runs.revisions, size=1, v3=True),
+    Scenario("v3-transactions", "take both branches", short_runs.transactions, size=1, v3=True),
+    Scenario("v3-watches", "watch across a compaction", short_runs.watches, size=1, v3=True),
+    Scenario("v3-leases", "renew and end leases", short_runs.leases, size=1, v3=True),
+    Scenario("v3-faults", "read at a follower, and cut the power", short_runs.faults, 3, v3=True),
     *STORIES,
 )
 """What a copy with an edit of `v3/` must pass."""

@@ -9,8 +9,8 @@ from collections.abc import Callable, Generator, Iterator
 from http import HTTPStatus
 from typing import NamedTuple
 
+from learnetcd.tiny_stepper.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.loading.sources import Sources
-from learnetcd.tiny_stepper.runs.moment import Command, Moment
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.tiny_stepper.simulation.client import CLIENT, TIMEOUT, Request, RequestVerb, Response
 from learnetcd.tiny_stepper.simulation.machine import NAMES

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.scenarios.driver import NO_LEADER, Driver, Script
 from learnetcd.tiny_stepper.simulation.machine import NAMES
 from learnetcd.tiny_stepper.simulation.world import TICK_MS

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.scenarios.driver import (
     NO_LEADER,
     Driver,

@@ -23,8 +23,8 @@ from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.checks.raft_lab.runner import Failure, Shrinker, is_unsafe, replay, run_test
 from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.loading.sources import Sources, compile_text
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.scenarios.catalog import LAB, Scenario
 from learnetcd.tiny_stepper.scenarios.catching_up import catch_up
 from learnetcd.tiny_stepper.scenarios.driver import (

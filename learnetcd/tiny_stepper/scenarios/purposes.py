@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
-from learnetcd.tiny_stepper.edits.changes import Change
+from learnetcd.tiny_stepper.loading.changes import Change
 from learnetcd.tiny_stepper.loading.imports import PROCESS_FILES, file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
 

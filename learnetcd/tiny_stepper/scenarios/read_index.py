@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from http import HTTPStatus
 
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.scenarios.driver import ELECTION_MS, Driver, Script, require
 
 

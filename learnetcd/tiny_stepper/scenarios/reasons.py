@@ -19,7 +19,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Literal, NamedTuple
 
-from learnetcd.tiny_stepper.edits.changes import Change
+from learnetcd.tiny_stepper.loading.changes import Change
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.scenarios.purposes import describe_line, functions

@@ -13,8 +13,8 @@ from pathlib import Path
 
 from learnetcd.checks.tiny import editions
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.edits.changes import Change, view_of_changes
 from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.loading.changes import Change, view_of_changes
 from learnetcd.tiny_stepper.loading.imports import UNSIMULATED, file_name
 from learnetcd.tiny_stepper.loading.sources import (
     FOLDER,
@@ -175,7 +175,7 @@ class Search:
         yield from self._play(v3_scenarios_for(edited), self.sources)
         if edited & V3_STORE:
             # Lazy: its reference is the full edition's store.
-            from learnetcd.tiny_stepper.scenarios.v3_comparison import StoreComparison
+            from learnetcd.tiny_stepper.v3.stories.random_runs import StoreComparison
 
             self.progress = "random v3 requests"
             comparison = StoreComparison(self.sources, copy)
@@ -266,7 +266,7 @@ def scenarios_for(name: str, folder: Path) -> tuple[Scenario, ...]:
     if name == RESPONSES:
         scenario = Comparison(read_sources(folder)).finish()
     elif name == V3_RESPONSES:
-        from learnetcd.tiny_stepper.scenarios.v3_comparison import StoreComparison
+        from learnetcd.tiny_stepper.v3.stories.random_runs import StoreComparison
 
         comparison = StoreComparison(read_sources(folder, v3=True), folder)
         for _ in comparison.play():

@@ -8,9 +8,9 @@ from typing import Literal, NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.tiny_stepper.beats.bare import BareRecorder
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.loading.guard import LoadError
 from learnetcd.tiny_stepper.loading.sources import Sources, read_sources
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.tiny_stepper.scenarios.catalog import RESPONSES, Scenario
 from learnetcd.tiny_stepper.scenarios.driver import (

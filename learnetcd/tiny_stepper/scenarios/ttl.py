@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Generator
 from http import HTTPStatus
 
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script, require
 
 MARGIN_MS = 300

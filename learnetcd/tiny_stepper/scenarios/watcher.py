@@ -13,11 +13,11 @@ from itertools import chain
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.edits.changes import Change, view_of_changes
+from learnetcd.tiny_stepper.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.edits.difference import describe_other, with_explanation
 from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.loading.changes import Change, view_of_changes
 from learnetcd.tiny_stepper.loading.sources import Sources
-from learnetcd.tiny_stepper.runs.moment import Command, Moment
 from learnetcd.tiny_stepper.runs.replay import MOVES
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.tiny_stepper.scenarios.catalog import LAB, TTL_PARTS, Scenario
@@ -228,7 +228,9 @@ class ScenarioWatcher(Watcher):
 
 def _explain(sources: Sources, change: Change) -> str:
     """What the edited line is for, and any bug that etcd has had there."""
-    from learnetcd.tiny_stepper.v3.etcd_bugs import find_history  # lazy: the tour has no edit
+    from learnetcd.tiny_stepper.v3.stories.etcd_bugs import (
+        find_history,  # lazy: the tour has no edit
+    )
 
     return f"{find_purpose(sources, change)} {find_history(sources, change)}".strip()
 

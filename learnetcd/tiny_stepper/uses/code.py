@@ -11,7 +11,7 @@ from types import FrameType
 from learnetcd import recipes
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import Implementation
-from learnetcd.tiny_stepper.code_view.folds import Fold, apply_folds
+from learnetcd.tiny_stepper.loading.folds import Fold, apply_folds
 from learnetcd.view_model.code import CodeLine, CodeView, record, view_of
 from learnetcd.view_model.code.tracer import own_lines, parse_source
 

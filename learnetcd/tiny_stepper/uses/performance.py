@@ -22,10 +22,10 @@ from learnetcd.tiny_judge.implementation import load
 from learnetcd.tiny_stepper.api.cluster import TinyCluster
 from learnetcd.tiny_stepper.api.programs import TinyProgram
 from learnetcd.tiny_stepper.api.run import ProgramRun
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace
 from learnetcd.tiny_stepper.frames.v3_labels import expired_in, requests_in
 from learnetcd.tiny_stepper.loading.sources import Sources
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.tiny_stepper.uses import captions
 from learnetcd.tiny_stepper.uses.board import draw_use

@@ -38,11 +38,11 @@ from learnetcd.etcd.wire.rpcpb import kv, lease
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_grpc.translation import to_request
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.frames.v3_labels import lease_name
 from learnetcd.tiny_stepper.keys import etcdctl
 from learnetcd.tiny_stepper.keys.prompt import REFUSALS, parse_key_command, verb_first
 from learnetcd.tiny_stepper.members.prompt import ARGUMENTS, parse_member_command
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.v3.shell import Shell, only_full_edition
 from learnetcd.util.shell.pasted import Unwrapped
 from learnetcd.util.shell.syntax import ShellError

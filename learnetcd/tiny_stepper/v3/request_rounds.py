@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.runs.rounds import MAX_STEPS, Round, is_violation, merge, round_of
 
 ENDINGS = ("start", "stop", "crash", "restart", "partition", "heal", "idle", "wait")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from learnetcd.tiny_stepper.runs.moment import Moment
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.runs.rounds import round_of
 from learnetcd.view_model.focus.boards import with_context
 from learnetcd.view_model.focus.nouns import (

@@ -24,10 +24,10 @@ from learnetcd.checks.tiny.editions import original_folder
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.stepping.simulator import invariants
 from learnetcd.tiny_stepper.api.alternatives import TINY_EVENTS
+from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.loading.imports import module_name
 from learnetcd.tiny_stepper.loading.sources import MAX_SIZE, released_sources, with_changes
-from learnetcd.tiny_stepper.runs.moment import Moment
 from learnetcd.tiny_stepper.runs.replay import MOVES
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.tiny_stepper.scenarios.catalog import PROJECTS, Scenario

@@ -334,7 +334,9 @@ def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
 
 
 def _list_etcd_bugs() -> Prose:
-    from learnetcd.tiny_stepper.v3.etcd_bugs import ETCD_BUGS  # lazy: only one chapter needs it
+    from learnetcd.tiny_stepper.v3.stories.etcd_bugs import (
+        ETCD_BUGS,  # lazy: only one chapter needs it
+    )
 
     rows = ["| bug | what happened | fixed in |", "|---|---|---|"]
     for name, bug in ETCD_BUGS.items():

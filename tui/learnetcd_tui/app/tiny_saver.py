@@ -7,8 +7,8 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.loading.sources import FOLDER
-from learnetcd.tiny_stepper.runs.moment import Command
 from learnetcd.tiny_stepper.runs.replay import MOVES
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.tiny_stepper.runs.saved_run import write_run

@@ -5,12 +5,12 @@ from typing import NamedTuple
 
 from learnetcd.tiny_judge.recording import Record, Recording
 from learnetcd.tiny_judge.replay import Step
+from learnetcd.tiny_stepper.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
 from learnetcd.tiny_stepper.kubectl.incidents import NAMES, QUORUM, Members, Stall
 from learnetcd.tiny_stepper.kubectl.outage.run import NO_REQUEST
 from learnetcd.tiny_stepper.kubectl.outage.story import aim_of
 from learnetcd.tiny_stepper.kubectl.replay import play
-from learnetcd.tiny_stepper.runs.moment import Command, v3_command
 from learnetcd.tiny_stepper.v3.recording import RECORDED_CLIENT, RecordedRequests
 
 SIMULATED = dict(zip(NAMES, ("S1", "S2", "S3"), strict=True))

@@ -7,7 +7,7 @@ TUI's `F`, chapter 21 and a lecture's `bug:` line all read this table.
 from dataclasses import dataclass
 
 from learnetcd.checks.tiny.editions import Bug
-from learnetcd.tiny_stepper.edits.changes import Change
+from learnetcd.tiny_stepper.loading.changes import Change
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.util.edits import code_lines

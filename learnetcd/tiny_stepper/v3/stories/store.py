@@ -5,7 +5,7 @@ from functools import partial
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.api import Compare, Put, Range, Txn
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
-from learnetcd.tiny_stepper.v3.story_clients import call, refused
+from learnetcd.tiny_stepper.v3.stories.clients import call, refused
 
 IMAGE = api.only("image")
 ALL = Range(api.Keys())

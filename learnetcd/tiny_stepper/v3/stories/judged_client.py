@@ -8,7 +8,7 @@ from learnetcd.tiny_judge.implementation import released
 from learnetcd.tiny_judge.recording import record_of
 from learnetcd.tiny_judge.replay import Outcome, Replay, as_sent
 from learnetcd.tiny_judge.symptoms import symptom_of
-from learnetcd.tiny_stepper.runs.moment import v3_command
+from learnetcd.tiny_stepper.beats.moment import v3_command
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script, require
 from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.tiny_stepper.v3.client import describe_response

@@ -20,7 +20,7 @@ from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.scenarios.catalog import V3_RESPONSES, Scenario
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.scenarios.trial import Trial
-from learnetcd.tiny_stepper.v3.judged_client import Client
+from learnetcd.tiny_stepper.v3.stories.judged_client import Client
 from learnetcd.util.debuggers import handling_breakpoints
 
 SUMMARY = "respond to random v3 requests as etcd does"

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.runs.moment import Command, v3_command
+from learnetcd.tiny_stepper.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.scenarios.driver import ELECTION_MS, NO_LEADER, Driver, Script, require
 from learnetcd.tiny_stepper.simulation.client import Request
-from learnetcd.tiny_stepper.v3.story_clients import Steps, call, receive, send, spread
+from learnetcd.tiny_stepper.v3.stories.clients import Steps, call, receive, send, spread
 
 READ_IMAGE = api.Range(api.only("image"))
 TTL_S = 3

@@ -8,7 +8,7 @@ from collections.abc import Generator, Sequence
 from dataclasses import replace
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.runs.moment import Command, v3_command
+from learnetcd.tiny_stepper.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.scenarios.driver import NO_LEADER, Driver, Script, require
 from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.util.text import join_with_and

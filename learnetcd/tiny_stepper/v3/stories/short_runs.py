@@ -6,11 +6,13 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
 
 if TYPE_CHECKING:
-    from learnetcd.tiny_stepper.v3.judged_client import Client
+    from learnetcd.tiny_stepper.v3.stories.judged_client import Client
 
 
 def _client(driver: Driver) -> Client:
-    from learnetcd.tiny_stepper.v3.judged_client import Client  # lazy: the tour needs no judge
+    from learnetcd.tiny_stepper.v3.stories.judged_client import (
+        Client,  # lazy: the tour needs no judge
+    )
 
     return Client(driver)
 

@@ -1,10 +1,10 @@
 """Stories of v3's watches. Alice writes, and Bob watches."""
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script, require
 from learnetcd.tiny_stepper.v3.client import PROGRESS_AFTER_MS
-from learnetcd.tiny_stepper.v3.story_clients import (
+from learnetcd.tiny_stepper.v3.stories.clients import (
     call,
     notices_of,
     receive,
