@@ -9,7 +9,8 @@ import pytest
 
 from learnetcd.checks.tiny import editions, harness, v3_faults
 from learnetcd.cli import check_tiny_v3, main
-from learnetcd.etcd.server.local.tiny_members import NAMES, TinyMembers
+from learnetcd.etcd.server.local.tiny_members import TinyMembers
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny_judge.wording import describe_run
 from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id

@@ -17,9 +17,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from learnetcd.etcd.server.local.tiny_kubernetes import find_leader
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.recording import Command, Record
-from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Stall
+from learnetcd.tiny_stepper.kubectl.incidents import Stall
 from learnetcd.tiny_stepper.kubectl.live.session import Session
 from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, write_recording
 from learnetcd.tiny_stepper.kubectl.story import APISERVER

@@ -3,12 +3,21 @@
 import pytest
 
 from learnetcd.tiny_judge.implementation import load
+from learnetcd.tiny_stepper.kubectl.fate import describe_fate
 from learnetcd.tiny_stepper.kubectl.outage.run import open_story
+from learnetcd.tiny_stepper.kubectl.outage.story import NO_EFFECT
 from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE, read_recording
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.util.edits import FOLDER, write_released
 from learnetcd.views.controller.keys import KEYS_BY_NAME
-from learnetcd_tui.app.kubectl_application import AT_END, NEXT_STEP, PASSES, KubectlApplication
+from learnetcd_tui.app.kubectl_application import (
+    AT_END,
+    NEXT_STEP,
+    NO_CODE,
+    NO_RAFT,
+    PASSES,
+    KubectlApplication,
+)
 from learnetcd_tui.app.request_application import OPENING, open_request
 from tests.tiny_stepper.kubectl.bugs import BUGS, copy_with
 from tests.tui.terminal_user import use
@@ -53,7 +62,7 @@ def test_a_caption_changes_together_with_its_command():
 def test_a_crash_needs_raft_and_why_does_not_squeeze_the_picture():
     async def scenario(user):
         await user.type("K")
-        assert "Press Enter to go down to Raft, and then K." in user.screen
+        assert "Press Enter to go inside etcd, and then K." in user.screen
         await user.type("?")
         assert "its watch cache" not in user.screen
         assert "the name is free" in words(user).replace("│ │ ", "")
@@ -132,6 +141,35 @@ def test_each_step_of_the_outage_fits_a_small_screen_with_its_output():
             await user.type("right")
 
     use(KubectlApplication(run, folder=FOLDER, path=OUTAGE, animates=False), scenario, (80, 24))
+
+
+def test_the_outage_offers_no_key_that_has_nothing_to_show():
+    run = open_story(read_recording(OUTAGE), load(FOLDER))
+    run.seek(20)
+
+    async def scenario(user):
+        assert "e code" not in user.screen
+        for key, notice in ("e", NO_CODE), ("enter", NO_RAFT):
+            await user.type(key)
+            assert notice in user.screen
+        await user.type("right", "e")
+        assert "store =\n" not in "\n".join(map(str.rstrip, user.screen.splitlines()))
+        await user.type("escape", "end")
+        assert "Home start again" in user.screen
+
+    use(KubectlApplication(run, folder=FOLDER, path=OUTAGE, animates=False), scenario, (80, 24))
+
+
+@pytest.mark.parametrize(
+    ("number", "fate"), [(2, "Yet its write"), (6, "Yet its write"), (12, NO_EFFECT)]
+)
+def test_a_failed_write_has_the_same_fate_on_simulated_members(number, fate):
+    scene = open_story(read_recording(OUTAGE), load(FOLDER)).scenes[number]
+    run, build = open_request(str(FOLDER), str(OUTAGE), scene.step.number)
+    for _ in range(16):
+        run.next()
+    text = describe_fate(build.keywords["step"], run.moments)
+    assert f"no response for kubectl. {fate}" in text
 
 
 def test_down_in_raft_a_write_without_a_quorum_waits_for_a_leader():

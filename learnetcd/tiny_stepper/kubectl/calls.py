@@ -51,7 +51,7 @@ class Tracer:
             replay.take(item)
         wanted = dict.fromkeys(METHODS.get(type(step.record.message), ()), 0)
         watchers = enumerate(replay.watchers.values())
-        watching = [number for number, one in watchers if key_of(step) in one.request.keys]
+        watching = [number for number, one in watchers if key_of(step.record) in one.request.keys]
         if isinstance(step.record.message, api.Watch) or watching:
             wanted[POLL] = 0 if isinstance(step.record.message, api.Watch) else watching[0]
         if first:
@@ -79,7 +79,8 @@ def _whole_view(call: Call) -> CodeView:
     view = view_of(call, "")
     values = {own_lines(node)[-1]: note.text for node, note in call.ran.items() if note}
     head = own_lines(call.definition)
-    values[head[-1]] = ", ".join(f"{name} = {text}" for name, text in call.argument_texts.items())
+    arguments = call.argument_texts.items()
+    values[head[-1]] = ", ".join(f"{name} = {text}" for name, text in arguments if text)
     ran = {*head, *call.lines}
     docstring = own_lines(call.definition.body[0]) if view.summary else ()
     lines = tuple(

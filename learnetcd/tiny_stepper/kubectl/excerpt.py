@@ -21,7 +21,7 @@ def excerpt(recording: Recording, number: int) -> RecordedRequests:
     before = checkpoint(replay)
     step = replay.take(recording.items[number])
     assert step is not None
-    key = key_of(step)
+    key = key_of(step.record)
     watchers = (item.message for item in before.items if isinstance(item, Record))
     watches = [one for one in watchers if isinstance(one, api.Watch) and key in one.keys]
     return RecordedRequests(

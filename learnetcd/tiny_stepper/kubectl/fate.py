@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.beats.moment import Moment
-from learnetcd.tiny_stepper.kubectl.story import KUBECTL, WRITES, describe, key_of
+from learnetcd.tiny_stepper.kubectl.outage.story import NO_EFFECT
+from learnetcd.tiny_stepper.kubectl.story import APISERVER, KUBECTL, WRITES, describe, key_of
 from learnetcd.tiny_stepper.simulation.client import Response
 from learnetcd.tiny_stepper.v3.recording import RECORDED_CLIENT
 from learnetcd.util.text import printable
@@ -33,7 +34,8 @@ def describe_fate(step: Step, moments: Sequence[Moment]) -> str:
     actor = printable(step.record.actor) or "its client"
     kind = describe(step).kind
     if response.state == "unknown":
-        text = f"kube-apiserver gets no response for {actor}."
+        whose = "" if actor == APISERVER else f" for {actor}"
+        text = f"{APISERVER} gets no response{whose}."
         if isinstance(step.record.message, api.Range):
             return f"{text} A read changes nothing, so it is safe to repeat."
         if kind in REJECTIONS:
@@ -60,6 +62,8 @@ def _describe_effect(step: Step, moments: Sequence[Moment]) -> str:
     """An earlier moment may have settled it: a crash hides a store, but undoes no commit."""
     if any(_has_taken_effect(step, moment) for moment in moments):
         return "Yet its write has taken effect: a lost response does not mean that it failed."
+    if not any(moment.leader for moment in moments):
+        return NO_EFFECT
     for moment in moments:
         response, leader = _response(moment), moment.states.get(moment.lasting_leader)
         has_failed = response and response.state == "unknown"
@@ -72,7 +76,7 @@ def _describe_effect(step: Step, moments: Sequence[Moment]) -> str:
 def _has_taken_effect(step: Step, moment: Moment) -> bool:
     assert step.outcome.response is not None
     assert isinstance(step.record.message, api.Txn)
-    key, revision = key_of(step), step.outcome.response.revision
+    key, revision = key_of(step.record), step.outcome.response.revision
     value = getattr(step.record.message.success[0], "value", None)  # the user may write the key too
     stores = (state.keyspace for state in moment.states.values() if state.keyspace)
     histories = (store.history for store in stores if store.revision >= revision)

@@ -1,11 +1,13 @@
 """What a recording holds besides commands and requests: the things that no store ever sees."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from learnetcd.tiny_judge.recording import Incident, Record
+from learnetcd.etcd.server.local.tiny_tap import NAMES
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_judge.recording import Incident, Item, Record
 
-NAMES = ("m1", "m2", "m3")
 QUORUM = 2
 
 
@@ -41,6 +43,21 @@ class Stall(Incident):
         """The request, as a store would get it."""
         return Record(self.request, actor=self.actor)
 
-    def is_in(self, function: str) -> bool:
-        """Whether it was last seen waiting in a function."""
-        return any(f":{function}:" in frame for frame in self.stack)
+    def is_in(self, *calls: str) -> bool:
+        """Whether it was last seen waiting for one of these."""
+        return any(f"{call}(" in frame for call in calls for frame in self.stack)
+
+    @property
+    def is_read(self) -> bool:
+        """A txn without writes waits as a read does."""
+        return isinstance(self.record.message, api.Range) or self.is_in("catch_up")
+
+    @property
+    def may_be_stored(self) -> bool:
+        """Whether it is a write that its member may have proposed."""
+        return not (self.is_read or self.is_in("wait_for_leader", "queue.send"))
+
+
+def members_after(items: Sequence[Item]) -> Members:
+    """The latest state."""
+    return next((one for one in reversed(items) if isinstance(one, Members)), Members(list(NAMES)))

@@ -123,7 +123,7 @@ def _subjects(
     """The versions that a request has written, or else read, or else been stopped by."""
     results = step.outcome.response.results if step.outcome.response else []
     read = [version_of(kv) for result in results for kv in result.kvs]
-    return (written or read or histories.get(key_of(step), [])[-1:])[:MAX_SUBJECTS]
+    return (written or read or histories.get(key_of(step.record), [])[-1:])[:MAX_SUBJECTS]
 
 
 def _draw(
@@ -148,7 +148,7 @@ def _draw(
     for versions in rows:
         parts += _object(versions, drawn, revisions, store.compact_revision)
     parts += _client(step, subjects)
-    parts += _cache(step, replay, now)
+    parts += _cache(step, now)
     return [str(revision) for revision in revisions], parts
 
 
@@ -222,12 +222,11 @@ def _client(step: Step, subjects: list[Version]) -> Iterator[Part]:
         yield BoardArrow(f"write {step.number}", CLIENT, _tile_id(version), label)
 
 
-def _cache(step: Step, replay: Replay, now: int) -> Iterator[Part]:
+def _cache(step: Step, now: int) -> Iterator[Part]:
     """The watchers. kubectl and the controllers have none: they watch this cache."""
     events = [event for sent in step.outcome.events.values() for event in sent]
     cached = [event.kv for event in events if not is_event(event.kv.key)]
-    watchers = sum(not is_event(one.request.keys.start) for one in replay.watchers.values())
-    text = f"watches {resource_of(key_of(step))}" if cached else f"has {count(watchers, 'watcher')}"
+    text = f"watches {resource_of(key_of(step.record))}" if cached else "is unchanged"
     name = "the watch cache" if isinstance(step.record.message, api.Revoke) else "its watch cache"
     yield BoardRow(CACHE, name, Card((Text(text, "plain" if cached else "muted"),)))
     yield Line("cursor", CACHE, -1, now, "active", is_cursor=True)

@@ -26,9 +26,10 @@ from pathlib import Path
 from tempfile import NamedTemporaryFile
 
 from learnetcd.errors import UserError
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.recording import Command, Item, Record, Recording, Restore
-from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Members, Stall
+from learnetcd.tiny_stepper.kubectl.incidents import Members, Stall
 from learnetcd.tiny_stepper.kubectl.validation import build, check, decode_checked, type_hints
 from learnetcd.util.input_limits import KUBECTL_RECORDING
 

@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import pairwise
+from typing import Literal
 
 from learnetcd.errors import UserError
 from learnetcd.tiny.raft import Log
@@ -39,6 +40,8 @@ from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards
 from learnetcd.view_model.model import Beat, Frame, StageView
 from learnetcd.view_model.run import Film
+
+Offer = Literal["code", "why", "raft"]
 
 
 class KubectlRun(Film):
@@ -112,6 +115,13 @@ class KubectlRun(Film):
     def step(self) -> Step:
         """The current request."""
         return self.steps[self._number]
+
+    @property
+    def offers(self) -> set[Offer]:
+        """What there is to open. Of a cached list, members would show only a puzzling read."""
+        if describe(self.step).kind == "cached list":
+            return {"code", "why"}
+        return {"code", "why", "raft"}
 
     @property
     def is_at_difference(self) -> bool:

@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from http import HTTPStatus
 from textwrap import wrap
@@ -24,7 +24,7 @@ from learnetcd.etcd.kubernetes.objects import flatten_main_fields
 from learnetcd.etcd.kubernetes.values import decode
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import Implementation
-from learnetcd.tiny_judge.recording import Command, Recording
+from learnetcd.tiny_judge.recording import Command, Record, Recording
 from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.kubectl.causes import Causes
 from learnetcd.tiny_stepper.kubectl.replay import play
@@ -44,6 +44,8 @@ DIGEST = "metadata.annotations."
 """A recording keeps a digest of each field that it hides, as an annotation named by its path."""
 RENAMED = {"minions": "nodes", "ingress": "ingresses", "controllers": "replicationcontrollers"}
 """The resources that kubectl calls by another name than their keys have."""
+METHODS: dict[type, str] = {api.Put: "txn", api.Delete: "txn", api.Watch: "poll"}
+"""Any other request is served by the method that has its name."""
 
 Fold = Literal["", "status update", "Event", "lease", "reread", "retry", "internal request"]
 Kind = Literal[
@@ -60,9 +62,11 @@ class Line:
     kind: Kind
     text: str
     """`kubectl updates Deployment web: spec.replicas 2 → 3`"""
-    detail: str
-    """`txn: mod_revision = 78 holds, so revision 79; poll: 1 event`"""
+    result: str
+    """`mod_revision = 78 holds, so revision 79`"""
     fold: Fold = ""
+    detail: str = ""
+    """The result by method: `txn: mod_revision = 78 holds, so revision 79; poll: 1 event`"""
 
 
 def tell(recording: Recording, code: Implementation | None = None) -> Iterator[str]:
@@ -120,6 +124,8 @@ class Narrator:
 
 def fold_after(previous: Line | None, line: Line) -> Fold:
     """A request's fold, given the last one that was shown. Leases expire in runs."""
+    if previous and (previous.kind, line.kind) == ("exists", "stale"):
+        return "reread"  # kube-apiserver only confirms it
     return "lease" if previous and previous.kind == line.kind == "revoke" else line.fold
 
 
@@ -149,18 +155,20 @@ def describe(step: Step) -> Line:
     outcome = step.outcome
     line = _describe_request(step, actor)
     if outcome.crash:
-        return Line(line.kind, line.text, printable(outcome.crash))
+        crash = printable(outcome.crash)
+        return Line(line.kind, line.text, crash, detail=crash)
     fold = line.fold
-    if actor == APISERVER and _is_housekeeping(line, key_of(step)):
+    if actor == APISERVER and _is_housekeeping(line, key_of(step.record)):
         fold = "internal request"
     elif actor == KUBECTL and fold != "internal request":
         fold = ""
-    detail = line.detail
+    request = type(step.record.message)
+    detail = f"{METHODS.get(request, request.__name__.lower())}: {line.result}"
     if outcome.response and outcome.events:
         detail += f"; poll: {count(sum(map(len, outcome.events.values())), 'event')}"
-    elif line.kind in WRITES and not is_event(key_of(step)):
+    elif line.kind in WRITES and not is_event(key_of(step.record)):
         detail += "; poll: no event"
-    return Line(line.kind, line.text, detail, fold)
+    return replace(line, fold=fold, detail=detail)
 
 
 def _is_housekeeping(line: Line, key: str) -> bool:
@@ -187,64 +195,62 @@ def _describe_request(step: Step, actor: str) -> Line:
             if revision:  # Kubernetes names the last revision that it has, and etcd the next
                 text += f" after resourceVersion {revision - 1}"
             if failure:
-                return Line("missed", f"{text}: too old", f"poll: {failure}")
+                return Line("missed", f"{text}: too old", failure)
             events = sum(map(len, step.outcome.events.values()))
-            return Line("watch", text, f"poll: {count(events, 'event')}", "reread")
+            return Line("watch", text, count(events, "event"), "reread")
         case api.Revoke() if response:
-            detail = f"revoke: deletes all its keys, so revision {response.revision}"
-            return Line("revoke", "the lease of some Events expires", detail)
+            result = f"deletes all its keys, so revision {response.revision}"
+            return Line("revoke", "the lease of some Events expires", result)
         case api.Compact(revision) if response:
-            detail = f"compact: nothing before revision {revision} can be read"
-            return Line("compact", f"{APISERVER} has etcd discard old versions", detail)
+            result = f"nothing before revision {revision} can be read"
+            return Line("compact", f"{APISERVER} has etcd discard old versions", result)
         case api.Grant(ttl):
-            return Line("grant", f"{APISERVER} gets a lease for Events", f"grant: {ttl} s", "lease")
+            return Line("grant", f"{APISERVER} gets a lease for Events", f"{ttl} s", "lease")
         case api.Put(key) | api.Delete(api.Keys(key)) as write if response:
             verb = "put" if isinstance(write, api.Put) else "delete"
-            detail = f"txn: no condition, so revision {response.revision}"
-            return Line("other", f"a client of etcd sends {verb} {name_of(key)}", detail)
-    method = type(step.record.message).__name__.lower()
-    detail = f"{method}: {failure or 'done'}"
-    return Line("other", f"{actor} does its own bookkeeping", detail, "internal request")
+            result = f"no condition, so revision {response.revision}"
+            return Line("other", f"a client of etcd sends {verb} {name_of(key)}", result)
+    return Line("other", f"{actor} does its own bookkeeping", failure or "done", "internal request")
 
 
 def _describe_write(step: Step, actor: str, key: str, old: int, write: api.Operation) -> Line:
     response = step.outcome.response
     name = name_of(key)
-    verb = "delete" if isinstance(write, api.Delete) else "update" if old else "create"
+    verb = verb_of(write, old)
     if response is None:
-        return Line("other", f"{actor} tries to {verb} {name}", f"txn: {step.outcome.error}")
+        return Line("other", f"{actor} tries to {verb} {name}", step.outcome.error)
     found = [kv for result in response.results for kv in result.kvs]
     if not response.succeeded:
-        detail = f"txn: mod_revision = {old} fails"
+        result = f"mod_revision = {old} fails"
         if found:
-            detail += f", because it is {found[0].mod_revision}"
+            result += f", because it is {found[0].mod_revision}"
         if old and step.record.status not in (0, HTTPStatus.CONFLICT):  # its caller never knew
             text = f"{APISERVER} must retry the {verb} of {name} for {actor}"
-            return Line("retried", text, detail, "retry")
+            return Line("retried", text, result, "retry")
         if old:
             text = f"{actor} cannot {verb} {name}: it has changed since resourceVersion {old}"
-            return Line("conflict", text, detail, "retry")
-        return Line("exists", f"{actor} cannot create {name}: it exists", detail, "retry")
+            return Line("conflict", text, result, "retry")
+        return Line("exists", f"{actor} cannot create {name}: it exists", result, "retry")
     fold: Fold = "Event" if is_event(key) else ""
-    detail = f"txn: mod_revision = {old} holds, so revision {response.revision}"
+    result = f"mod_revision = {old} holds, so revision {response.revision}"
     if (actual := found[0].mod_revision if found else 0) != old:  # only a bug can do this
-        detail = f"txn: writes, although mod_revision is {actual} and not {old}"
+        result = f"writes, although mod_revision is {actual} and not {old}"
     if not isinstance(write, api.Put):
-        return Line("delete", f"{actor} deletes {name}", detail, fold)
+        return Line("delete", f"{actor} deletes {name}", result, fold)
     if not old:
-        return Line("create", f"{actor} creates {name}", detail, fold)
+        return Line("create", f"{actor} creates {name}", result, fold)
     before = found[0].value if found else ""
     changed = changes(before, write.value)
     if DELETION in changed:
         until = ", until its finalizers are removed" if has_finalizer(write) else ""
-        return Line("mark", f"{actor} marks {name} as Terminating{until}", detail, fold)
+        return Line("mark", f"{actor} marks {name} as Terminating{until}", result, fold)
     # A change outside the recorded fields may be a user's, as with `kubectl set env`.
     is_known = changed or actor.endswith("-controller")
     if is_known and all(path.startswith("status") for path in changed):
         fold = fold or "status update"
     items = [f"{path} {change}" for path, change in changed.items()]
     listed = join_truncated(items or _hidden_changes(before, write.value), MAX_CHANGES)
-    return Line("update", f"{actor} updates {name}: {listed or UNRECORDED}", detail, fold)
+    return Line("update", f"{actor} updates {name}: {listed or UNRECORDED}", result, fold)
 
 
 def _describe_read(step: Step, actor: str, request: api.Range) -> Line:
@@ -255,29 +261,29 @@ def _describe_read(step: Step, actor: str, request: api.Range) -> Line:
     if request.revision:
         text += f" at resourceVersion {request.revision}"
     if not (response and response.results):
-        detail = f"range: {step.outcome.error.removeprefix('mvcc: ')}"
+        result = step.outcome.error.removeprefix("mvcc: ")
         if step.outcome.error == api.COMPACTED:
-            return Line("too old", f"{text}: too old", detail, "reread")
-        return Line("other", text, detail, "reread")
+            return Line("too old", f"{text}: too old", result, "reread")
+        return Line("other", text, result, "reread")
     found = response.results[0]
     if is_list:
-        detail = f"range: {count(len(found.kvs), 'key')}"
+        result = count(len(found.kvs), "key")
         if found.count != len(found.kvs):
-            detail += f" of {found.count}"
-        return Line("list", text, detail, "reread")
+            result += f" of {found.count}"
+        return Line("list", text, result, "reread")
     if key.startswith("/registry/") and not parse_key(_bytes(key)):  # no object has such a key
         text = f"{actor} lists {resource_of(key)} from the watch cache"
-        detail = f"range: only to learn the store's revision, {response.revision}"
-        return Line("cached list", text, detail, "reread")
+        result = f"only to learn the store's revision, {response.revision}"
+        return Line("cached list", text, result, "reread")
     if not found.kvs:
         text = f"{actor} does not find {name_of(key)}"
-        return Line("missing", text, "range: no such key", "reread")
+        return Line("missing", text, "no such key", "reread")
     version = found.kvs[0].mod_revision
-    detail = f"range: mod_revision is {version}"
+    result = f"mod_revision is {version}"
     if step.record.status == HTTPStatus.CONFLICT:  # it has made sure that its cache is not stale
         text = f"{APISERVER} reads {name_of(key)}, and rejects the write of {actor}"
-        return Line("stale", text, detail, "retry")
-    return Line("read", f"{text}: resourceVersion {version}", detail, "reread")
+        return Line("stale", text, result, "retry")
+    return Line("read", f"{text}: resourceVersion {version}", result, "reread")
 
 
 def changes(before: str, after: str) -> dict[str, str]:
@@ -308,9 +314,14 @@ def fields_of(value: str) -> dict[str, str]:
     return flatten_main_fields(obj) if isinstance(obj, dict) else {}
 
 
-def key_of(step: Step) -> str:
+def verb_of(write: api.Operation, expected: object) -> str:
+    """What Kubernetes calls a write, given the mod_revision that its condition expects."""
+    return "delete" if isinstance(write, api.Delete) else "update" if expected else "create"
+
+
+def key_of(record: Record) -> str:
     """The key that a request is about, or the start of its range, or ""."""
-    match step.record.message:
+    match record.message:
         case api.Txn([api.Compare(key), *_]) | api.Put(key):
             return key
         case api.Range(keys) | api.Delete(keys) | api.Watch(keys):

@@ -9,6 +9,7 @@ A story introduces *revision*, *watch* and *condition* one at a time, and uses n
 
 from typing import Literal
 
+from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.kubectl.reasons import reasons_for
 from learnetcd.tiny_stepper.kubectl.story import WRITES, Kind, describe
@@ -18,8 +19,8 @@ Term = Literal["revision", "watch", "condition"]
 DEFINITIONS: dict[Term, str] = {
     "revision": "Kubernetes stores each object as a key in etcd. Each write gets the next number, "
     "its revision, which kubectl shows as the resourceVersion.",
-    "watch": "kube-apiserver watches etcd: it is notified of each write. Its watch cache keeps the "
-    "objects, and tells the controllers what has changed.",
+    "watch": "etcd's watcher is kube-apiserver's watch cache, which informs the controllers. They "
+    "also write each object's status, at the revisions that this story skips.",
     "condition": "Each write has a condition on mod_revision, the revision of the key's last "
     "write. For a key that does not exist yet, that is 0.",
 }
@@ -34,7 +35,6 @@ SENTENCES: dict[Kind, str] = {
     "revoke": "revoking the lease {result}",
     "compact": "{result}",
 }
-"""These take the place of the method's name in `Line.detail`."""
 
 
 class Vocabulary:
@@ -60,16 +60,15 @@ class Vocabulary:
         line = describe(step)
         if self._knows_code:
             return line.detail
-        result = line.detail.partition(": ")[2].partition("; poll")[0]
         if line.kind in SENTENCES:
-            return SENTENCES[line.kind].format(result=result)
+            return SENTENCES[line.kind].format(result=line.result)
         if not (line.kind in WRITES and step.outcome.response):
             return line.detail
         text = f"etcd writes revision {step.outcome.response.revision}"
         if "watch" in self.known and step.outcome.events:
             text += f" and notifies {count(len(step.outcome.events), 'watcher')}"
-        if "condition" in self.known:
-            text = f"{result.partition(', so ')[0]}, so {text}"
+        if "condition" in self.known and isinstance(request := step.record.message, api.Txn):
+            text = f"mod_revision = {request.compares[0].operand} holds, so {text}"
         return text
 
 

@@ -3,19 +3,20 @@
 import gzip
 import json
 import re
+from dataclasses import replace
 
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import load, released
 from learnetcd.tiny_judge.recording import Command, Record, Recording
 from learnetcd.tiny_judge.replay import Replay
-from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Members, Stall
-from learnetcd.tiny_stepper.kubectl.outage.raft import raft_opening
+from learnetcd.tiny_stepper.kubectl.incidents import Members, Stall
 from learnetcd.tiny_stepper.kubectl.outage.reasons import TAKES_EFFECT, TAKES_NO_EFFECT
 from learnetcd.tiny_stepper.kubectl.outage.run import OutageRun, open_story
-from learnetcd.tiny_stepper.kubectl.outage.story import HAS_EFFECT, NO_EFFECT, Outage
+from learnetcd.tiny_stepper.kubectl.outage.story import HAS_EFFECT, NO_EFFECT, RELOAD_LIMIT, Outage
 from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording, write_recording
 from learnetcd.util.edits import write_released
 
@@ -83,6 +84,7 @@ def test_the_terms_come_one_at_a_time():
     terms = "condition", "revision", "watch"
     firsts = [[term in screen for screen in screens].index(True) for term in terms]
     assert 2 < firsts[0] < firsts[1] < firsts[2]
+    assert not any(re.search(r"consistent|election|follower|\blog\b", one) for one in screens)
 
 
 def test_a_failed_write_is_told_apart_from_its_repetition():
@@ -133,12 +135,44 @@ def test_a_watcher_that_moves_back_after_the_restore_is_blamed(tmp_path):
     assert run.difference.methods == ["Watcher.poll"]
 
 
-def test_raft_opens_with_the_members_that_the_picture_shows_as_down():
-    recording = read_recording(OUTAGE)
-    for scene in OutageRun(recording, released()).scenes[2:14]:
-        commands = raft_opening(recording, scene.step.number).commands
-        down = [tile.id[1] for tile in scene.board.tiles if tile.text == "down"]
-        assert [one.name[1] for one in commands if one.verb == "crash"] == down
+def test_a_step_offers_only_what_agrees_with_it():
+    run = OutageRun(read_recording(OUTAGE), released())
+    offered = {"raft": [], "why": []}
+    for number, scene in enumerate(run.scenes):
+        beat = run.seek(number).beat
+        assert ("code" in run.offers) == bool(run.calls())
+        assert ("why" in run.offers) == (beat.why not in (scene.news.reason, beat.caption))
+        assert ("real etcd fails a write" in beat.why) == (scene.news.reason == NO_EFFECT)
+        for offer in run.offers & offered.keys():
+            offered[offer].append(number + 1)
+    assert offered["raft"] == [1, 2, 3, 5, 7, 8, 9, 10, 12, 13, 14, 15, 17, 24]
+    assert offered["why"] == [7, 11, 13, 23, 25, 26]
+
+
+def test_the_board_blames_the_cache_only_for_what_a_step_has_shown():
+    scenes = OutageRun(read_recording(OUTAGE), released()).scenes
+    for text, topic in ("Lists: wrong", "stale list"), ("controllers miss", "missed write"):
+        assert next(one for one in scenes if text in repr(one.board)).news.topic == topic
+
+
+@pytest.mark.parametrize("line", ["await self.wait_for_leader()", "await self.queue.send(line)"])
+def test_a_write_that_was_never_proposed_never_takes_effect(line):
+    failure = replace(FAILURE, stack=[f"v3/writes.py:replicate:{line}"])
+    assert [news.reason for news in told(failure, Record(CREATE, ticket=7))] == [NO_EFFECT]
+
+
+@pytest.mark.parametrize(
+    ("up", "limit", "is_dropped"),
+    [(["m1"], RELOAD_LIMIT, True), (["m1"], 0, False), (["m1", "m2"], RELOAD_LIMIT, False)],
+)
+def test_only_its_own_list_without_a_quorum_shows_a_dropped_cache(up, limit, is_dropped):
+    request = api.Range(api.Keys("/registry/pods/", "/registry/pods0"), limit=limit)
+    news = told(Members(up), Stall(api.encode(request), "m1", "kube-apiserver", []))
+    assert (news[-1].topic == "cache dropped") == is_dropped
+
+
+def test_a_lost_quorum_names_every_member_that_is_down():
+    assert told(Members([]))[0].text.endswith("m1, m2 and m3 are down.")
 
 
 @pytest.mark.parametrize(

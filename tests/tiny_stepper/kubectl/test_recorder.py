@@ -12,9 +12,10 @@ import pytest
 
 from learnetcd.etcd.server.local.tiny_kubernetes import find_leader
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.recording import Command, Record, Recording, Restore
-from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Members, Stall
+from learnetcd.tiny_stepper.kubectl.incidents import Members, Stall
 from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
 from learnetcd.tiny_stepper.kubectl.live.recorder import TapLine, TapRecorder
 from learnetcd.tiny_stepper.kubectl.replay import play
@@ -175,8 +176,14 @@ def test_a_lost_quorum_a_failed_write_and_a_restore_are_recorded():
         put("kept")
         wait_until(lambda: etcdctl("m1", "snapshot", "save", str(folder / "backup")))
         put("forgotten")
+        for _ in range(2):
+            wait_until(lambda: etcdctl("m1", "del", "twice"))
+        put("done")
+        tickets = [one.ticket for one in items if '"twice"' in getattr(one, "request", "")]
+        assert len(set(tickets)) >= 2
         members.processes.kill("m2", "m3")
         wait_for(lambda item: item == Members(["m1"]))
+        assert not etcdctl("m1", "--command-timeout=2s", "lease", "timetolive", "7")
         assert not etcdctl("m1", "put", "failed", "hunter2")
         wait_for(lambda item: isinstance(item, Stall) and item.error and "failed" in item.request)
 
@@ -186,6 +193,7 @@ def test_a_lost_quorum_a_failed_write_and_a_restore_are_recorded():
             subprocess.run([*members._command(name), "--restore", folder / "backup"], check=True)
         members.start()
         put("new")
+    assert "TimeLeft" not in repr(items)  # a recording could not be read with it
     (restore,) = (item for item in items if isinstance(item, Restore))
     assert "hunter2" not in repr(items) + restore.snapshot
     *_, step = play(Recording(items=[*items, Record(api.encode(api.Range(api.Keys())))]))

@@ -14,7 +14,7 @@ from learnetcd.tiny_stepper.kubectl.outage.run import OutageRun, open_story
 from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.view_model.run import Run
-from learnetcd.views.controller.keys import KEYS_BY_NAME
+from learnetcd.views.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.views.controller.run_controller import VERBS
 from learnetcd_tui.app import handover
 from learnetcd_tui.app.run_application import RunApplication
@@ -28,8 +28,9 @@ ROOMY_HEIGHT = 40
 
 CODE = KeyHint("e", "e", "code")
 NEXT_CALL = CODE._replace(text="next call")
-RAFT = KeyHint("enter", "Enter", "down to Raft")
+RAFT = KeyHint("enter", "Enter", "inside etcd")
 WHY = KeyHint("question_mark", "?", "why")
+AGAIN = KeyHint("home", "Home", "start again")
 WRONG = KeyHint("end", "End", "the wrong response")
 
 PASSES = "Every response is right now."
@@ -38,11 +39,18 @@ CONCLUSION = "The end: Kubernetes runs on conditional writes, reads and watches.
 ALL_RIGHT = "The end: your store got every response right."
 NEXT_STEP = "Next, follow your own commands: learnetcd kubernetes --tiny"
 AT_END = "The recording ends here. Press Home to start again, or q to quit."
-NO_MEMBERS = "This view has no members. Press Enter to go down to Raft, and then {}."
+NO_MEMBERS = "This view has no members. Press Enter to go inside etcd, and then {}."
+NO_CODE = "This step runs no code in etcd."
+NO_RAFT = "This step cannot be shown on simulated members."
 
 
 class KubectlApplication(RunApplication):
     """`e` goes through a request's calls, and Enter down to Raft. A save replays the recording."""
+
+    own_keys = (
+        Key("e", "e", "code", "go", "show the code that serves this request, call by call"),
+        Key("enter", "Enter", "raft", "go", "follow this request inside etcd, on three members"),
+    )
 
     def __init__(self, run: Run, *, folder: Path, path: Path, **options: bool) -> None:
         """`folder` has the code, and `path` is the recording."""
@@ -115,26 +123,39 @@ class KubectlApplication(RunApplication):
     def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
         story = self.story
         tab = self.pane.tab
-        code = NEXT_CALL if tab == "code" else CODE
-        first = [code, keys.BACK] if state.view.at_end else [keys.NEXT, keys.BACK, code]
+        offers = story.offers
+        hints = [keys.BACK, AGAIN] if state.view.at_end else [keys.NEXT, keys.BACK]
+        if "code" in offers:
+            hints.append(NEXT_CALL if tab == "code" else CODE)
         if story.difference and not story.is_at_difference:
-            first.append(WRONG)
-        pane = keys.pane_keys(tab, "", has_focus=self.pane.has_focus) if tab else [WHY]
-        return *first, *pane, RAFT, keys.QUIT
+            hints.append(WRONG)
+        if tab:
+            hints += keys.pane_keys(tab, "", has_focus=self.pane.has_focus)
+        elif "why" in offers:
+            hints.append(WHY)
+        if "raft" in offers:
+            hints.append(RAFT)
+        return *hints, keys.QUIT
 
     def press(self, name: str) -> None:
         """Handle a key."""
         key = KEYS_BY_NAME.get(keys.normalize_case(name))
+        needs_members = name == RAFT.name or (key and key.action in VERBS)
         if name == CODE.name:
             self._show_next_call()
+        elif needs_members and "raft" not in self.story.offers:
+            self.player.notice = NO_RAFT
         elif name == RAFT.name:
             self._open_raft()
-        elif key and key.action in VERBS:
+        elif key and needs_members:
             self.player.notice = NO_MEMBERS.format(key.label)
         elif name == keys.NEXT.name and self.story.view().at_end and not self.story.difference:
             self.player.notice = AT_END
         else:
             super().press(name)
+        if self.pane.tab == "code" and not self.story.calls():
+            self.pane.close()
+            self.player.notice = NO_CODE if name == CODE.name else ""
 
     def _show_next_call(self) -> None:
         """From a wrong response, the way leads to the call that has caused it."""
@@ -156,7 +177,7 @@ class KubectlApplication(RunApplication):
         request = json.dumps([str(self._folder), str(self._path), self.story.step.number])
         command = handover.TINY_EDITION + ("" if self.player.animates else " --no-animation")
         if not handover.run_command(self, command, {RAFT_VARIABLE: request}):
-            self.player.notice = "Going down to Raft needs a terminal."
+            self.player.notice = "Going inside etcd needs a terminal."
 
     def _read(self) -> list[bytes]:
         with suppress(OSError):  # an editor may be replacing a file

@@ -12,6 +12,8 @@ from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.kubectl.fate import fate_below_caption
 from learnetcd.tiny_stepper.kubectl.outage.raft import raft_opening
 from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.runs.moment import Command
+from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.tiny_application import TinyApplication
@@ -23,12 +25,13 @@ from learnetcd_tui.tiny import LATENCY_MS, MAX_OPENING_STEPS, SEEDS
 
 RETURN = KeyHint("escape", "Esc", "back to kubectl")
 OPENING = "These members are simulated. They start with the recorded store."
+RENAMED = "Here m1, m2 and m3 are simulated as S1, S2 and S3."
 NOT_SAVED = "A recorded request cannot be saved. Press Esc to return to kubectl."
 
 
 def open_request(folder: str, path: str, number: int) -> tuple[Run, Callable[..., RunApplication]]:
     """Crash the members that were down, elect a leader, and stop at the request's arrival."""
-    recording, commands, step = raft_opening(read_recording(Path(path)), number)
+    recording, commands, step, successor = raft_opening(read_recording(Path(path)), number)
     watcher = Watcher(Path(folder), SEEDS[3], latency_ms=LATENCY_MS, v3=True, recording=recording)
     run = watcher.run
     for command in commands:
@@ -37,7 +40,23 @@ def open_request(folder: str, path: str, number: int) -> tuple[Run, Callable[...
         if len(run.moment.requests) > len(recording.watches) or run.moment.failures:
             break
         run.next()
-    return run, partial(RequestApplication, watcher=watcher, step=step)
+    if successor:
+        _prepare_failover(run, successor)
+    note = RENAMED if commands else OPENING
+    return run, partial(RequestApplication, watcher=watcher, step=step, note=note)
+
+
+def _prepare_failover(run: TinyRun, successor: str) -> None:
+    """Lay the recorded crash ahead of the user: it comes once every disk has the write."""
+    arrival, leader = run.number, run.moment.leader
+    index = run.moment.states[leader].log.last_index + 1
+    for _ in range(MAX_OPENING_STEPS):
+        if all(state.durable.last_index >= index for state in run.moment.states.values()):
+            run.perform(Command("crash", leader))
+            run.perform(Command("time_out", successor))
+            break
+        run.next()
+    run.seek(arrival)
 
 
 class RequestApplication(TinyApplication):
@@ -45,12 +64,12 @@ class RequestApplication(TinyApplication):
 
     folder: WatchedFolder
 
-    def __init__(self, run: Run, watcher: Watcher, step: Step, **options: bool) -> None:
+    def __init__(self, run: Run, watcher: Watcher, step: Step, note: str, **options: bool) -> None:
         super().__init__(run, watcher, None, **options)
         assert self.search
         self.search.starts_unasked = False  # or a failing scenario would replace the request
         self.saver = DecliningSaver(self)
-        self._step = step
+        self._step, self._note = step, note
         self._opening = watcher.run.number
 
     @property
@@ -65,7 +84,7 @@ class RequestApplication(TinyApplication):
         run = self.folder.watcher.run
         is_opening = run is self.own_run and run.number == self._opening
         fate = fate_below_caption(self._step, run.moments[: run.number + 1], state.view.beat.first)
-        aside = fate or (OPENING if is_opening else "")
+        aside = fate or (self._note if is_opening else "")
         if aside and self.pane.tab != "code":
             state = replace(state, aside=aside, hint="")
         if not self._can_leave:

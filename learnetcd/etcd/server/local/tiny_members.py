@@ -11,9 +11,9 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.server.local import tiny_launcher, tiny_tap
 from learnetcd.etcd.server.local.local_member import environment, free_urls
 from learnetcd.etcd.server.local.processes import Output, Processes
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.util.edits import FOLDER
 
-NAMES = ("m1", "m2", "m3")
 TRACEBACK_LINE = re.compile(r'File "(?P<file>.+)", line (?P<number>\d+).*\n(?P<code>.*)')
 
 

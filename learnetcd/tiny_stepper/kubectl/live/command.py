@@ -136,8 +136,6 @@ class Console:
         self._outage = Outage()
         self._path = user_state_path("learnetcd") / RECORDING_FILE.format(datetime.now())
         self._has_story = False
-        self._is_calm = True
-        """Otherwise more of an outage is about to be told, which a hint would only interrupt."""
         self._has_news = False
         """Whether a line has been printed since the recording was last saved."""
         self._reported = {""}  # a bug in the store stops all three members at the same line
@@ -162,7 +160,7 @@ class Console:
             self._print(self._follow())
             if self._has_news and self._session.recorder.is_quiet_for(QUIET_S):
                 self._print(self._narrator.count_folded())
-                if self._save() and self._is_calm and sys.stdin.isatty():
+                if self._save() and sys.stdin.isatty():
                     print(f"  {OPEN_HINT}\n", flush=True)
             self._report_exits()
             if select(inputs, [], [], POLL_S)[0]:
@@ -186,11 +184,8 @@ class Console:
     def _follow(self, delay_s: float = DELAY_S) -> Iterator[str]:
         for event in self._session.follow(delay_s):
             if isinstance(event, Step) and event.command:
-                for line in self._narrator.tell(event):
-                    self._is_calm = True
-                    yield line
+                yield from self._narrator.tell(event)
             if news := self._outage.take(event):
-                self._is_calm = news.topic in ("quorum back", "late write")
                 if news.topic not in OF_MEMBERS:
                     yield from self._narrator.announce(self._outage.command)
                 yield news.text

@@ -47,6 +47,7 @@ class TapLine(NamedTuple):
     time: float
     watcher: str
     request: str
+    write_id: str = ""
 
 
 class TapRecorder:
@@ -110,7 +111,7 @@ class TapRecorder:
             request = decode_known(note.request)
             actor, status = self._audit.cause_of(request, note.time)
             self.last_time = max(self.last_time, note.time)
-            ticket = 0 if note.is_read else ticket_of(note.request)
+            ticket = 0 if note.is_read else ticket_of(note.write_id, note.request)
             yield Record(api.encode(abridge(request)), note.watcher, actor, status, ticket)
         yield from self._timed_until(min([until, *(note.time for note in self._held)]))
 
@@ -159,9 +160,9 @@ def _read_notes(lines: Iterator[bytes], eras: dict[int, int]) -> Iterator[TapLin
                 era = eras.setdefault(report["cluster"], len(eras))
             yield report
             continue
-        position, number, noted_at, watcher, request = line.decode().rstrip().split("\t")
+        position, number, noted_at, watcher, *rest = line.decode().rstrip().split("\t")
         index = int(position)
-        yield TapLine(era, index, not number, int(number or 0), float(noted_at), watcher, request)
+        yield TapLine(era, index, not number, int(number or 0), float(noted_at), watcher, *rest)
         if watcher:  # the first line creates it, and the second removes it
             watchers ^= {watcher}
     for watcher in sorted(watchers):

@@ -14,9 +14,9 @@ from learnetcd.tiny_stepper.kubectl.live.privacy import abridge, abridge_snapsho
 type Report = dict[str, Any]
 
 
-def ticket_of(request: str) -> int:
-    """Identify a write by its whole text. Python salts this hash, so it gives no secret away."""
-    return hash(request)
+def ticket_of(write_id: str, request: str) -> int:
+    """Identify a write by its ID, or else its text. A salted hash gives no secret away."""
+    return hash(write_id or request)
 
 
 class Reports:
@@ -45,7 +45,9 @@ class Reports:
                 request = decode_known(text)
                 known = self._calls.get((name, number))
                 actor = known.actor if known else self._find_actor(request, began)
-                stall = Stall(api.encode(abridge(request)), name, actor, stack, ticket_of(text))
+                stall = Stall(
+                    api.encode(abridge(request)), name, actor, stack, ticket_of(report["id"], text)
+                )
                 self._calls[name, number] = stall
                 if stack:
                     yield stall

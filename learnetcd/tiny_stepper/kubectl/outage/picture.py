@@ -2,19 +2,20 @@
 
 member      m1        m2        m3
 etcd   [ down ]  [ down ]  [  up  ]
-its data   Deployment web (3 replicas), 3 Pods
-kube-apiserver's cache   Deployment web (3 replicas), 3 Pods
+its data   web (3 replicas), 3 Pods
+kube-apiserver's cache   web (3 replicas), 3 Pods
 ── What works ──
 writes   no: they need a quorum
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 
 from learnetcd.etcd.kubernetes.keys import parse_key
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.replay import Step
-from learnetcd.tiny_stepper.kubectl.incidents import NAMES, QUORUM
-from learnetcd.tiny_stepper.kubectl.outage.story import Outage, is_reload
+from learnetcd.tiny_stepper.kubectl.incidents import QUORUM
+from learnetcd.tiny_stepper.kubectl.outage.story import Outage, Topic, is_reload
 from learnetcd.tiny_stepper.kubectl.story import fields_of, name_of
 from learnetcd.util.text import count
 from learnetcd.view_model.facts.boards import build_board
@@ -43,7 +44,7 @@ def update_cache(cache: Objects, step: Step) -> None:
         cache.update((event.kv.key, event.kv) for event in events)
 
 
-def draw_outage(outage: Outage, snapshot: str, cache: Objects) -> Board:
+def draw_outage(outage: Outage, snapshot: str, cache: Objects, told: Container[Topic]) -> Board:
     """Revisions appear only after a restore, which is when they matter."""
     stored = [Text(_summarize(objects_in(snapshot)))]
     cached = [Text(_summarize(cache))]
@@ -62,8 +63,8 @@ def draw_outage(outage: Outage, snapshot: str, cache: Objects) -> Board:
         BoardRow("data", "etcd's data", notes=tuple(stored)),
         BoardRow("cache", "kube-apiserver's cache", notes=tuple(cached)),
     ]
-    labels = "writes", "consistent reads", "lists from the cache"
-    for label, verdict in zip(labels, _verdicts(outage, is_wrong), strict=True):
+    labels = "writes", "reads", "lists from the cache"
+    for label, verdict in zip(labels, _verdicts(outage, is_wrong, told), strict=True):
         parts.append(BoardRow(label, label, group=WORKS, notes=(verdict,)))
     return build_board("member", NAMES, parts)
 
@@ -78,26 +79,30 @@ def _members(outage: Outage) -> Iterator[Tile]:
             yield Tile(name, "etcd", column, column, "down", "bad")
 
 
-def _verdicts(outage: Outage, is_cache_wrong: bool) -> tuple[Text, Text, Text]:
+def _verdicts(
+    outage: Outage, is_cache_wrong: bool, told: Container[Topic]
+) -> tuple[Text, Text, Text]:
     writes = Text("yes: kubectl create, scale, delete", "good")
     reads = Text("yes: kubectl get", "good")
     lists = Text("yes: what controllers see", "good")
     if is_cache_wrong:
-        writes = Text("yes, but controllers miss them", "bad")
-        reads = Text("one object: yes. Lists: wrong", "bad")
         lists = Text("wrong: they show what is gone", "bad")
+    if is_cache_wrong and "stale list" in told:
+        reads = Text("one object: yes. Lists: wrong", "bad")
+    if is_cache_wrong and "missed write" in told:
+        writes = Text("yes, but controllers miss them", "bad")
     if len(outage.members.up) < QUORUM:
         writes = reads = Text("no: they need a quorum", "bad")
         lists = Text("yes, at first: they do not ask etcd", "good")
     elif not outage.members.leader:
-        writes = reads = Text("they wait for an election", "active")
+        writes = reads = Text("they wait for a new leader", "active")
     if outage.reloading:
         lists = Text("no: the cache must be filled again", "bad")
     return writes, reads, lists
 
 
 def _summarize(objects: Mapping[str, api.KeyValue]) -> str:
-    """For example, `Deployment web (3 replicas), 3 Pods`."""
+    """For example, `web (3 replicas), 3 Pods`."""
     found: dict[str, list[api.KeyValue]] = {kind: [] for kind in KINDS}
     for kv in objects.values():
         name = parse_key(kv.key.encode("latin-1", "replace"))
@@ -108,7 +113,7 @@ def _summarize(objects: Mapping[str, api.KeyValue]) -> str:
         if len(kvs) == 1 and kind != "Pod":
             replicas = fields_of(kvs[0].value).get("spec.replicas", "")
             detail = f" ({count(int(replicas), 'replica')})" if replicas.isdecimal() else ""
-            texts.append(name_of(kvs[0].key) + detail)
+            texts.append(name_of(kvs[0].key).removeprefix("Deployment ") + detail)
         elif kvs:
             texts.append(count(len(kvs), kind))
     return ", ".join(texts) or "no Deployments, Pods or ConfigMaps"

@@ -1,14 +1,15 @@
-"""One moment of a recording on three simulated members, with the same ones down."""
+"""One moment of a recording on three simulated members, with the same leader and failures."""
 
 from dataclasses import replace
 from typing import NamedTuple
 
-from learnetcd.tiny_judge.recording import Record, Recording
+from learnetcd.etcd.server.local.tiny_tap import NAMES
+from learnetcd.tiny_judge.recording import Recording
 from learnetcd.tiny_judge.replay import Step
 from learnetcd.tiny_stepper.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
-from learnetcd.tiny_stepper.kubectl.incidents import NAMES, QUORUM, Members, Stall
-from learnetcd.tiny_stepper.kubectl.outage.run import NO_REQUEST
+from learnetcd.tiny_stepper.kubectl.incidents import Stall, members_after
+from learnetcd.tiny_stepper.kubectl.outage.run import find_failover
 from learnetcd.tiny_stepper.kubectl.outage.story import aim_of
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.v3.recording import RECORDED_CLIENT, RecordedRequests
@@ -23,24 +24,32 @@ class RaftOpening(NamedTuple):
     commands: list[Command]
     step: Step
     """What a store would do with the request."""
+    successor: str
+    """Who is elected, if the leader dies before it responds."""
 
 
 def raft_opening(recording: Recording, number: int) -> RaftOpening:
     """A request that has waited or failed is sent again."""
-    items = recording.items[: number + 1]
-    item = items[-1]
-    up = next((one.up for one in reversed(items) if isinstance(one, Members)), NAMES)
-    commands = [Command("crash", SIMULATED[name]) for name in NAMES if name not in up]
-    if not isinstance(item, Record):
-        items.append(item.record if isinstance(item, Stall) else NO_REQUEST)
+    items = recording.items[:number]
+    item, members = recording.items[number], members_after(items)
+    successor = ""
+    if failover := find_failover(recording.items, number):
+        item, completed = failover
+        items = recording.items[:completed]
+        successor = SIMULATED[members_after(items).leader]
+        members = replace(members, up=list(NAMES), leader=item.member)
+    items.append(item.record if isinstance(item, Stall) else item)
     until_then = Recording(recording.snapshot, items)
     *_, step = play(until_then)
     recorded = excerpt(until_then, step.number)
+    commands = [Command("crash", SIMULATED[name]) for name in NAMES if name not in members.up]
+    if members.can_commit:
+        commands.append(Command("time_out", SIMULATED[members.leader]))
     if isinstance(item, Stall):
-        recorded = replace(recorded, title=aim_of(step.record.message))
-    if step.record is NO_REQUEST:
-        recorded = replace(recorded, title="etcd in the outage", watches=(), requests=())
-    elif 0 < len(up) < QUORUM:  # the run would hold the request back until there is a leader
-        recorded = replace(recorded, watches=(), requests=())
-        commands.append(v3_command(step.record.message, SIMULATED[up[0]], RECORDED_CLIENT))
-    return RaftOpening(recorded, commands, step)
+        recorded = replace(recorded, title=aim_of(step.record), watches=())
+        if not failover:  # the run would hold the request back until there is a leader
+            recorded = replace(recorded, requests=())
+            commands.append(
+                v3_command(step.record.message, SIMULATED[item.member], RECORDED_CLIENT)
+            )
+    return RaftOpening(recorded, commands, step, successor)

@@ -8,12 +8,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import Implementation, released
 from learnetcd.tiny_judge.recording import Command, Item, Record, Recording, Restore
 from learnetcd.tiny_judge.replay import Outcome, Replay, Step
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
-from learnetcd.tiny_stepper.kubectl.incidents import NAMES, Members, Stall
+from learnetcd.tiny_stepper.kubectl.incidents import QUORUM, Members, Stall, members_after
 from learnetcd.tiny_stepper.kubectl.outage import reasons
 from learnetcd.tiny_stepper.kubectl.outage.picture import draw_outage, objects_in, update_cache
 from learnetcd.tiny_stepper.kubectl.outage.story import (
@@ -21,10 +22,11 @@ from learnetcd.tiny_stepper.kubectl.outage.story import (
     UNKNOWN_EFFECT,
     News,
     Outage,
+    Topic,
     has_effect,
 )
 from learnetcd.tiny_stepper.kubectl.outage.waiting import waiting_views
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun, blank_animation
+from learnetcd.tiny_stepper.kubectl.run import KubectlRun, Offer, blank_animation
 from learnetcd.tiny_stepper.kubectl.story import APISERVER, KUBECTL, describe, key_of, resource_of
 from learnetcd.util.text import printable
 from learnetcd.view_model.code import CodeView
@@ -63,6 +65,8 @@ class OutageScene:
     news: News
     board: Board
     has_output: bool
+    why: str
+    """What `?` adds, if anything."""
 
 
 class OutageRun(KubectlRun):
@@ -76,9 +80,9 @@ class OutageRun(KubectlRun):
         given = set()
         for previous, scene in zip([*self.scenes[:1], *self.scenes], self.scenes, strict=False):
             news = scene.news
-            why = "\n".join(filter(None, [news.reason, reasons.DETAILS.get(news.topic)]))
-            label = news.topic if news.topic in OF_MEMBERS else ""
-            animation.add("response", news.text, frame, why=why or news.text, label=label, focus="")
+            label = reasons.LABELS.get(news.topic, news.topic) if news.topic in OF_MEMBERS else ""
+            why = scene.why or news.reason or news.text
+            animation.add("response", news.text, frame, why=why, label=label, focus="")
             is_repeated = news.topic == "request" and news.reason in given
             given.add(news.reason)
             beat = replace(animation.beats[-1], aside="" if is_repeated else news.reason)
@@ -94,12 +98,43 @@ class OutageRun(KubectlRun):
         """The terminal in which kubectl runs."""
         return transcript(self.scenes[self._number])
 
+    @property
+    def offers(self) -> set[Offer]:
+        """Simulated members have no cache to be wrong, and can repeat only some failures."""
+        scene, items, number = self.scenes[self._number], self.recording.items, self.step.number
+        item, up = items[number], members_after(items[:number]).up
+        offers: set[Offer] = {"code"} if isinstance(item, Record | Stall) else set()
+        if scene.news.topic == "request":
+            offers = super().offers - {"why"}
+        elif isinstance(item, Stall) and len(up) < QUORUM:
+            if item.member in up and not item.may_be_stored:
+                offers.add("raft")
+        elif find_failover(items, number):
+            offers.add("raft")
+        return offers | {"why"} if scene.why else offers
+
     def calls(self) -> list[CodeView]:
         """The functions that the current request is in."""
         item = self.recording.items[self.step.number]
         if isinstance(item, Stall):
             return waiting_views(item, Path(next(iter(self.implementation.texts))).parents[1])
         return super().calls() if isinstance(item, Record) else []
+
+
+def find_failover(items: list[Item], number: int) -> tuple[Stall, int] | None:
+    """If a leader died with this write and the next one completed it: the failure, and where."""
+    ticket = getattr(items[number], "ticket", 0)
+    tickets = (getattr(one, "ticket", 0) for one in items)
+    own = [place for place, other in enumerate(tickets) if ticket and other == ticket]
+    if len(own) < 2:
+        return None
+    failure, after = items[own[-2]], members_after(items[: own[-1]])
+    if not (isinstance(failure, Stall) and failure.error and isinstance(items[own[-1]], Record)):
+        return None
+    states = [one for one in items[: own[-2]] if isinstance(one, Members)]
+    had_led = states[-2:-1] == [Members(list(NAMES), failure.member)]
+    is_replaced = after.can_commit and failure.member not in after.up
+    return (failure, own[-1]) if had_led and is_replaced else None
 
 
 def transcript(scene: OutageScene) -> str:
@@ -114,6 +149,7 @@ def _find_scenes(recording: Recording, steps: list[Step]) -> Iterator[OutageScen
     replay, outage = Replay(recording.snapshot, released()), Outage()
     cache = objects_in(recording.snapshot)
     tickets = {step.record.ticket for step in steps if has_effect(step)}
+    told: set[Topic] = set()
     has_output = False
     for item in recording.items:
         step = replay.take(item)
@@ -133,7 +169,11 @@ def _find_scenes(recording: Recording, steps: list[Step]) -> Iterator[OutageScen
         has_output = has_output or news.topic not in ("wait", *OF_MEMBERS)
         snapshot = replay.store.snapshot() if replay.store else replay.snapshot
         step = step or Step(replay.number, replay.command, NO_REQUEST, Outcome())
-        yield OutageScene(step, news, draw_outage(outage, snapshot, cache), has_output)
+        why = reasons.DETAILS.get(news.topic, "")
+        if isinstance(item, Stall) and item.error and not item.is_read:
+            why = reasons.WITHOUT_QUORUM if len(outage.members.up) < QUORUM else ""
+        told.add(news.topic)
+        yield OutageScene(step, news, draw_outage(outage, snapshot, cache, told), has_output, why)
 
 
 def _tell_request(step: Step, members: Members) -> News | None:
@@ -142,8 +182,8 @@ def _tell_request(step: Step, members: Members) -> News | None:
     if line.fold or actor == APISERVER:
         return None
     text = line.text
-    if line.kind == "cached list":  # it is consistent, unlike the picture's lists from the cache
-        text = f"{printable(actor) or 'a client'} lists {resource_of(key_of(step))}"
+    if line.kind == "cached list":  # it asks etcd, unlike the picture's lists from the cache
+        text = f"{printable(actor) or 'a client'} lists {resource_of(key_of(step.record))}"
     reason = reasons.REQUESTS.get(line.kind, "")
     if actor != KUBECTL:
         reason = reasons.CONTROLLERS

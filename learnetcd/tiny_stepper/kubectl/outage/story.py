@@ -9,10 +9,11 @@ from collections import deque
 from dataclasses import dataclass
 from typing import Literal
 
+from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.recording import Command, Incident, Record, Restore
 from learnetcd.tiny_judge.replay import Step
-from learnetcd.tiny_stepper.kubectl.incidents import NAMES, QUORUM, Members, Stall
+from learnetcd.tiny_stepper.kubectl.incidents import QUORUM, Members, Stall
 from learnetcd.tiny_stepper.kubectl.story import (
     APISERVER,
     KUBECTL,
@@ -21,6 +22,7 @@ from learnetcd.tiny_stepper.kubectl.story import (
     key_of,
     name_of,
     resource_of,
+    verb_of,
 )
 from learnetcd.util.text import join_with_and, printable
 
@@ -28,7 +30,9 @@ HEALTH_KEY = "/registry/health"
 """kube-apiserver reads it for `/readyz`."""
 MAX_TICKETS = 10_000
 """More writes than the members apply while one request waits."""
-QUORUM_IS = "A quorum is a majority of the members. etcd needs one for elections and writes."
+RELOAD_LIMIT = 10_000
+"""kube-apiserver fills its cache in pages of this size, which tells it from other clients."""
+QUORUM_IS = "A quorum is a majority of the members. etcd needs one to write or choose a leader."
 NO_EFFECT = "It never got to a leader, so it has had no effect."
 HAS_EFFECT = "Yet the write has taken effect. Only the response was lost."
 UNKNOWN_EFFECT = "It has had no effect yet. But a member may have stored it, so it still can."
@@ -96,10 +100,12 @@ class Outage:
         gone = join_with_and([name for name in before.up if name not in now.up])
         if self._has_quorum and len(now.up) < QUORUM:
             self._has_quorum = False
+            down = join_with_and([name for name in NAMES if name not in now.up])
             return News(
                 "quorum lost",
-                f"The quorum is lost: {gone} is down too, and one member of three is too few.",
-                "Writes and consistent reads now fail. Lists from the cache work for a while.",
+                f"The quorum is lost: {down} are down.",
+                "Nothing can be written to etcd, or read from it. Running Pods may go on running, "
+                "but no new Pod can be scheduled.",
             )
         if not self._has_quorum:
             self._has_quorum = now.can_commit
@@ -117,11 +123,10 @@ class Outage:
 
     def _tell_stall(self, stall: Stall) -> News | None:
         """Clients retry for as long as the outage lasts, so tell each thing once per command."""
-        message = stall.record.message
-        aim = aim_of(message)
-        is_users = stall.actor == KUBECTL or _start_of(message) == HEALTH_KEY
+        aim = aim_of(stall.record)
+        is_users = stall.actor == KUBECTL or key_of(stall.record) == HEALTH_KEY
         if stall.actor == APISERVER and not is_users:
-            return self._tell_reload(message)
+            return self._tell_reload(stall.record)
         key = stall.actor, stall.error, aim if is_users else ""
         if key in self._told or not (is_users or stall.error):
             return None
@@ -135,7 +140,7 @@ class Outage:
             text = f"{subject} times out."
         else:
             text = f"{subject} is canceled, since no response has come."
-        if isinstance(message, api.Range):
+        if stall.is_read:
             reason = "etcd would rather give no response than an outdated one."
             if stall.error == api.TIMEOUT or stall.member not in self.members.up:
                 reason = "A read changes nothing, so kube-apiserver tries again."
@@ -143,17 +148,19 @@ class Outage:
         return News("failure", text, self._effect_of(stall))
 
     def _effect_of(self, stall: Stall) -> str:
+        if not stall.may_be_stored:
+            return NO_EFFECT
         applied = dict(self._applied)
         if stall.ticket in applied:
             return HAS_EFFECT if applied[stall.ticket] else "Another write came first anyway."
         self._failed[stall.ticket] = stall
-        return NO_EFFECT if stall.is_in("wait_for_leader") else UNKNOWN_EFFECT
+        return UNKNOWN_EFFECT
 
-    def _tell_reload(self, message: object) -> News | None:
-        if self.members.can_commit or not _is_list(message):
+    def _tell_reload(self, record: Record) -> News | None:
+        if len(self.members.up) >= QUORUM or not is_reload(record):
             return None
         is_first = not self.reloading
-        self.reloading.add(resource_of(_start_of(message)))
+        self.reloading.add(resource_of(key_of(record)))
         text = "kube-apiserver drops its cache, as it does after 30 s without a leader."
         reason = "To fill it again, it must read from etcd, and that needs a quorum."
         return News("cache dropped", text, reason) if is_first else None
@@ -162,14 +169,14 @@ class Outage:
         stall = self._failed.pop(step.record.ticket, None)
         if stall is None:
             return None
-        subject = f"The failed request to {aim_of(stall.record.message)}"
+        subject = f"The failed request to {aim_of(stall.record)}"
         if not has_effect(step):
             return News("late write", f"{subject} has no effect: another write came first.")
         return News(
             "late write",
             f"{subject} takes effect after all.",
             "Members had stored it before the failure, and a leader has now completed it. "
-            "An error means only that no response came back.",
+            "Its error meant only that etcd had not responded.",
         )
 
     def _tell_restore(self, restore: Restore) -> News:
@@ -184,7 +191,7 @@ class Outage:
 
     def _tell_cache(self, step: Step) -> News | None:
         message, response = step.record.message, step.outcome.response
-        resource = resource_of(key_of(step))
+        resource = resource_of(key_of(step.record))
         if is_reload(step.record):
             self.reloading.discard(resource)
             self.ahead.pop(resource, None)
@@ -207,8 +214,8 @@ class Outage:
             return News(
                 "stale list",
                 f"This list of {resource} comes from the cache, which has missed the restore.",
-                f"etcd is at revision {response.revision} and the cache at {self.ahead[resource]}, "
-                "so kube-apiserver believes that the cache is up to date.",
+                "kube-apiserver checks only that its cache is not behind. That holds: etcd is at "
+                f"revision {response.revision}, and the cache at {self.ahead[resource]}.",
             )
         if line.kind in WRITES and not step.outcome.events:
             return News(
@@ -227,20 +234,20 @@ def has_effect(step: Step) -> bool:
 
 def is_reload(record: Record) -> bool:
     """Whether kube-apiserver fills its cache with this request."""
-    return record.actor == APISERVER and _is_list(record.message)
+    request = record.message
+    is_page = isinstance(request, api.Range) and request.limit == RELOAD_LIMIT
+    return is_page and record.actor == APISERVER
 
 
-def aim_of(message: object) -> str:
+def aim_of(record: Record) -> str:
     """What a request is for: `create ConfigMap a`."""
-    key = _start_of(message)
-    match message:
-        case api.Txn([api.Compare(key, operand=expected)], [api.Put()]):
-            return f"{'update' if expected else 'create'} {name_of(key)}"
-        case api.Txn([api.Compare(key)], [api.Delete()]):
-            return f"delete {name_of(key)}"
+    key = key_of(record)
+    match record.message:
+        case api.Txn([api.Compare(operand=expected)], [api.Put() | api.Delete() as write]):
+            return f"{verb_of(write, expected)} {name_of(key)}"
         case api.Range() if key == HEALTH_KEY:
             return "check etcd's health"
-        case api.Range() if _is_list(message) or name_of(key) == key:  # no object has such a key
+        case api.Range(keys) if keys != api.only(key) or name_of(key) == key:  # not an object's
             return f"list {resource_of(key)}"
         case api.Range():
             return f"read {name_of(key)}"
@@ -250,17 +257,8 @@ def aim_of(message: object) -> str:
 def _why_it_waits(stall: Stall) -> str:
     if stall.is_in("wait_for_leader"):
         return f"Only a leader can accept a write, and {stall.member} knows of none."
-    if stall.is_in("catch_up"):
-        return (
-            f"{stall.member} has the data, but it may have missed a write. "
-            "A consistent read must ask a quorum first."
-        )
+    if stall.is_read:
+        return f"{stall.member} has the data, but may have missed a write, so it must ask a quorum."
+    if not stall.may_be_stored:
+        return f"{stall.member} is still busy with earlier writes."
     return f"{stall.member} responds only once two of the three members have stored the write."
-
-
-def _is_list(message: object) -> bool:
-    return isinstance(message, api.Range) and message.keys != api.only(message.keys.start)
-
-
-def _start_of(message: object) -> str:
-    return message.keys.start if isinstance(message, api.Range) else ""

@@ -1,6 +1,7 @@
 """The lines at which a request waits, in the user's copy of the code."""
 
 import ast
+from contextlib import suppress
 from pathlib import Path
 from textwrap import dedent
 
@@ -10,26 +11,14 @@ from learnetcd.view_model.code import CodeLine, CodeView
 
 
 def waiting_views(stall: Stall, folder: Path) -> list[CodeView]:
-    """One view for each `await`, innermost first. Ours stands in for a line that a copy lacks."""
-    originals = released_texts()
+    """One view for each `await` that the code still has, innermost first."""
     views = []
     for frame in reversed(stall.stack):
         file, _, place = frame.partition(":")
-        if file in originals:  # a recording must not make us read any other file
-            texts = _read(folder / file), originals[file]
-            found = (_find(text, file, place, stall.member) for text in texts)
-            views += [view for view in found if view][:1]
-    return views
-
-
-def _read(path: Path) -> str:
-    """A file that is missing, or in the middle of an edit, has no lines."""
-    try:
-        text = path.read_text("utf-8")
-        ast.parse(text)
-    except OSError, ValueError, SyntaxError:
-        return ""
-    return text
+        if file in released_texts():  # a recording must not make us read any other file
+            with suppress(OSError, ValueError, SyntaxError):  # it may be in the middle of an edit
+                views.append(_find((folder / file).read_text("utf-8"), file, place, stall.member))
+    return [view for view in views if view]
 
 
 def _find(source: str, file: str, place: str, member: str) -> CodeView | None:

@@ -405,8 +405,8 @@ CHAPTER = read_chapter(
             "too-old",
         ),
         Statement(
-            "A restore that reuses revisions corrupts caches without causing any error.",
-            "stale-after-restore",
+            "A second control-plane node adds no safety, because the quorum needs both.",
+            "second-node",
         ),
     ),
 )
