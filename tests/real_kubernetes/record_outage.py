@@ -89,7 +89,7 @@ class OutageScript(Script):
         read = reports.read
 
         def spy(report):
-            if "configmaps/kube-public/probe" in report.get("request", ""):
+            if "configmaps/kube-public/probe" in report.get("request", "") and not report["id"]:
                 receivers.append(report["member"])
             return read(report)
 
