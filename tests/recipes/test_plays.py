@@ -135,7 +135,7 @@ def test_a_demo_ends_and_blames_no_recipe_whichever_program_gets_another_fault(n
 
     for victim, delay_s in [(0, 0.001), (1, 5), (-1, 0.001)]:
         verdict = run_on_cluster(partial(program, victim=victim, delay_s=delay_s), size=1)
-        assert verdict.held, (victim, verdict)
+        assert verdict.held is not False, (victim, verdict)
 
 
 def test_presence_survives_an_unresponsive_member():
@@ -215,7 +215,7 @@ def test_queue_verdict_distinguishes_pending_jobs_from_lost_ones():
     jobs = [Node(f"/queues/mail/jobs/{number}", f"job {number}") for number in range(1, 5)]
     kept = [Node(jobs[1].key, "done by w1", created_index=2, modified_index=9), jobs[2]]
     late = check_queue_result(jobs[:3], [jobs[0].key], kept)
-    assert late.held
+    assert late.held is None
     assert late.observed == "Done: job 1, job 2; not done yet: job 3"
     lost = check_queue_result(jobs, [jobs[0].key], kept)
     assert not lost.held

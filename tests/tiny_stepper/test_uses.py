@@ -32,6 +32,41 @@ def test_only_the_naive_version_fails_within_twenty_presses(use, naive):
     assert len(run.moments) < 20
     rows = [row for moment in run.moments for row in moment.step.board.rows]
     assert max(len(note.text) for row in rows for note in row.notes) <= 37, "for 80 columns"
+    calls = [call for moment in run.moments for call in moment.step.calls]
+    marked = [line.text for call in calls for line in call.lines if line.is_decisive]
+    assert not [text for text in marked if ".report(" in text]
+    assert not [call.path for call in calls if call.path.endswith(("presence.py", "session.py"))]
+    assert any(beat.code and beat.code.member == "etcd" for beat in run.beats_with_code())
+
+
+@pytest.mark.parametrize(
+    ("use", "naive", "words", "fault", "held"),
+    [
+        ("queue", True, "Bob is killed", ("cut", "Alice"), False),
+        ("discovery", True, "web1 is killed", ("pause", "Carol"), None),
+        ("pubsub", True, "receives news 3", ("kill", "Bob"), False),
+        ("lock", False, "Bob puts", ("pause", "Bob"), None),
+        ("balance", False, "web1 is killed", ("cut", "proxy"), None),
+    ],
+)
+def test_a_further_fault_never_makes_a_guarantee_hold(use, naive, words, fault, held):
+    run = go_to(UseRun(use, naive=naive), words)
+    run.inject(UseFault(*fault))
+    run.finish()
+    assert run.step.verdict.held is held
+
+
+def test_a_server_that_is_only_cut_off_from_etcd_responds():
+    run = go_to(UseRun("balance", naive=True), "calls web1")
+    run.inject(UseFault("cut", "web2"))
+    assert "which responds" in go_to(run, "calls web2").step.caption
+
+
+def test_a_rejected_write_shows_the_storages_check():
+    (call,) = go_to(UseRun("lock"), "is rejected").step.calls
+    (marked,) = (line for line in call.lines if line.is_decisive)
+    assert "if fence < self.fence" in marked.text
+    assert "2 < 4" in marked.value
 
 
 def test_the_code_is_the_programs_line_and_then_the_stores_method():
@@ -67,7 +102,8 @@ def test_without_a_majority_a_press_still_ends():
     run = UseRun("discovery")
     run.inject(UseFault("kill", "S1"))
     run.inject(UseFault("cut", "S2"))
-    assert "two of its three members" in go_to(run, "still waiting").step.reason
+    go_to(run, "still waiting")
+    assert all("two of its three members" in moment.step.reason for moment in run.moments[2:])
     with pytest.raises(UserError, match="not possible"):
         run.inject(UseFault("kill", "S1"))
 

@@ -18,12 +18,22 @@ def test_the_naive_version_is_one_key_away_and_a_fault_asks_whom_it_hits():
         assert "register_naively()" in user.screen
         await user.type("e")
         assert "put()" in user.screen
-        await user.type("escape", "K", "x", "enter")
-        assert "Expected one of web1, web2, Carol, S1" in user.screen
-        await user.type("K", "enter")
+        await user.type("escape", "K")
+        assert "one of etcd's members" in user.screen
+        await user.type("web1", "enter")
         assert "dead, but still listed" in user.screen
-        await user.type("z")
+        await user.type("o", "o")
+        assert "dead, but still listed" in user.screen
+        await user.type("z", "z", "z")
         assert "alive, and listed" in user.screen
+        assert "Shift-Z" not in user.screen
+        await user.type("K", "enter", "home")
+        assert "(kill web1) is ahead" in user.screen
+        assert "e code" not in user.screen
+        await user.type("0", "end")
+        assert "BROKEN" in user.screen
+        await user.type("/", "enter")
+        assert "What etcd is used for" in user.screen
 
     use(UseApplication(UseRun("discovery"), "", (), animates=False), scenario, size=(80, 24))
 

@@ -9,7 +9,7 @@
     Alice | resumes, unaware of the pause
     Alice | writes with the old token 12, and overwrites Bob's newer data
     BROKEN: each program gets its turn, and none writes after a later lock holder.
-    The storage accepted Bob (token 15), then Alice (token 12).
+    Accepted writes: Bob (token 15), then Alice (token 12).
 
 A demo runs several programs, each with its own connection to the cluster. Three of the faults
 affect a program, and the fourth kills the cluster's leader. They break these naive versions:

@@ -47,14 +47,15 @@ QUEUE_GUARANTEE = "each job is done once, and none is lost"
 class DemoResult:
     """The verdict of a demo."""
 
-    held: bool
+    held: bool | None
+    """None if a further fault, such as a user's, has prevented the check."""
     guarantee: str
     observed: str
     """What happened, as a sentence without its full stop."""
 
     def __str__(self) -> str:
         """Format the verdict as two sentences."""
-        verdict = "KEPT" if self.held else "BROKEN"
+        verdict = {True: "KEPT", False: "BROKEN", None: "NOT CHECKED"}[self.held]
         return f"{verdict}: {self.guarantee}. {self.observed}."
 
 
@@ -78,6 +79,11 @@ class Demo:
 def list_names(names: Iterable[str]) -> str:
     """Join names for a sentence."""
     return " and ".join(sorted(names)) or "nothing"
+
+
+def healthy(programs: Iterable[Program]) -> set[str]:
+    """Return the names of the programs that have no fault now."""
+    return {program.name for program in programs if not program.faults}
 
 
 async def serve(program: Program, naive: bool = False) -> None:
@@ -107,11 +113,13 @@ async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
         await server.reach(Action.SERVES)
     await carol.run(look_up)
     await runner.inject_fault(servers[0])
-    await runner.settle(EXPIRY_S)
     guarantee = "exactly the services that are alive and reachable are listed"
-    alive = list_names(server.name for server in servers if not server.faults)
-    if not await carol.run(look_up):
-        return DemoResult(True, guarantee, "Carol could not check the list")
+    alive = None
+    while alive != list_names(healthy(servers)):  # a user may add a fault during the check
+        await runner.settle(EXPIRY_S)
+        alive = list_names(healthy(servers))
+        if not await carol.run(look_up):
+            return DemoResult(None, guarantee, "Carol could not read the list")
     listed = select(runner.reports, Action.FINDS)[-1].subject
     return DemoResult(listed == alive, guarantee, f"Listed: {listed}; alive and reachable: {alive}")
 
@@ -158,9 +166,11 @@ async def demo_pubsub(runner: DemoRunner, naive: bool) -> DemoResult:
     await alice.run(partial(publish, text="news 3"))
     await runner.settle(EXPIRY_S)
     guarantee = "the subscriber receives each message once, in order"
-    if bob.faults or not has_subscribed:
-        return DemoResult(True, guarantee, "Bob could not keep a subscription")
     sent = [report.subject for report in select(runner.reports, Action.PUBLISHES)]
+    if not sent or not has_subscribed:
+        return DemoResult(None, guarantee, "Alice or Bob could not begin in time")
+    if bob.faults and received != sent and received == sent[: len(received)]:
+        return DemoResult(None, guarantee, f"Bob could not receive {sent[len(received)]}")
     if missed := set(sent) - set(received):
         return DemoResult(False, guarantee, f"Bob missed {list_names(missed)}")
     is_in_order = [text for text in received if text in sent] == sent
@@ -185,8 +195,9 @@ async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
         for _ in servers:
             if backend := balancer.choose():
                 server = servers[backend.address]
-                program.report(Action.CALLS_IN_VAIN if server.faults else Action.CALLS, server.name)
-                if server.faults and not naive:
+                responds = server.faults <= {Action.CUT_OFF}  # a call does not go through etcd
+                program.report(Action.CALLS if responds else Action.CALLS_IN_VAIN, server.name)
+                if not responds and not naive:
                     balancer.mark_failed(backend)
             await program.simulate_work(0.1)
 
@@ -197,15 +208,18 @@ async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
     await proxy.reach(Action.FINDS)
     await proxy.run(send_requests)
     await runner.inject_fault(runner.programs["web1"])
-    await runner.settle(EXPIRY_S)
-    guarantee = "only live instances receive requests once a dead instance's TTL has expired"
-    alive = list_names(server.name for server in servers.values() if not server.faults)
-    earlier = len(runner.reports)
-    if not await proxy.run(send_requests):
-        return DemoResult(True, guarantee, "The proxy could not send requests")
+    guarantee = "an instance receives no requests once its key has expired"
+    alive = None
+    while alive != healthy(servers.values()):  # a user may add a fault during the check
+        await runner.settle(EXPIRY_S)
+        alive, earlier = healthy(servers.values()), len(runner.reports)
+        if not await proxy.run(send_requests):
+            await trio.sleep(WORK_S)  # if it is only cut off from etcd, its calls go on
+            return DemoResult(None, guarantee, "The proxy could not follow the list in etcd")
     calls = select(runner.reports[earlier:], Action.CALLS, Action.CALLS_IN_VAIN)
-    called = list_names({call.subject for call in calls})
-    return DemoResult(called == alive, guarantee, f"Called: {called}; alive: {alive}")
+    called = {call.subject for call in calls}
+    observed = f"Called: {list_names(called)}; listed: {list_names(alive)}"
+    return DemoResult(None if alive and not called else called <= alive, guarantee, observed)
 
 
 async def demo_coordinate(runner: DemoRunner, naive: bool) -> DemoResult:
@@ -239,7 +253,7 @@ async def demo_coordinate(runner: DemoRunner, naive: bool) -> DemoResult:
 
     guarantee = "a program that waits for a condition continues once it is true"
     if not await alice.run(prepare):
-        return DemoResult(True, guarantee, "Alice could not create the key")
+        return DemoResult(None, guarantee, "Alice could not create the key")
     bob.start(wait)
     await trio.sleep(WORK_S / 2)
     await runner.inject_fault(bob)
@@ -250,7 +264,7 @@ async def demo_coordinate(runner: DemoRunner, naive: bool) -> DemoResult:
     if select(runner.reports, Action.STARTS):
         return DemoResult(True, guarantee, "Bob has started")
     if bob.faults or not has_signaled:
-        return DemoResult(True, guarantee, "Bob could not get a signal")
+        return DemoResult(None, guarantee, "Bob could not get a signal")
     return DemoResult(False, guarantee, "Bob still waits for a signal that has already been sent")
 
 
@@ -281,7 +295,7 @@ async def demo_lock(runner: DemoRunner, naive: bool) -> DemoResult:
 
     alice.start(take_turn)
     await alice.reach(Action.HOLDS_LOCK)
-    bobs_turn = bob.start(take_turn)
+    bob.start(take_turn)
     await trio.sleep(WORK_S / 2)
     await runner.inject_fault(alice)
     await runner.run_for(FAULT_DURATION_S)
@@ -289,10 +303,13 @@ async def demo_lock(runner: DemoRunner, naive: bool) -> DemoResult:
     await runner.settle(EXPIRY_S)
     guarantee = "each program gets its turn, and none writes after a later lock holder"
     tokens = [token for token, _ in storage.writes]
-    is_starved = not bobs_turn.is_set() and not bob.faults
     writes = ", then ".join(f"{name} (token {token})" for token, name in storage.writes)
-    held = tokens == sorted(tokens) and not is_starved
-    return DemoResult(held, guarantee, f"The storage accepted {writes or 'no write'}")
+    holders = {report.program for report in select(runner.reports, Action.HOLDS_LOCK)}
+    if tokens == sorted(tokens) and (waiting := runner.programs.keys() - holders):
+        is_starved = bool(waiting & healthy([alice, bob]))
+        observed = f"{list_names(waiting)} never held the lock"
+        return DemoResult(False if is_starved else None, guarantee, observed)
+    return DemoResult(tokens == sorted(tokens), guarantee, f"Accepted writes: {writes or 'none'}")
 
 
 async def demo_queue(runner: DemoRunner, naive: bool) -> DemoResult:
@@ -343,8 +360,10 @@ async def demo_queue(runner: DemoRunner, naive: bool) -> DemoResult:
         await runner.run_for(FAULT_DURATION_S)
         runner.clear_fault(bob)
         await runner.settle(EXPIRY_S)
-    if not await alice.run(read_queue):
-        return DemoResult(True, QUEUE_GUARANTEE, "Alice could not check the queue")
+    if not jobs:
+        return DemoResult(None, QUEUE_GUARANTEE, "Alice could not add a job")
+    if not await alice.run(read_queue) and not taken:  # only taking it removes an unfinished job
+        remaining += jobs
     remaining += [job for worker, job in taken.items() if Action.KILLED not in worker.faults]
     return check_queue_result(jobs, done, remaining)
 
@@ -364,7 +383,8 @@ def check_queue_result(jobs: list[Node], done: list[str], remaining: list[Node])
         if matching:
             names = ", ".join(job.value or "" for job in matching)
             clauses.append(f"{outcome}: {names}")
-    held = not outcomes["done twice"] and not outcomes["lost"]
+    is_broken = bool(outcomes["done twice"] or outcomes["lost"])
+    held = None if outcomes["not done yet"] and not is_broken else not is_broken
     return DemoResult(held, QUEUE_GUARANTEE, "; ".join(clauses).capitalize())
 
 
@@ -402,10 +422,11 @@ async def demo_election(runner: DemoRunner, naive: bool) -> DemoResult:
         return DemoResult(False, guarantee, f"{late[0].program} and {late[0].subject} both led")
     changes = select(runner.reports, Action.LEADS, Action.STEPS_DOWN)
     roles = {report.program: report.action for report in changes}
-    candidates = [program.name for program in (alice, bob) if not program.faults]
+    if not (candidates := healthy([alice, bob])):
+        return DemoResult(None, guarantee, "Neither Alice nor Bob is able to lead")
     has_leader = any(roles.get(name) is Action.LEADS for name in candidates)
     leaders = ", then ".join(report.program for report in select(changes, Action.LEADS))
-    return DemoResult(has_leader or not candidates, guarantee, f"Leaders: {leaders or 'none'}")
+    return DemoResult(has_leader, guarantee, f"Leaders: {leaders or 'none'}")
 
 
 DEMOS = {

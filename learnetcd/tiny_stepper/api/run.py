@@ -21,6 +21,12 @@ class ProgramRun(LazyRun):
             command = replace(command, verb="step")
         super().perform(command, pauses=pauses)
 
+    def close(self) -> None:
+        """End the members' thread now, rather than when the run is freed."""
+        engine, self._engine = self._engine, None
+        if engine:
+            engine[0].close()
+
     def fork(self) -> ProgramRun:
         """Return a run with the same past, which it replays before its first step."""
         fork = ProgramRun(self.sources, self.seed, self.title)

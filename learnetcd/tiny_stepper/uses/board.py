@@ -210,6 +210,8 @@ def _job(job: str, reports: Sequence[Report], store: Keyspace) -> BoardRow:
 
 def _key_label(name: str, versions: Sequence[Version], programs: Sequence[str]) -> str:
     """A key's owner, or else its name, without the padding of a job's or a message's number."""
+    if name.startswith("claims/"):  # each worker in turn creates the same key
+        return "the claim"
     latest = versions[-1] if versions[-1].value is not None else versions[0]
     owner = _owner(latest)
     if owner not in programs:
@@ -226,11 +228,12 @@ def _lease_card(
         has_ended = versions[0].lease and versions[0].lease not in store.leases
         return Card((Text("its lease has ended" if has_ended else "deleted", "muted"),))
     if current.lease not in store.leases:
-        return Card((Text("no lease: stays forever"),))
-    ring = CountdownRing(1.0, "no clock", measures="stopped-time")
-    if (left := left_ms.get(current.lease)) is not None:
-        fraction = min(1, left / max(1, 1000 * store.leases[current.lease]))
-        ring = CountdownRing(fraction, f"{left / 1000:.1f} s")
+        return Card((Text("no lease: cannot expire"),))
+    if (left := left_ms.get(current.lease)) is None:
+        ring = CountdownRing(1.0, "stopped", measures="stopped-time")
+        return Card((Text("until etcd has a leader", "bad"),), ring=ring)
+    fraction = min(1, left / max(1, 1000 * store.leases[current.lease]))
+    ring = CountdownRing(fraction, f"{left / 1000:.1f} s")
     owner = _owner(current)
     if owner not in state.programs:
         return Card((Text("ends with its lease"),), ring=ring)

@@ -35,24 +35,24 @@ NAIVE_VERSIONS = {
 }
 
 LEASE = "a lease: a timer in etcd that deletes the key, unless its owner keeps renewing it."
+TOKEN = "The token is etcd's revision, a count of its changes, so a successor's is always higher."
 REASONS = {
-    Action.KILLED: "Nobody tells etcd. It can only notice that a lease is no longer renewed.",
+    Action.KILLED: "Nobody tells etcd, so for now nothing changes there.",
     Action.PAUSED: "Any program can freeze for a while, as when a laptop sleeps.",
     Action.CUT_OFF: "To etcd, a program that is cut off looks just like a dead one.",
     Action.RESUMED: "The program goes on at the line where it stopped.",
-    Action.RESTARTS: "The program has given up on a request, and starts over.",
     Action.SERVES: f"Its key in the list has {LEASE}",
     Action.RECEIVES: "etcd keeps its changes, and sends all that follow the last one Bob has seen.",
     Action.STARTS: "etcd keeps each change, so Bob cannot miss one that follows the read.",
-    Action.HOLDS_LOCK: "The oldest key holds the lock. The token is etcd's revision, a count of "
-    "its changes, so a later holder always gets a higher one.",
+    Action.HOLDS_LOCK: f"The oldest key holds the lock. {TOKEN}",
     Action.WRITES: "The storage remembers this token, and will reject any lower one.",
     Action.IS_REJECTED: "A lock cannot stop a holder that lost it while paused. The token can.",
     Action.OVERWRITES: "A lock cannot stop a holder that lost it while paused. Only a check of the "
     "token could, and this storage makes none.",
     Action.CLAIMS: f"The claim is a second key, with {LEASE}",
     Action.TAKES: "From now on, the job exists only in the worker's memory.",
-    Action.LEADS: f"The oldest key leads. It has {LEASE}",
+    Action.FINISHES: "A note replaces the job. It has a lease, so etcd deletes it in a minute.",
+    Action.LEADS: f"The oldest key leads. {TOKEN}",
     Action.STEPS_DOWN: "Its own clock says so, even if etcd cannot be reached.",
     Action.COMMANDS_LATE: "Nothing has told the old leader that its key is gone.",
 }
@@ -63,10 +63,11 @@ NAIVE_REASONS = {
     Action.STARTS: "The signal did not happen to come between Bob's read and Bob's wait.",
     Action.CALLS_IN_VAIN: "The proxy never reads the list again, so it will keep trying.",
     Action.WRITES: "This storage does not check tokens.",
+    Action.FINISHES: "",
 }
 """They replace those above in a naive version."""
 
-UNRENEWED = "A lease is a timer in etcd. When it runs out, etcd deletes the key by itself."
+UNRENEWED = "A lease is a timer in etcd, and nobody renews this one. At zero, the key is deleted."
 EXPIRIES = {
     "discovery": "That is how a dead service leaves the list: it stops renewing its lease.",
     "balance": "That is how a dead server leaves the list: it stops renewing its lease.",
@@ -74,12 +75,8 @@ EXPIRIES = {
     "queue": "Without leases, a dead worker would keep its claim, and the job would never be done.",
     "election": "Without leases, a dead leader would never be replaced.",
 }
-DELETIONS = {
-    "/locks/": "That is how a program releases the lock.",
-    "/elections/": "That is how a program gives up its place.",
-    "/claims/": "That is how a worker releases a claim.",
-}
-"""By a part of the key."""
+DELETIONS = {"lock": "releases the lock", "election": "leaves the line", "queue": "ends the claim"}
+OUTCOMES = {True: "holds", False: "is BROKEN", None: "could not be checked"}
 MEMBER_FAULTS = {
     "kill": "crashes",
     "resume": "restarts",
@@ -91,17 +88,19 @@ NEW_LEADER = "Nobody could renew without a leader, so each lease's timer starts 
 NO_MAJORITY = "etcd needs two of its three members. Press Shift-U to restart, or Shift-H to heal."
 
 
-def reason_for(use: str, report: Report, *, naive: bool) -> str:
-    """The line below a report."""
+def describe_report(use: str, report: Report, *, naive: bool) -> tuple[str, str]:
+    """A caption and a reason for a report."""
+    if report.action is Action.RESTARTS:
+        return f"{report.program} gives up on a request, and starts over.", report.subject
     has_lease = (use, report.action) == ("balance", Action.SERVES)  # only its proxy is naive
-    if naive and report.action in NAIVE_REASONS and not has_lease:
-        return NAIVE_REASONS[report.action]
-    return REASONS.get(report.action, "")
+    reasons = REASONS | NAIVE_REASONS if naive and not has_lease else REASONS
+    return str(report), reasons.get(report.action, "")
 
 
 def describe_expiry(use: str, owners: Sequence[str]) -> tuple[str, str]:
     """A caption and a reason for the leases that have run out together."""
-    caption = f"{owners[0]}'s lease runs out, so etcd deletes {owners[0]}'s key."
+    key = "the claim" if use == "queue" else f"{owners[0]}'s key"
+    caption = f"{owners[0]}'s lease runs out, so etcd deletes {key}."
     if len(owners) > 1:
         caption = f"{join_with_and(owners)} lose their leases, so etcd deletes their keys."
     return caption, EXPIRIES.get(use, "")
@@ -110,8 +109,8 @@ def describe_expiry(use: str, owners: Sequence[str]) -> tuple[str, str]:
 def describe_change(use: str, author: str, change: Version, keys: Sequence[str]) -> tuple[str, str]:
     """A caption and a reason for a change that no program has reported, given the current keys."""
     if change.value is None:
-        reasons = (reason for part, reason in DELETIONS.items() if part in change.key)
-        return f"{author} deletes a key from etcd.", next(reasons, "")
+        meaning = "takes the job" if "/jobs/" in change.key else DELETIONS.get(use, "leaves")
+        return f"{author} {meaning}, by deleting a key from etcd.", ""
     if use in ("lock", "election") and len(keys) > 1:
         reason = f"An older key is ahead, so {author} waits until etcd reports that it is gone."
         return f"{author} puts a key into etcd, to get in line.", reason

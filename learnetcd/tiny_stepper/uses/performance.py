@@ -29,7 +29,7 @@ from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.tiny_stepper.uses import captions
 from learnetcd.tiny_stepper.uses.board import draw_use
-from learnetcd.tiny_stepper.uses.code import calling_line, store_views
+from learnetcd.tiny_stepper.uses.code import WRITES, calling_line, reported_code, store_views
 from learnetcd.util.value_limits import MAX_CLOCK_MS
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.model.board import Board
@@ -94,8 +94,11 @@ class Performance(TinyCluster):
         self._warned: set[int] = set()
 
     def play(self) -> None:
-        """Run the programs, up to the verdict."""
-        self.program.run(self._main)
+        """Run the programs, up to the verdict, and then end the members."""
+        try:
+            self.program.run(self._main)
+        finally:
+            self._run.close()
 
     async def _main(self) -> None:
         demo = DEMOS[self._use]
@@ -110,8 +113,7 @@ class Performance(TinyCluster):
             )
             nursery.start_soon(self._open)
             verdict = await demo.run(self._runner, self._is_naive)
-            outcome = "holds" if verdict.held else "is BROKEN"
-            caption = f"The guarantee {outcome}. {verdict.observed}."
+            caption = f"The guarantee {captions.OUTCOMES[verdict.held]}. {verdict.observed}."
             self._show(caption, f"The goal was that {verdict.guarantee}.", verdict=verdict)
             nursery.cancel_scope.cancel()
 
@@ -128,12 +130,12 @@ class Performance(TinyCluster):
 
     def show_report(self) -> None:
         """Show what a program has just done, or what has happened to it."""
-        report = self._runner.reports[-1]
+        report, naive = self._runner.reports[-1], self._is_naive
         calls = []
-        if report.action not in FAULT_ACTIONS and (line := calling_line(report.program)):
-            calls = self._calls_of(report.program) or [line]
-        reason = captions.reason_for(self._use, report, naive=self._is_naive)
-        self._show(str(report), reason, report.program, calls)
+        if report.action not in FAULT_ACTIONS:
+            requests = self._calls_of(report.program) if report.action not in WRITES else []
+            calls = requests or reported_code(self._runner.reports, naive=naive)
+        self._show(*captions.describe_report(self._use, report, naive=naive), report.program, calls)
 
     def show_news(self) -> bool:
         """While all programs wait, show what none has reported. Return whether there was any."""
@@ -165,11 +167,10 @@ class Performance(TinyCluster):
             self._show(*words, author, self._calls_of(author))
         elif lease := next((lease for lease in fading if self._is_abandoned(lease)), 0):
             self._warned.add(lease)
-            owner = self._owner_of(lease)
-            self._show(f"{owner}'s lease is no longer being renewed.", captions.UNRENEWED, owner)
+            owner, left_s = self._owner_of(lease), self._left_ms()[lease] / 1000
+            self._show(f"{owner}'s lease has only {left_s:.1f} s left.", captions.UNRENEWED, owner)
         elif self.now_ms - self._shown_ms > (PATIENCE_MS if leader else LEADERLESS_MS):
-            is_stuck = not any(map(moment.reaches_majority, self._running()))
-            self._show("the programs are still waiting.", captions.NO_MAJORITY if is_stuck else "")
+            self._show("the programs are still waiting.", "")
         else:
             return False
         return True
@@ -202,6 +203,10 @@ class Performance(TinyCluster):
     ) -> None:
         if self.program.has_ended:
             return
+        moment = self._run.moment
+        running = (name for name, state in moment.states.items() if state.is_up)
+        if not (verdict or moment.failures or any(map(moment.reaches_majority, running))):
+            reason = captions.NO_MAJORITY
         waited_ms = self.now_ms - self._shown_ms
         if waited_ms >= 1000 and not verdict:
             caption = f"{waited_ms / 1000:.1f} s later, {caption}"
@@ -258,9 +263,6 @@ class Performance(TinyCluster):
 
     # -- facts ------------------------------------------------------------------------------------
 
-    def _running(self) -> list[str]:
-        return [name for name, state in self._run.moment.states.items() if state.is_up]
-
     @property
     def _store(self) -> Keyspace:
         assert self._furthest.keyspace
@@ -272,9 +274,10 @@ class Performance(TinyCluster):
         return [entry for entry in state.log.entries if entry.index <= state.applied_index]
 
     def _left_ms(self) -> dict[int, int]:
-        """Only the leader's clock counts."""
+        """Only the leader's clock counts, and only while it has a majority."""
         moment = self._run.moment
-        clock = moment.states[moment.leader].keyspace if moment.leader else None
+        has_leader = moment.leader and moment.reaches_majority(moment.leader)
+        clock = moment.states[moment.leader].keyspace if has_leader else None
         leases = sorted(clock.leases.keys() & self._store.leases.keys()) if clock else []
         return {lease: clock.left_ms(lease, self.now_ms) for lease in leases if clock}
 

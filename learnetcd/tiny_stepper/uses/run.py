@@ -20,6 +20,7 @@ from learnetcd.recipes.demo.demos import DEMOS
 from learnetcd.tiny.raft import Log
 from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.loading.sources import read_sources
+from learnetcd.tiny_stepper.uses.captions import NO_MAJORITY
 from learnetcd.tiny_stepper.uses.performance import Performance, UseFault, UseStep
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.code.view import NO_CODE
@@ -27,7 +28,9 @@ from learnetcd.view_model.focus.boards import with_boards
 from learnetcd.view_model.model import Beat, StageView
 from learnetcd.view_model.run import Bookmark, Film
 
-NO_REQUEST = replace(NO_CODE, summary="No program sends a request in this step.")
+NOTHING_TO_SHOW = replace(NO_CODE, summary="This step has no code to show.")
+MAX_STEPS = 40
+"""A use takes under twenty, but may never end on an etcd with a bug."""
 
 
 class UseMoment(NamedTuple):
@@ -56,6 +59,8 @@ class UseRun(Film):
         """Which of the current step's calls `code` shows."""
         self._thread: _PerformanceThread | None = None
         """One that is at the last moment, if there is one."""
+        self._places: dict[bool, Bookmark] = {}
+        """Where `switch` has left the naive version (True) and the recipe."""
         self.start_again(naive=naive)
 
     @property
@@ -68,6 +73,34 @@ class UseRun(Film):
         self.is_naive = naive
         self._thread = None
         self._extend((), None)
+
+    def switch(self) -> None:
+        """Go to the other version, at the place where it was left."""
+        self._places[self.is_naive] = self.bookmark()
+        if place := self._places.get(not self.is_naive):
+            self.return_to(place)
+        else:
+            self.start_again(naive=not self.is_naive)
+
+    def finish(self) -> None:
+        """Go to the verdict, or as far as etcd's members allow."""
+        self.seek(len(self.moments) - 1)
+        for _ in range(MAX_STEPS):
+            if not self.step.verdict and self.step.reason != NO_MAJORITY:
+                self.next()
+
+    def beats_with_code(self) -> list[Beat]:
+        """For a page without `e`: each step with its first call, and again with the store's."""
+        past: tuple[UseMoment, ...] = ()
+        for moment in self.moments:
+            steps = [moment.step]
+            for call in [call for call in moment.step.calls[1:] if call.member == "etcd"][:1]:
+                reason = f"etcd's store serves the request in {call.function}()."
+                steps.append(replace(moment.step, reason=reason, calls=(call,)))
+            for step in steps:
+                beat = replace(_beat(step, past), code=step.calls[0] if step.calls else None)
+                past += (moment._replace(beat=beat),)
+        return [moment.beat for moment in past]
 
     def inject(self, fault: UseFault) -> None:
         """Cause a fault after the current step, in place of the steps ahead."""
@@ -108,7 +141,7 @@ class UseRun(Film):
 
     def code(self, beat: Beat) -> CodeView:
         """The selected call of the current step."""
-        return self.step.calls[self.call] if self.step.calls else NO_REQUEST
+        return self.step.calls[self.call] if self.step.calls else NOTHING_TO_SHOW
 
     def bookmark(self) -> Bookmark:
         """The current place."""

@@ -1,6 +1,5 @@
 """One of etcd's seven uses on the learner's etcd, for the cells of a chapter."""
 
-from dataclasses import replace
 from pathlib import Path
 from textwrap import fill
 
@@ -8,21 +7,13 @@ from learnetcd.tiny_stepper.uses.run import UseRun
 from learnetcd.views.widgets.stage_page import render_page
 from learnetcd.views.widgets.stage_script import build_film_script
 
-MAX_STEPS = 40
-"""A use takes under twenty, but may never end on an etcd with a bug."""
-
 
 def tell_use(program: Path, name: str, *, naive: bool) -> tuple[str, str]:
     """Run a use. Return its captions, and a web page that steps through it with its code."""
     run = UseRun(name, program, naive=naive)
-    while not run.step.verdict and len(run.moments) < MAX_STEPS:
-        run.next()
-    beats = [
-        replace(moment.beat, code=moment.step.calls[0] if moment.step.calls else None)
-        for moment in run.moments
-    ]
+    run.finish()
     lines = [moment.step.caption for moment in run.moments]
     lines.append(run.step.reason if run.step.verdict else "The programs have still not finished.")
     text = "\n".join(fill(line, 80, subsequent_indent="  ") for line in lines)
-    script = build_film_script(run.view().title, beats)
+    script = build_film_script(run.view().title, run.beats_with_code())
     return text, render_page(script | {"is_guided": True}, light=False)

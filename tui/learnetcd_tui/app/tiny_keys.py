@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -27,12 +27,15 @@ from learnetcd_tui.app import handover
 from learnetcd_tui.canvas import Line, prose
 
 if TYPE_CHECKING:
+    from learnetcd_tui.app.run_application import RunApplication
     from learnetcd_tui.app.tiny_application import TinyApplication
 
 BACK = "You are back in the tiny edition, where you left it."
-BACK_IN_RUN = "You are back in your earlier run, where you left it."
 SAVE_PROMPT = "save the run as: tiny.run, or tiny.run! to overwrite it"
 DIALOG_WIDTH = 80
+SCENARIOS = Key(
+    "scenarios", "scenarios", "scenarios", HIDDEN, "open a scenario: a lock, a queue, kubectl ..."
+)
 
 
 class TinyKey(NamedTuple):
@@ -76,6 +79,12 @@ def _open_full_edition(app: TinyApplication) -> None:
 
 
 def _choose_scenario(app: TinyApplication) -> None:
+    folder = app.folder.own_watcher.folder if app.folder else None
+    choose_scenario(app, [folder.resolve().as_posix()] if folder else [])
+
+
+def choose_scenario(app: RunApplication, copy: Sequence[str]) -> None:
+    """List the scenarios, and open one. `copy` has the argument of `--tiny`, if there is one."""
     # lazy, like the glossary
     from learnetcd.tiny_stepper.scenarios.listing import scenario_groups
     from learnetcd.views.controller.menu.item import ListRow
@@ -87,21 +96,20 @@ def _choose_scenario(app: TinyApplication) -> None:
         for name, summary in summaries.items()
     ]
     app.player.pause()
-    app.push_screen(ListDialog("Scenarios", rows), partial(_open_scenario, app))
+    app.push_screen(ListDialog("Scenarios", rows), partial(_open_scenario, app, copy))
 
 
-def _open_scenario(app: TinyApplication, name: str | None) -> None:
-    """It runs on the same code, while this run waits behind it."""
+def _open_scenario(app: RunApplication, copy: Sequence[str], name: str | None) -> None:
+    """It takes this run's place, so quitting it quits this one too, after any offer to save."""
     if name is None:
         return
-    command = handover.TINY_EDITION
-    if app.folder and (folder := app.folder.own_watcher.folder):
-        command += f" {shlex.quote(folder.resolve().as_posix())}"
-    command += f" --scenario {name}"
+    command = f"{handover.TINY_EDITION} {shlex.join([*copy, '--scenario', name])}"
     if not app.player.animates:
         command += " --no-animation"
-    has_run = handover.run_command(app, command, {})
-    app.player.notice = BACK_IN_RUN if has_run else f"Run `{command}` in a terminal."
+    if handover.run_command(app, command, {}):
+        app.quit()
+    else:
+        app.player.notice = f"Run `{command}` in a terminal."
     app.redraw()
 
 
@@ -161,8 +169,7 @@ TINY_KEYS = (
             _switch_run, needs_folder=True),
     TinyKey(SWITCH, _open_full_edition),
     TinyKey(Key("tour", "tour", "tour", HIDDEN, "take the tour, from the first step"), _start_tour),
-    TinyKey(Key("scenarios", "scenarios", "scenarios", HIDDEN,
-                "open a scenario: a lock, kubectl, a power failure ..."), _choose_scenario),
+    TinyKey(SCENARIOS, _choose_scenario),
     # These mean the same as in the full edition, whose table has their words.
     TinyKey(KEYS_BY_NAME["dollar_sign"], _ask_for_command),
     TinyKey(KEYS_BY_NAME["w"], _ask_for_file),

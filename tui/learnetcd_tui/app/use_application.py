@@ -8,23 +8,28 @@ from functools import partial
 from learnetcd.checks.tiny.editions import find_copy
 from learnetcd.errors import UserError
 from learnetcd.tiny_stepper.uses.performance import FaultVerb, UseFault
-from learnetcd.tiny_stepper.uses.run import UseRun
+from learnetcd.tiny_stepper.uses.run import NOTHING_TO_SHOW, UseRun
 from learnetcd.tiny_stepper.uses.saved_use import read_use, write_use
 from learnetcd.util.platforms import shell_command
 from learnetcd.util.run_files import save_as
 from learnetcd.util.text import user_path
 from learnetcd.view_model.run import Run
 from learnetcd.views.controller.keys import Key
+from learnetcd.views.controller.menu.item import ListRow
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.saver import Saver
+from learnetcd_tui.app.tiny_keys import SCENARIOS, choose_scenario
+from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.option_names import flag_for_attribute, saved_tiny_run
 from learnetcd_tui.painters import keys
 from learnetcd_tui.painters.state import KeyHint, StageState
 
+MEMBERS = ("S1", "S2", "S3")
 ROOMY_HEIGHT = 40
 """From this height on, the whole picture fits above the code."""
 
 SWITCH = Key("o,O", "o", "switch", "go", "switch between the recipe and its naive version")
+START_AGAIN = Key("0", "0", "start_again", "go", "start again, without your own faults")
 SAVE = Key("w", "w", "save", "open", "save this run")
 FAULT_KEYS: dict[Key, FaultVerb] = {
     Key("U", "U", "resume", "break", "resume a program, or restart a member", "resume"): "resume",
@@ -54,13 +59,13 @@ def open_use(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplicatio
 class UseApplication(RunApplication):
     """A fault's key asks whom it hits, and `e` goes from a program's line to the store's method."""
 
-    own_keys = (SWITCH, *FAULT_KEYS, SAVE)
+    own_keys = (SWITCH, START_AGAIN, *FAULT_KEYS, SAVE, SCENARIOS)
 
     def __init__(self, run: Run, notice: str, reopening: tuple[str, ...], **options: bool) -> None:
         """`reopening` has the options with which a saved run gets the same code."""
         super().__init__(run, **options)  # type: ignore[arg-type]
         assert isinstance(run, UseRun)
-        self.use = run
+        self.use, self._copy = run, reopening[1:]
         self.saver = UseSaver(self, run, reopening)
         self.player.notice = notice
         self.pane.use_spare_room(True)
@@ -81,16 +86,20 @@ class UseApplication(RunApplication):
         other = "recipe" if self.use.is_naive else "naive version"
         hints = [keys.BACK] if step.verdict else [keys.NEXT, keys.BACK]
         hints.append(KeyHint(SWITCH.name, SWITCH.label, other))
-        hints.append(CODE._replace(text="next call") if self._shows_code else CODE)
+        if step.calls:
+            hints.append(CODE._replace(text="next call") if self._shows_code else CODE)
         if self.pane.tab:
             hints.append(keys.CLOSE)
         for key, verb in FAULT_KEYS.items():
             if self._targets(verb):
                 hints.append(KeyHint(key.name, key.label, key.short))
         invitation = f" Press {SWITCH.label} to see the {other}." if step.verdict else ""
+        ahead = self.use.moments[state.view.number + 1 :]
+        if fault := next((moment.fault for moment in ahead if moment.fault), None):
+            invitation = f" Your fault ({' '.join(fault)}) is ahead: 0 starts again without it."
         return replace(
             state,
-            aside=step.reason + invitation,
+            aside=(step.reason + invitation).strip(),
             hint="",
             subtitle=f"etcd's members: {step.members}",
             clock=f"{step.now_ms / 1000:.1f} s",
@@ -105,10 +114,14 @@ class UseApplication(RunApplication):
         self.player.notice = ""
         if name == CODE.name:
             self._show_next_call()
+        elif name == "z":  # it is undo, and needs no reminder of Shift-Z
+            self._press_exactly(name)
         elif key is None:
             super().press(name)
-        elif key == SWITCH:
-            self._switch()
+        elif key in (SWITCH, START_AGAIN):
+            self.spoken_keys()[key]("")
+        elif key == SCENARIOS:
+            choose_scenario(self, self._copy)
         elif key == SAVE:
             self.ask("save the run as: use.run, or use.run! to overwrite it", self.saver.save)
         else:
@@ -117,10 +130,20 @@ class UseApplication(RunApplication):
     def spoken_keys(self) -> dict[Key, Callable[[str], object]]:
         """A fault's target follows its key, as in `K Bob`."""
         faults = {key: partial(self._inject, key) for key in FAULT_KEYS}
-        return {SWITCH: lambda _: self._switch(), **faults, SAVE: self.saver.save}
+        move, use = self.player.move, self.use
+        return {
+            SWITCH: lambda _: move(use.switch),
+            START_AGAIN: lambda _: move(partial(use.start_again, naive=use.is_naive)),
+            SAVE: self.saver.save,
+            **faults,
+        }
 
-    def _switch(self) -> None:
-        self.player.move(partial(self.use.start_again, naive=not self.use.is_naive))
+    def perform_key(self, key: Key) -> None:
+        """End also takes the steps that have not happened yet."""
+        if key.action == "last":
+            self.controller.move(self.use.finish)
+        else:
+            super().perform_key(key)
 
     def _show_next_call(self) -> None:
         self.player.pause()
@@ -128,6 +151,9 @@ class UseApplication(RunApplication):
             self.use.call += 1
         elif self._shows_code:
             self.player.next()
+        elif not self.use.step.calls:
+            self.player.notice = NOTHING_TO_SHOW.summary
+            return
         self.player.land()
         self.pane.open("code")
 
@@ -137,10 +163,16 @@ class UseApplication(RunApplication):
     def _ask_for_target(self, key: Key) -> None:
         self.player.pause()
         if targets := self._targets(FAULT_KEYS[key]):
-            others = f"type {', '.join(targets[1:])}, or just " if targets[1:] else ""
-            self.ask(f"{key.short}: {others}Enter for {targets[0]}", partial(self._inject, key))
+            kinds = dict.fromkeys(MEMBERS, "one of etcd's members")
+            rows = [ListRow(name, "", kinds.get(name, "a program")) for name in targets]
+            self.push_screen(ListDialog(key.help.capitalize(), rows), partial(self._hit, key))
         else:
             self._inject(key, "")
+
+    def _hit(self, key: Key, name: str | None) -> None:
+        if name:
+            self._inject(key, name)
+            self.redraw()
 
     def _inject(self, key: Key, answer: str) -> None:
         targets = self._targets(FAULT_KEYS[key])

@@ -103,7 +103,8 @@ def invite_edit(path: str, text: str) -> str:
         path = str(Path(path).relative_to(Path.cwd()))
     return (
         f"{COMPLETE} Now see why a line is there. Leave this open, and in an editor,\n"
-        f"delete line {line} of {path}, which saves a vote. Save the file."
+        f"delete line {line} of {path}, which saves a vote. Save the file.\n"
+        "Or press / and Enter for the scenarios, which show what etcd is used for."
     )
 
 
