@@ -3,6 +3,7 @@
 import pytest
 
 from learnetcd.tiny_judge.implementation import load
+from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.kubectl.fate import describe_fate
 from learnetcd.tiny_stepper.kubectl.outage.run import open_story
 from learnetcd.tiny_stepper.kubectl.outage.story import NO_EFFECT
@@ -170,6 +171,17 @@ def test_a_failed_write_has_the_same_fate_on_simulated_members(number, fate):
         run.next()
     text = describe_fate(build.keywords["step"], run.moments)
     assert f"no response for kubectl. {fate}" in text
+
+
+def test_a_later_leader_does_not_revive_a_write_that_reached_none():
+    scene = open_story(read_recording(OUTAGE), load(FOLDER)).scenes[12]
+    run, build = open_request(str(FOLDER), str(OUTAGE), scene.step.number)
+    for _ in range(16):
+        run.next()
+    run.perform(Command("restart", "S1"))
+    while not run.moment.leader:
+        run.next()
+    assert describe_fate(build.keywords["step"], run.moments).endswith(NO_EFFECT)
 
 
 def test_down_in_raft_a_write_without_a_quorum_waits_for_a_leader():

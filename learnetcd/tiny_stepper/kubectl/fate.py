@@ -58,17 +58,21 @@ def _response(moment: Moment) -> Response | None:
     return next((request.response for request in recorded if request.verb != "watch"), None)
 
 
+def _has_failed(moment: Moment) -> bool:
+    response = _response(moment)
+    return response is not None and response.state == "unknown"
+
+
 def _describe_effect(step: Step, moments: Sequence[Moment]) -> str:
     """An earlier moment may have settled it: a crash hides a store, but undoes no commit."""
     if any(_has_taken_effect(step, moment) for moment in moments):
         return "Yet its write has taken effect: a lost response does not mean that it failed."
-    if not any(moment.leader for moment in moments):
+    if not any(moment.leader for moment in moments if not _has_failed(moment)):
         return NO_EFFECT
     for moment in moments:
-        response, leader = _response(moment), moment.states.get(moment.lasting_leader)
-        has_failed = response and response.state == "unknown"
+        leader = moment.states.get(moment.lasting_leader)
         # Once a leader has applied its whole log, no entry of an earlier term can be added to it.
-        if has_failed and leader and leader.applied_index == leader.log.last_index:
+        if _has_failed(moment) and leader and leader.applied_index == leader.log.last_index:
             return f"Its write is lost: {leader.name} has led without it. It must be sent again."
     return "Its write may still take effect, if the next leader has it in its log."
 

@@ -87,6 +87,7 @@ def _verdicts(
     lists = Text("yes: what controllers see", "good")
     if is_cache_wrong:
         lists = Text("wrong: they show what is gone", "bad")
+        writes = reads = Text("not tried since the restore", "muted")
     if is_cache_wrong and "stale list" in told:
         reads = Text("one object: yes. Lists: wrong", "bad")
     if is_cache_wrong and "missed write" in told:

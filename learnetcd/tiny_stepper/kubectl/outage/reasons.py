@@ -31,9 +31,9 @@ LABELS: dict[Topic, str] = {"down": "1 down", "quorum lost": "2 down", "quorum b
 
 # The differences are from the same outage on etcd 3.4.23 and 3.5.30.
 WITHOUT_QUORUM = (
-    "Without a quorum, real etcd fails a write differently. 3.4.23 does so after "
-    "7 s with `context deadline exceeded`. With 3.5.30, kube-apiserver repeats it, and gives up "
-    "after 34 s with `Timeout: request did not complete`."
+    "This was recorded on the readable etcd, and real etcd fails a write differently. 3.4.23 does "
+    "so after 7 s with `context deadline exceeded`. With 3.5.30, kube-apiserver repeats it, and "
+    "gives up after 34 s with `Timeout: request did not complete`."
 )
 DETAILS: dict[Topic, str] = {
     "late write": "A new leader completes every write that it has stored. Had only the old leader "
@@ -41,8 +41,9 @@ DETAILS: dict[Topic, str] = {
     "quorum lost": "A lone member cannot tell a crash from a broken network. The other two might "
     "have elected a leader, and be accepting writes.",
     "missed write": "The watch resumes once etcd has caught up with the cache, but the skipped "
-    "changes never arrive. To prevent this, restore with --bump-revision, which jumps past "
-    "the cache's revision, and --mark-compacted, which makes kube-apiserver fill it again.",
+    "changes never arrive. To prevent this, run `etcdutl snapshot restore` with --bump-revision, "
+    "which jumps past the cache's revision, and --mark-compacted, which makes kube-apiserver fill "
+    "it again.",
     "stale list": "etcd before 3.4.31 or 3.5.13 serves these lists itself, so kubectl shows the "
     "restored objects. The controllers still miss the writes.",
 }
