@@ -8,7 +8,7 @@
     Bob   | writes to the storage with token 15
     Alice | resumes, unaware of the pause
     Alice | writes with the old token 12, and overwrites Bob's newer data
-    BROKEN: each program gets its turn, and none writes after a later lock holder.
+    BROKEN: each program gets the lock, and none overwrites a later holder's data.
     Accepted writes: Bob (token 15), then Alice (token 12).
 
 A demo runs several programs, each with its own connection to the cluster. Three of the faults

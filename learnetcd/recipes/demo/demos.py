@@ -218,7 +218,7 @@ async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
             return DemoResult(None, guarantee, "The proxy could not follow the list in etcd")
     calls = select(runner.reports[earlier:], Action.CALLS, Action.CALLS_IN_VAIN)
     called = {call.subject for call in calls}
-    observed = f"Called: {list_names(called)}; listed: {list_names(alive)}"
+    observed = f"Last round of calls: {list_names(called)}; listed: {list_names(alive)}"
     return DemoResult(None if alive and not called else called <= alive, guarantee, observed)
 
 
@@ -301,7 +301,7 @@ async def demo_lock(runner: DemoRunner, naive: bool) -> DemoResult:
     await runner.run_for(FAULT_DURATION_S)
     runner.clear_fault(alice)
     await runner.settle(EXPIRY_S)
-    guarantee = "each program gets its turn, and none writes after a later lock holder"
+    guarantee = "each program gets the lock, and none overwrites a later holder's data"
     tokens = [token for token, _ in storage.writes]
     writes = ", then ".join(f"{name} (token {token})" for token, name in storage.writes)
     holders = {report.program for report in select(runner.reports, Action.HOLDS_LOCK)}

@@ -85,7 +85,9 @@ MEMBER_FAULTS = {
 }
 MEMBERS = "etcd is three members with copies of the same keys. It works as long as two do."
 NEW_LEADER = "Nobody could renew without a leader, so each lease's timer starts afresh."
-NO_MAJORITY = "etcd needs two of its three members. Press Shift-U to restart, or Shift-H to heal."
+NO_MAJORITY = (
+    "etcd needs two of its three members. Press Shift-U after a crash, or Shift-H after a cut."
+)
 
 
 def describe_report(use: str, report: Report, *, naive: bool) -> tuple[str, str]:

@@ -86,6 +86,8 @@ class UseApplication(RunApplication):
         other = "recipe" if self.use.is_naive else "naive version"
         hints = [keys.BACK] if step.verdict else [keys.NEXT, keys.BACK]
         hints.append(KeyHint(SWITCH.name, SWITCH.label, other))
+        if step.verdict:
+            hints.append(KeyHint(START_AGAIN.name, START_AGAIN.label, "start again"))
         if step.calls:
             hints.append(CODE._replace(text="next call") if self._shows_code else CODE)
         if self.pane.tab:
@@ -116,6 +118,8 @@ class UseApplication(RunApplication):
             self._show_next_call()
         elif name == "z":  # it is undo, and needs no reminder of Shift-Z
             self._press_exactly(name)
+        elif name.isdecimal() and key is None:  # elsewhere, a digit selects a member
+            self.player.notice = "To choose a member or a program, press Shift-K or Shift-C."
         elif key is None:
             super().press(name)
         elif key in (SWITCH, START_AGAIN):
