@@ -3,10 +3,15 @@
 import sys
 from difflib import unified_diff
 from pathlib import Path
+from shutil import copytree
+from tempfile import mkdtemp
 from textwrap import fill
+
+from platformdirs import user_state_path
 
 from learnetcd.checks.tiny import editions
 from learnetcd.cli.entry_point import execute
+from learnetcd.errors import UserError
 from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
 from learnetcd.tiny_stepper.scenarios.trial import try_scenario
 from learnetcd.tiny_stepper.v3.stories.etcd_bugs import ETCD_BUGS
@@ -19,7 +24,7 @@ def check(name: str, folder: Path) -> int:
     (scenario,) = find_scenarios(bug.scenario)
     with editions.planted_copy(bug, folder) as copy:
         verdict = try_scenario(scenario, copy)
-        print(f"The edit, in a temporary copy of {bug.file}:\n")
+        print(f"The edit, in a copy of {bug.file}:\n")
         old, new = (_code(place / bug.file) for place in (folder, copy))
         _, _, _, *lines = unified_diff(old, new, n=1)  # without its header
         for line in lines:
@@ -28,8 +33,19 @@ def check(name: str, folder: Path) -> int:
         print(f"{verdict.outcome:8} {scenario.name:15} {scenario.summary}\n")
         print(fill(verdict.reason, 79), fill(" ".join(bug.history), 79), sep="\n\n", flush=True)
         if verdict.has_run and sys.stdin.isatty() and sys.stdout.isatty():
-            execute(["tui", "--tiny", str(copy), "--scenario", scenario.name])
+            kept = _keep(copy, name)
+            print(f"\nThe copy is {kept}.", flush=True)
+            execute(["tui", "--tiny", str(kept), "--scenario", scenario.name])
     return int(verdict.outcome != "passed")
+
+
+def _keep(copy: Path, name: str) -> Path:
+    """The user may edit the copy, or save a run that needs it, so it must outlast the command."""
+    try:
+        state = user_state_path("learnetcd", ensure_exists=True)
+        return copytree(copy, Path(mkdtemp(prefix=f"{name}-", dir=state), copy.name))
+    except OSError as error:
+        raise UserError(f"Cannot keep the copy: {error}. Set XDG_STATE_HOME.") from None
 
 
 def _code(file: Path) -> list[str]:

@@ -7,11 +7,11 @@ from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from random import Random
-from textwrap import fill, indent
+from textwrap import fill
 from time import process_time
 
 from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
-from learnetcd.cli.check_tiny_v3 import check_store
+from learnetcd.cli.check_tiny_v3 import check_store, quoted
 from learnetcd.errors import UserError
 from learnetcd.tiny.v3 import api, order
 from learnetcd.tiny_judge.implementation import Implementation, load, released
@@ -54,7 +54,7 @@ def check_sorting(folder: Path) -> int:
         for step in random_steps(random):
             replay.take(record_of(step))
             if report := _check_sorted_read(replay, random):
-                print(f"\nBut a sorted read differs from etcd's:\n\n{indent(report, '  ')}")
+                print(f"\nBut a sorted read differs from etcd's:\n\n{quoted(report)}")
                 return 1
     print(f"{SORTING_RUNS} runs with sorted reads: no difference.")
     return 0

@@ -32,7 +32,7 @@ def find_difference(recording: Recording, code: Implementation) -> Difference | 
     ours, theirs = (Replay(recording.snapshot, one) for one in (released(), code))
     for expected, found in zip(*(one.play(recording.items) for one in (ours, theirs)), strict=True):
         agreed.append(expected)
-        if found.outcome != expected.outcome:
+        if not found.outcome.matches(expected.outcome):
             return Difference(recording, code, agreed, found)
     return None
 
@@ -109,7 +109,7 @@ class Difference:
 
     def _agrees(self, replay: Replay) -> bool:
         pairs = zip(self.steps, replay.play(self.recording.items), strict=False)
-        return all(ours.outcome == theirs.outcome for ours, theirs in pairs)
+        return all(theirs.outcome.matches(ours.outcome) for ours, theirs in pairs)
 
     def _play_with_switch(self, own_calls: int | None) -> tuple[bool, list[Cause]]:
         """Switch to the released method after some calls. Return whether that is soon enough."""

@@ -5,10 +5,12 @@ load(Path("my_etcd"))          the `v3/` of a copy
 released()                     ours, even if `learnetcd/tiny/` has been edited
 """
 
+import os
 import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property
+from importlib import import_module
 from inspect import getmembers_static, isfunction
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
@@ -36,10 +38,16 @@ class Implementation:
     texts: Mapping[str, str] = field(default_factory=dict, repr=False)
     """The text of each file by its path, if they were loaded from a folder."""
 
-    @property
+    @cached_property
     def api(self) -> Any:  # noqa: ANN401 (a copy's module)
         """The module whose requests the store expects."""
-        return self.methods["Store.restore"].__globals__["api"]
+        package = self.methods["Store.restore"].__globals__.get("__package__")
+        return import_module(".api", package or "learnetcd.tiny.v3")  # a notebook has no package
+
+    @cached_property
+    def folder(self) -> str:
+        """The start of the path of each file of a copy, or "" for classes that were given."""
+        return f"{Path(next(iter(self.texts))).parents[1]}{os.sep}" if self.texts else ""
 
     @cached_property
     def methods(self) -> dict[str, FunctionType]:
@@ -61,12 +69,11 @@ class Implementation:
             if name not in ours or _meaning(method.__code__) != _meaning(ours[name].__code__)
         ]
 
-    def open_stream(self, store: object) -> Any:  # noqa: ANN401 (a copy's class)
-        """Create a stream whose watchers have our class, although its module names another."""
-        stream = self.stream(store)
-        handle = self.methods["Stream.handle"]
-        stream.handle = _with_globals(handle, {"Watcher": self.watcher}).__get__(stream)
-        return stream
+    @cached_property
+    def open_stream(self) -> type:
+        """A `Stream` whose watchers have our class, although its module names another."""
+        handle = _with_globals(self.methods["Stream.handle"], {"Watcher": self.watcher})
+        return type("Stream", (self.stream,), {"handle": handle})
 
     def borrow(self, name: str) -> FunctionType:
         """A released method that uses this implementation's classes."""
@@ -107,7 +114,7 @@ def _execute(folder: Path, texts: Mapping[str, str]) -> Implementation:
             module = modules[name] = ModuleType(f"{package}.{name}")
             sys.modules[module.__name__] = module
             vars(module).update(__package__=package, __file__=path)
-            with LoopGuard([path], IMPORT_ITERATIONS):
+            with LoopGuard([f"{folder}{os.sep}"], IMPORT_ITERATIONS):
                 exec(compile(text, path, "exec", dont_inherit=True), vars(module))
         watch = modules["watch"]
         return Implementation(modules["store"].Store, watch.Watcher, watch.Stream, sources)

@@ -21,7 +21,7 @@ from learnetcd.util.text import join_truncated
 
 LARGE_LIMIT = 99
 PUT_RULES = {
-    "create_revision": "A key keeps its create revision until it is deleted.",
+    "create_revision": "A key has the create revision of the put that created it.",
     "version": "A key's version counts the puts since it was created.",
     "lease": "A put replaces a key's lease along with its value.",
 }
@@ -71,7 +71,18 @@ def find_reason(difference: Difference) -> Reason | None:
     messages = [pair.expected.record.message for pair in earlier]
     outcomes, contents = (step.outcome, found.outcome), (before, their_before, ours, theirs)
     method, text = _explain(_Case(difference, messages, step.record.message, *outcomes, *contents))
-    return Reason(text, method, step) if text else None
+    blamed = {_rules_of(name) for name in difference.methods}
+    if not text or (method and blamed and method not in blamed):
+        return None
+    return Reason(text, method, step)
+
+
+def _rules_of(name: str) -> str:
+    """The method whose rules a method, such as `Store.holds`, helps to keep."""
+    owner, _, method = name.partition(".")
+    if owner != "Store":
+        return "poll"
+    return "txn" if method == "holds" else method
 
 
 def _explain(case: _Case) -> tuple[str, str]:

@@ -6,9 +6,10 @@
 As in a member, each watcher belongs to a `Stream`, which is polled after each new revision.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from traceback import walk_tb
 from typing import Any, get_type_hints
 
 from learnetcd.tiny.v3 import api
@@ -25,6 +26,7 @@ from learnetcd.tiny_judge.recording import (
 )
 from learnetcd.util.blame import EndlessLoop, error_text, outermost_loop, own_locations
 from learnetcd.util.loop_guard import LoopGuard
+from learnetcd.util.text import read_text
 
 ITERATIONS_PER_CHANGE = 2000
 """What one request may run, for each change that the history can have by then."""
@@ -51,6 +53,13 @@ class Outcome:
     history: list[api.KeyValue] | None = None
     """Only for the step `HISTORY`."""
 
+    def matches(self, expected: Outcome) -> bool:
+        """Whether it is right, as far as one can tell."""
+        return self in (expected, OTHER_SHAPE)
+
+
+OTHER_SHAPE = Outcome(error="this store keeps its versions in another form")
+
 
 @dataclass(frozen=True)
 class Step:
@@ -76,8 +85,10 @@ class Replay:
         self.number = -1
         """The position of the latest item."""
         self.command: Command | None = None
-        self._files = [*code.texts] or [code.methods[m].__code__.co_filename for m in code.edited]
-        self._guard = LoopGuard(self._files if is_guarded else (), MIN_ITERATIONS)
+        self._paths: tuple[str, ...] = (code.folder,)
+        if not code.folder:
+            self._paths = tuple(code.methods[name].__code__.co_filename for name in code.edited)
+        self._guard = LoopGuard(self._paths if is_guarded else (), MIN_ITERATIONS)
         self._guard.limit += ITERATIONS_PER_CHANGE * snapshot.count('"Event"')
 
     @property
@@ -129,10 +140,12 @@ class Replay:
         elif message == POLL:
             return self._poll(Outcome(), [*self.streams])
         elif message == RESTART:
-            restored = self.code.store()
-            restored.restore(self.store.snapshot())
-            self.store.__dict__ = vars(restored)  # the streams keep their store
+            snapshot = self.store.snapshot()
+            self.store.__init__()  # in place, because the streams keep their store
+            self.store.restore(snapshot)
         elif message == HISTORY:
+            if isinstance(getattr(self.store, "history", {}), Mapping):  # renamed, or by key
+                return OTHER_SHAPE
             return Outcome(history=self.history())
         else:
             return self._apply(record)
@@ -167,13 +180,17 @@ class Replay:
         if isinstance(error, WrongValueError):  # no line raises it, and none is to blame
             return str(error)
         problem = UNWRITTEN if isinstance(error, NotImplementedError) else error_text(error)
-        places = own_locations(error, self._files)
+        files = {frame.f_code.co_filename for frame, _ in walk_tb(error.__traceback__)}
+        places = own_locations(error, {file for file in files if file.startswith(self._paths)})
         if not places:
             return problem
         place = places[-1]
-        if isinstance(error, EndlessLoop) and self.code.texts:
-            place = outermost_loop(places, self.code.texts) or place
-        file = ("v3/" if self.code.texts else "") + Path(place.path).name
+        folder = self.code.folder
+        if isinstance(error, EndlessLoop) and folder:
+            paths = {one.path for one in places}
+            texts = {one: self.code.texts.get(one) or read_text(Path(one), "code") for one in paths}
+            place = outermost_loop(places, texts) or place
+        file = Path(place.path.removeprefix(folder)).as_posix() if folder else Path(place.path).name
         return f"{file}, line {place.line}, in {place.function}: {problem}"
 
 

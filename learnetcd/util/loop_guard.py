@@ -3,13 +3,14 @@
     with LoopGuard([path], limit=100_000):
         student.tick()                        raises `EndlessLoop` within the loop
 
-It counts iterations, so it stops at the same place on every machine, in any thread and in a
-browser, however long a debugger pauses. It needs no trace function, which a debugger or the
+It counts iterations and calls, so it stops at the same place on every machine, in any thread and in
+a browser, however long a debugger pauses. It needs no trace function, which a debugger or the
 recording of a call may be using. `blame` then finds the loop to quote.
 
-Left out: a call that takes forever without a loop in those files, such as `sum(itertools.count())`.
+Left out: a call that takes forever outside those files, such as `sum(itertools.count())`.
 """
 
+import atexit
 import sys
 from collections.abc import Callable, Iterable
 from pathlib import Path
@@ -21,6 +22,8 @@ from learnetcd.util.blame import EndlessLoop
 
 TOOL = 4
 """An ID of `sys.monitoring` that is not reserved for debuggers, coverage or profilers."""
+CALLS_PER_ITERATION = 4
+"""A loop in C, such as that of `filter`, shows only in its calls. Right code makes many too."""
 
 _guards: dict[int, tuple[LoopGuard, ...]] = {}
 """Those that each thread has entered, innermost first."""
@@ -42,8 +45,11 @@ class LoopGuard:
         self.renew()
         if sys.monitoring.get_tool(TOOL) is None:
             sys.monitoring.use_tool_id(TOOL, "learnetcd")
-            sys.monitoring.register_callback(TOOL, sys.monitoring.events.JUMP, _on_jump)
-            sys.monitoring.set_events(TOOL, sys.monitoring.events.JUMP)
+            events = sys.monitoring.events
+            sys.monitoring.register_callback(TOOL, events.JUMP, _on_event)
+            sys.monitoring.register_callback(TOOL, events.PY_START, _on_event)
+            sys.monitoring.set_events(TOOL, events.JUMP | events.PY_START)
+            atexit.register(sys.monitoring.set_events, TOOL, 0)  # this module is then torn down
 
     def __enter__(self) -> None:
         self.renew()
@@ -61,7 +67,7 @@ class LoopGuard:
 
     def renew(self) -> None:
         """Allow another `limit` iterations."""
-        self._iterations = 0
+        self._iterations = self._calls = 0
         self._stalled: tuple[object, float] | None = None
 
     def count(self) -> None:
@@ -74,6 +80,12 @@ class LoopGuard:
             if not (self.grace_s and self._has_grace()):
                 raise EndlessLoop
 
+    def count_call(self) -> None:
+        """Count one call of a function."""
+        self._calls += 1
+        if self._calls % CALLS_PER_ITERATION == 0:
+            self.count()
+
     def _has_grace(self) -> bool:
         position = self.progress()
         if self._stalled is None or position != self._stalled[0]:
@@ -81,14 +93,17 @@ class LoopGuard:
         return process_time() < self._stalled[1] + self.grace_s
 
 
-def _on_jump(code: CodeType, source: int, target: int) -> object:
-    """Each iteration of a loop or a comprehension ends with a jump backward."""
-    if target > source:
+def _on_event(code: CodeType, source: int, target: int | None = None) -> object:
+    """Each iteration of a loop or a comprehension ends with a jump back. A call has no target."""
+    if target is not None and target > source:
         return sys.monitoring.DISABLE
     file = code.co_filename
     for guard in _guards.get(get_ident(), ()):
         if file.startswith(guard.paths):
-            guard.count()
+            if target is None:
+                guard.count_call()
+            else:
+                guard.count()
             return None
     if any(file.startswith(guard.paths) for guards in list(_guards.values()) for guard in guards):
         return None  # another thread needs it

@@ -1,11 +1,15 @@
 """An edit of `v3/` opens a story, whose failure says what a named client saw."""
 
+import re
+
 import pytest
 
+from learnetcd.cli.check_tiny_v3 import check_store
 from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
 from learnetcd.tiny_stepper.scenarios.search import Search, v3_scenarios_for
 from learnetcd.tiny_stepper.scenarios.trial import try_scenario
+from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
 from learnetcd.util.edits import write_released
 
 RETRY = """await self.member.stepped.wait()
@@ -73,6 +77,33 @@ def test_a_story_says_what_its_client_saw(name, tmp_path):
     assert verdict.outcome == "failed"
     assert words in verdict.reason
     assert story in v3_scenarios_for({file})
+
+
+def test_a_deleted_line_stays_between_its_comment_and_the_next(tmp_path):
+    watcher = watch_deletion(tmp_path, "v3/leases.py", "reads.catch_up()", "deposed-renewal")
+    lines = watcher.run.moments[watcher.difference].beat.code.lines
+    at = next(at for at, line in enumerate(lines) if line.edit)
+    assert lines[at - 1].text.endswith("nothing of a renewal.")
+    assert lines[at + 1].text.strip().startswith("# A revocation")
+
+
+def test_an_extra_step_is_not_said_to_replace_the_next(tmp_path):
+    watcher = watch_deletion(tmp_path, "v3/writes.py", "wait_for_leader()", "lost-leader")
+    assert "this step does not happen" in watcher.instead
+
+
+def watch_deletion(folder, file, call, story):
+    """Delete a file's first such call within a `try` or below a comment."""
+    write_released(folder)
+    pattern = rf"(try:|# .*)\n +await self\.{re.escape(call)}"
+    text = re.sub(pattern, r"\1", (folder / file).read_text("utf-8"), count=1)
+    (folder / file).write_text(text, "utf-8")
+    return ScenarioWatcher(folder, find_scenarios(story))
+
+
+def test_a_failing_store_is_offered_a_story(tmp_path, capsys):
+    assert check_store(edited_copy(tmp_path, "revoked-lease")) == 1
+    assert capsys.readouterr().out.endswith("--scenario revoked-lease\n")
 
 
 def test_an_edit_of_the_store_opens_a_story_and_not_random_requests(tmp_path):

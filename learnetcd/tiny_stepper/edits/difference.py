@@ -18,8 +18,9 @@ FIELDS = ("role", "term", "voted_for", "commit_index", "applied_index", "match_i
 MAX_WIDTH = 70
 
 
-def describe_other(version: str, other: Moment, moment: Moment) -> str:
-    """A sentence about the `other` moment, which `version` names; "" if both look the same."""
+def describe_other(version: str, other: Moment, run: Sequence[Moment], number: int) -> str:
+    """What the code that `version` names does in place of a step; "" if both look the same."""
+    moment, *following = run[number : number + 2]
     for name, state in moment.states.items():
         theirs = other.states[name].commit_index
         if state.commit_index > max(theirs, state.log.last_index):  # no caption or picture shows it
@@ -40,6 +41,8 @@ def describe_other(version: str, other: Moment, moment: Moment) -> str:
         is_timeout = other.beat.kind == moment.beat.kind == "timeout"
         if is_timeout and (waiting := other.syncing - moment.syncing) and not moment.syncing:
             return f"With {version}, {min(waiting)} first waits for its fsync."  # before it sends
+        if following and following[0].beat.caption == other.beat.caption:  # it is only delayed
+            return f"With {version}, this step does not happen at this point."
         return f"With {version}: {other.beat.caption}"
     if not (part := changed_part(other, moment)):
         return ""
@@ -64,13 +67,15 @@ def _contrast(part: Part, other: Moment, moment: Moment) -> str:
         return f"{part} has {_time_left(name, other)} left, not {_time_left(name, moment)}"
     if kind in ("store", "disk"):
         theirs, ours = ([*map(_quote, each.details[name][kind])] for each in (other, moment))
-        return _lists(str(part), "has", "does not have", theirs, ours)
+        # The watchers are listed with the store, but they belong to the member.
+        is_same = other.states[name].watchers == moment.states[name].watchers
+        return _lists(str(part) if is_same else name, "has", "does not have", theirs, ours)
     return _changed_field(other, moment)
 
 
 def _quote(line: str) -> str:
     """A line of a store or a disk. A torn one is raw bytes."""
-    return "a torn record" if line.startswith("  torn: ") else f"“{line.strip()}”"
+    return "a torn record" if line.startswith("  torn: ") else f"“{line.strip().removesuffix('.')}”"
 
 
 def _duration_ms(moment: Moment) -> int:

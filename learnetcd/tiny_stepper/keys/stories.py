@@ -66,9 +66,12 @@ def changed_deadlines(driver: Driver) -> Script:
     """A write replaces a deadline, a snapshot keeps it, and a directory takes its keys along."""
     for line in (
         "set /kept 1 --ttl 2", "set /kept 2", "set /gone 1 --ttl 2", "rm /gone",
-        "set /a/b 1 --ttl 2", "rm -r /a", "set /late 1 --ttl 60", "mkdir /tmp --ttl 3",
-        "set /tmp/x 1",
+        "set /a/b 1 --ttl 2", "rm -r /a", "set /short 1 --ttl 2",
     ):  # fmt: skip
+        yield from _type(driver, line)
+    yield from driver.run(2000 + EXPIRY_MS)  # before the restart, which rebuilds the queue
+    yield from _expect(driver, "ls -r", "/kept")
+    for line in "set /late 1 --ttl 60", "mkdir /tmp --ttl 3", "set /tmp/x 1":
         yield from _type(driver, line)
     yield Command("snapshot", "S1")
     yield from driver.run(300)

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from difflib import SequenceMatcher
+from itertools import takewhile
 from textwrap import dedent
 from typing import NamedTuple
 
@@ -65,6 +66,7 @@ def with_marks(view: CodeView, call: Call | None, changes: Sequence[Change]) -> 
     """Mark the added lines of a call's function, and put back the deleted ones."""
     for change in changes:
         if call and change.is_in(call):
+            view = _split_comment(view, call.source.lines, change.position)
             view = _marked(view, change, call.definition.col_offset)
     return view
 
@@ -93,6 +95,20 @@ def view_of_changes(changes: Sequence[Change], texts: Mapping[str, str]) -> Code
 def as_previous(view: CodeView) -> CodeView:
     """Say that the deleted lines are those of the previous save, and not the original."""
     lines = (replace(one, value="before") if one.edit == "-" else one for one in view.lines)
+    return replace(view, lines=tuple(lines))
+
+
+def _split_comment(view: CodeView, source: Sequence[str], position: int) -> CodeView:
+    """A view joins adjacent comments, but a deleted line may have stood between two."""
+    below = takewhile(lambda text: text.startswith("# "), map(str.strip, source[position:]))
+    second = "".join(text.removeprefix("#") for text in below)
+    lines = []
+    for line in view.lines:
+        if second and line.is_comment and line.number <= position and line.text.endswith(second):
+            lines.append(replace(line, text=line.text.removesuffix(second)))
+            lines.append(CodeLine(position + 1, f"{line.text.partition('#')[0]}#{second}"))
+        else:
+            lines.append(line)
     return replace(view, lines=tuple(lines))
 
 

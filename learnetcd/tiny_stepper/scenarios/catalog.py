@@ -23,7 +23,7 @@ from learnetcd.tiny_stepper.scenarios import (
     ttl,
 )
 from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
-from learnetcd.tiny_stepper.v3.stories import requests, short_runs, watches
+from learnetcd.tiny_stepper.v3.stories import requests, watches
 from learnetcd.tiny_stepper.v3.stories import store as v3_store
 
 
@@ -121,21 +121,18 @@ WRITE_STORIES = (
     _v3("retried-put", "put at a follower that hears nothing back", requests.retried_put),
     _v3("batched-puts", "put from four clients at once", requests.batched_puts),
     _v3("lost-requests", "lose a read and a put on their way", requests.lost_requests),
-    _v3("lost-leader", "read and put during an election", requests.lost_leader),
+    _v3("lost-leader", "read, renew and put during an election", requests.lost_leader),
     _v3("racing-transactions", "let two updates race", requests.racing_transactions),
 )
 STORIES = (*STORE_STORIES, *WRITE_STORIES, *READ_STORIES, *WATCH_STORIES, *LEASE_STORIES)
-"""The hard parts of v3, which are meant to be watched."""
-
-V3_SCENARIOS = (
-    Scenario("v3-revisions", "read a key's past", short_runs.revisions, size=1, v3=True),
-    Scenario("v3-transactions", "take both branches", short_runs.transactions, size=1, v3=True),
-    Scenario("v3-watches", "watch across a compaction", short_runs.watches, size=1, v3=True),
-    Scenario("v3-leases", "renew and end leases", short_runs.leases, size=1, v3=True),
-    Scenario("v3-faults", "read at a follower, and cut the power", short_runs.faults, 3, v3=True),
-    *STORIES,
-)
-"""What a copy with an edit of `v3/` must pass."""
+"""The hard parts of v3, which a copy with an edit of `v3/` must pass."""
+OTHER_NAMES = {
+    "v3-revisions": "key-history",
+    "v3-transactions": "atomic-txn",
+    "v3-watches": "watched-keys",
+    "v3-leases": "revoked-lease",
+    "v3-faults": "restored-history",
+}
 
 TREE_STORIES = (
     Scenario("directories", "fill and empty a tree", tree.directories, size=1, layers=True),
@@ -166,7 +163,7 @@ KUBECTL = "kubectl"
 """The recording of `tiny_stepper.kubectl`, which needs no cluster."""
 RESPONSES = "responses"
 V3_RESPONSES = "v3-responses"
-"""The names of those that `comparison` and `v3_comparison` make."""
+"""The names of those that `comparison` and `v3.stories.random_runs` make."""
 
 TTL_PARTS = (
     Scenario("ttl-expiry", "let a key expire while a client watches it", ttl.expiry),
@@ -207,8 +204,9 @@ def concerns_members(edited: set[str]) -> bool:
 def find_scenarios(name: str) -> tuple[Scenario, ...]:
     """Look up a name that the user has typed: a scenario, or a project with all its parts."""
     by_name = {title: project.scenarios for title, project in PROJECTS.items()}
-    for scenario in (*SCENARIOS, *V3_SCENARIOS, *TREE_STORIES, *MEMBER_STORIES, *TTL_PARTS):
+    for scenario in (*SCENARIOS, *STORIES, *TREE_STORIES, *MEMBER_STORIES, *TTL_PARTS):
         by_name[scenario.name] = (scenario,)
+    name = OTHER_NAMES.get(name, name)
     if name not in by_name:
         raise unknown_name_error(
             "scenario", name, [*by_name, LAB, KUBECTL, RESPONSES, V3_RESPONSES]

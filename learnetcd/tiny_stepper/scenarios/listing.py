@@ -18,13 +18,12 @@ RECORDINGS = {
 def scenario_groups() -> dict[str, dict[str, str]]:
     """The summary of each scenario, by its group and its name."""
     reads_and_leases = (*catalog.READ_STORIES, *catalog.LEASE_STORIES)
-    v3 = (*catalog.STORIES, *catalog.V3_SCENARIOS)
     projects = [part for project in catalog.PROJECTS.values() for part in project.scenarios]
     return {
         "What etcd is used for": {name: demo.summary for name, demo in DEMOS.items()},
         "Kubernetes": RECORDINGS,
         "Keys, transactions and watches": _summaries(
-            scenario for scenario in v3 if scenario not in reads_and_leases
+            scenario for scenario in catalog.STORIES if scenario not in reads_and_leases
         ),
         "Reads and leases": _summaries(reads_and_leases),
         "Raft: elections, logs and crashes": _summaries(catalog.SCENARIOS),

@@ -68,7 +68,7 @@ STORIES_BY_FILE = {
     "v3/reads.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
     "v3/peers.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
     "v3/messages.py": _named("lagging-read forwarded-renewal"),
-    "v3/leases.py": (*_named("expiring-lease"), *LEASE_STORIES),
+    "v3/leases.py": (*_named("expiring-lease"), *LEASE_STORIES, *_named("lost-leader")),
     "v3/member.py": _named(
         "atomic-txn expiring-lease restored-history slow-watcher retried-put batched-puts "
         "lagging-read deposed-read deposed-renewal"
@@ -174,7 +174,7 @@ class Search:
     def _search_v3(self, edited: set[str], copy: Path) -> Iterator[object]:
         yield from self._play(v3_scenarios_for(edited), self.sources)
         if edited & V3_STORE:
-            # Lazy: its reference is the full edition's store.
+            # Lazy: the tour needs no judge.
             from learnetcd.tiny_stepper.v3.stories.random_runs import StoreComparison
 
             self.progress = "random v3 requests"

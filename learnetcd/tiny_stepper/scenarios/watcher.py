@@ -26,6 +26,7 @@ from learnetcd.tiny_stepper.scenarios.trial import Trial
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.run import Bookmark
 
+NEARBY_LINES = 5
 FIRST_EFFECT = "This is the first step that your edit changes."
 FIRST_DIFFERENCE = "This is the first step that any of your edits changes. It may not be the cause."
 HIDDEN_EFFECT = "The picture does not show what your edit has changed, but Code shows the edit."
@@ -88,9 +89,14 @@ class ScenarioWatcher(Watcher):
         self._played = list(moments)
 
     @property
+    def has_passed(self) -> bool:
+        """Whether the scenario has passed on the latest code."""
+        return self._trial.verdict.outcome == "passed"
+
+    @property
     def knows_cause(self) -> bool:
         """Whether one edit is to blame for the failure."""
-        is_alone = self._culprit is not None or len(self.run.sources.changes) == 1
+        is_alone = self._culprit is not None or _is_one_edit(self.run.sources.changes)
         return is_alone and _is_broken_by_edit(self._trial)
 
     def _find_cause(self, trial: Trial) -> Iterator[int]:
@@ -107,7 +113,9 @@ class ScenarioWatcher(Watcher):
         self._culprit = None
         if len(changes) > 1:
             self._culprit = yield from self._find_culprit(run.sources)
-        cause = changes[0] if len(changes) == 1 else self._culprit
+        cause = self._culprit
+        if not cause and _is_one_edit(changes):
+            cause = next((change for change in changes if change.deleted), changes[0])
         self.purpose = _explain(run.sources, cause) if cause else ""
         sources = run.sources.without(self._culprit) if self._culprit else run.sources.original()
         version = "this edit undone" if self._culprit else "the original code"
@@ -117,7 +125,7 @@ class ScenarioWatcher(Watcher):
         for number in chain([0], Trial(self.scenario, original).play()):
             if number == len(run.moments):
                 break
-            if instead := describe_other(version, original.moment, run.moments[number]):
+            if instead := describe_other(version, original.moment, run.moments, number):
                 reason = f"The original's reason: {original.moment.beat.why}"
                 if original.moment.beat.caption == run.moments[number].beat.caption:
                     reason = run.moments[number].beat.why  # its rule is not what has changed
@@ -250,6 +258,12 @@ def _latest_edited_code(run: TinyRun, number: int) -> CodeView:
         if code := moment.edited_code:
             return replace(code, summary=f"This ran in an earlier step. {code.summary}".strip())
     return view_of_changes(run.sources.changes, run.sources.texts)
+
+
+def _is_one_edit(changes: Sequence[Change]) -> bool:
+    """To move a line, or to change two that are close, is one edit."""
+    is_one_file = len({change.path for change in changes}) == 1
+    return is_one_file and changes[-1].line - changes[0].line <= NEARBY_LINES
 
 
 def _is_broken_by_edit(trial: Trial) -> bool:

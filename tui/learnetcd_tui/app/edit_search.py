@@ -95,7 +95,7 @@ class EditSearch:
             return f"{latest} {SEARCHING.format(self.latest.progress)}".lstrip()
         if self.latest and self.shows_verdict:
             return self.latest.explanation
-        if self._is_at_cause and (self._mode is Mode.CAUSE or not watcher.notice):
+        if self._shows_cause:
             return latest or watcher.problem or f"{watcher.instead} {watcher.purpose}".rstrip()
         return latest or watcher.notice
 
@@ -104,7 +104,8 @@ class EditSearch:
         is_scenario = isinstance(watcher, ScenarioWatcher)
         if self._is_at_cause and is_scenario and not state.view.at_end:
             return [FAILURE]
-        if watcher.difference is None or self._awaits_cause or self._mode is Mode.VERDICT:
+        is_shown = self._shows_cause or self._mode is Mode.VERDICT
+        if watcher.difference is None or self._awaits_cause or is_shown:
             return []
         if isinstance(watcher, ScenarioWatcher) and watcher.knows_cause:
             return [CAUSE]
@@ -139,6 +140,10 @@ class EditSearch:
     def _is_at_cause(self) -> bool:
         watcher = self._watcher
         return bool(watcher.instead) and watcher.run.number == watcher.difference
+
+    @property
+    def _shows_cause(self) -> bool:
+        return self._is_at_cause and (self._mode is Mode.CAUSE or not self._watcher.notice)
 
     @property
     def _can_return(self) -> bool:
@@ -222,6 +227,7 @@ class EditSearch:
         is_wanted = self.starts_unasked or self.latest
         if not is_wanted or not watcher.is_current or watcher.run.sources is self._searched:
             return
+        is_save = self._searched is not None
         self._searched = watcher.run.sources
         previous = self.latest
         try:
@@ -235,10 +241,12 @@ class EditSearch:
         self.latest = None
         own = self._folder.own_watcher
         is_named = isinstance(own, ScenarioWatcher)  # the user has chosen the scenario
-        if sources.changes and not is_named:
+        has_verdict = isinstance(own, ScenarioWatcher) and not (is_save and own.has_passed)
+        if sources.changes and not has_verdict:
             self.latest = Search(watcher, previous.sources.changes if previous else ())
             is_tour = watcher is own and self._app.saver.is_only_tour
-            self._mode = Mode.WAITING if watcher.is_untouched or is_tour else Mode.STEPPING
+            is_idle = (watcher.is_untouched or is_tour) and not is_named
+            self._mode = Mode.WAITING if is_idle else Mode.STEPPING
         if previous or self.latest:
             self._app.redraw()
 

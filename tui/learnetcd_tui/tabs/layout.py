@@ -46,6 +46,7 @@ class PageLayout:
     """In code, the rows that must be in sight."""
     ran: set[int] = field(default_factory=set)
     continued: set[int] = field(default_factory=set)
+    added: set[int] = field(default_factory=set)
 
     def first_visible_row(self, height: int) -> int:
         """Where to scroll to: the anchor goes near the top, or else three quarters down."""
@@ -71,7 +72,8 @@ class PageLayout:
 
         tops = [top for top in range(len(self.lines)) if top not in self.continued]
         if self.decisive:
-            return max((top for top in tops if top <= max(self.decisive)), key=rank)
+            tops = [top for top in tops if top <= max(self.decisive)]
+            return max([top for top in tops if count_visible(self.added, top)] or tops, key=rank)
         if 3 * count_ran(0) >= 2 * len(self.ran):
             return 0  # the summary is worth more than the last few lines
         return max(tops, key=count_ran)
@@ -141,6 +143,7 @@ def _add_block(block: Block, layout: PageLayout, page: Page) -> None:
             layout.decisive.update(top + row for row in code.decisive)
             layout.ran.update(top + row for row in code.ran)
             layout.continued.update(top + row for row in code.continued)
+            layout.added.update(top + row for row in code.added)
             lines += code.lines
         case Table():
             _add_table(block, layout)

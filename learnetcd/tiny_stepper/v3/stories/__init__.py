@@ -1,7 +1,7 @@
 """The scenarios of `tiny/v3/`.
 
-In most, named clients know what they must see. In the rest, the judge's replay tells them.
+In most, named clients know what they must see. In `random_runs`, the judge's replay tells them.
 
 Modules, in reading order: `clients`, `store`, `watches`, `requests` (reads, writes and renewals on
-three members), `etcd_bugs`; `judged_client`, `short_runs`, `random_runs`.
+three members), `etcd_bugs`; `random_runs`.
 """

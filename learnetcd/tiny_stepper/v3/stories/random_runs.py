@@ -11,16 +11,19 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.comparison import Difference
-from learnetcd.tiny_judge.implementation import load
+from learnetcd.tiny_judge.implementation import load, released
 from learnetcd.tiny_judge.random_runs import all_runs, find_failure
-from learnetcd.tiny_judge.recording import HISTORY
-from learnetcd.tiny_judge.replay import Step
+from learnetcd.tiny_judge.recording import HISTORY, record_of
+from learnetcd.tiny_judge.replay import Outcome, Replay, Step, as_sent
+from learnetcd.tiny_judge.symptoms import symptom_of
 from learnetcd.tiny_judge.wording import describe, describe_both
+from learnetcd.tiny_stepper.beats.moment import v3_command
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.scenarios.catalog import V3_RESPONSES, Scenario
-from learnetcd.tiny_stepper.scenarios.driver import Driver, Script
+from learnetcd.tiny_stepper.scenarios.driver import NO_LEADER, Driver, Script, require
 from learnetcd.tiny_stepper.scenarios.trial import Trial
-from learnetcd.tiny_stepper.v3.stories.judged_client import Client
+from learnetcd.tiny_stepper.simulation.client import Request
+from learnetcd.tiny_stepper.v3.client import describe_response
 from learnetcd.util.debuggers import handling_breakpoints
 
 SUMMARY = "respond to random v3 requests as etcd does"
@@ -73,6 +76,54 @@ def _send(steps: list[Step], driver: Driver) -> Script:
             yield from client.send(api.Range(api.Keys()))
         elif not isinstance(message, str | api.Cancel) and step.outcome.error != api.DUPLICATE_KEY:
             yield from client.send(message)
+
+
+class Client:
+    """Sends one request at a time, to the cluster and to the judge's replay."""
+
+    def __init__(self, driver: Driver) -> None:
+        self.driver = driver
+        self.replay = Replay("", released())
+        self.outcomes: dict[int, Outcome] = {}
+        """The right one for each request, by its ID, which is also a watcher's name."""
+
+    def send(self, message: api.Request | api.Watch) -> Script:
+        """Check a request's response, and what the watchers receive."""
+        driver = self.driver
+        yield from driver.wait(lambda: driver.moment.leader, NO_LEADER)
+        yield v3_command(message, driver.moment.leader)
+        request = driver.moment.requests[-1]
+        [step] = self.replay.play([record_of(message, str(request.id))])
+        self.outcomes[request.id] = step.outcome
+        if not isinstance(message, api.Watch):
+            yield from driver.serve(request)
+            self._check_response(driver.moment.requests[-1])
+        yield from driver.wait(lambda: driver.moment.next_gate != "response")
+        for watcher in self.replay.streams:
+            self._check_watcher(driver.moment.requests[int(watcher) - 1])
+
+    def _check_response(self, request: Request) -> None:
+        ours, found = self.outcomes[request.id], request.response
+        text = describe_response(request, ours.response).text if ours.response else ours.error
+        texts = f"the response is “{text}”", f"the response is “{found.text}”"
+        if text == found.text and ours.response != found.v3:
+            texts = symptom_of(Outcome(ours.response), Outcome(found.v3))
+        sentence = f"`{request.label}`: {texts[1]}. With the original code: {texts[0]}."
+        require((text, ours.response) == (found.text, found.v3), sentence)
+
+    def _check_watcher(self, watch: Request) -> None:
+        name, compacted = str(watch.id), self.replay.store.compact_revision
+        wanted = [event for one in self.outcomes.values() for event in one.events.get(name, [])]
+        got = [event for notice in watch.notices for event in notice.events]
+        is_canceled = any(notice.kind == "compacted" for notice in watch.notices)
+        errors = self.outcomes[watch.id].error, api.COMPACTED if is_canceled else ""
+        ours, theirs = (
+            Outcome(error=error, events={name: [as_sent(event, compacted) for event in events]})
+            for error, events in zip(errors, (wanted, got), strict=True)
+        )
+        if ours != theirs:
+            expected, found = symptom_of(ours, theirs)
+            require(False, f"`{watch.label}`: {found}. With the original code: {expected}.")
 
 
 def _summarize(difference: Difference) -> str:

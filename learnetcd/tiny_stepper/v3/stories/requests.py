@@ -158,16 +158,19 @@ def lost_requests(driver: Driver) -> Script:
 
 
 def lost_leader(driver: Driver) -> Script:
-    """A read and a put wait at a follower until there is a new leader."""
+    """A read, a renewal and a put wait at a follower until there is a new leader."""
     yield from driver.elect()
+    yield from call(driver, "Eve", api.Grant(60, id=1))
     follower = driver.followers[0]
     yield from driver.crash(driver.moment.leader)
     yield v3_command(READ_IMAGE, follower, "Bob")
-    read = driver.moment.requests[-1]
+    yield v3_command(api.Renew(1), follower, "Eve")
+    read, renewal = driver.moment.requests[-2:]
     yield from driver.time_out(follower)
     yield v3_command(api.Put("image", "v1"), follower, "Alice")
     yield from receive(driver, driver.moment.requests[-1])
     yield from receive(driver, read)
+    yield from receive(driver, renewal)
 
 
 def _send_and_lose(driver: Driver, message: object, follower: str) -> Steps[Request]:

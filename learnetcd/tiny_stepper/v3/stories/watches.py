@@ -157,6 +157,11 @@ def watched_keys(driver: Driver) -> Script:
             f"In Bob's event of revision {event.kv.mod_revision}, the previous value is {found}, "
             f"but should be {expected}. He has asked for previous values.",
         )
+    bob = yield from watch(driver, api.Watch(PODS, start_revision=5))
+    require(
+        not any(event.previous for notice in notices_of(driver, bob) for event in notice.events),
+        "Bob's second watcher gets a previous value, although it has not asked for any.",
+    )
 
 
 def _write_while_slow(driver: Driver, *requests: api.Request, then_ms: int = 0) -> Script:
