@@ -177,7 +177,11 @@ class Guard:
             return Failure(_problem(error), is_limitation=_is_limitation(error, ""))
         blamed = frames[-1]
         if isinstance(error, EndlessLoop):
-            blamed = outermost_loop(frames, self._sources.texts) or blamed
+            loop = outermost_loop(frames, self._sources.texts) or blamed
+            # A loop in C, such as `filter`, shows only in its lambda. A far `for` is not to blame.
+            is_far = loop.path != blamed.path and self._sources.line(*loop[:2]).startswith("for")
+            if not (is_far and blamed.function == "<lambda>"):
+                blamed = loop
         path, line, function, _ = blamed
         location = f"{file_name(path)}, line {line}"
         text = self._sources.line(path, line)
