@@ -1,4 +1,4 @@
-# gets: Expected `range` to return a value of the type `Result`, but got []
+# gets: the result of `range` must be Result, not list
 def range(self, request: Range) -> Result:
     if request.revision > self.revision:
         raise RequestError(api.FUTURE_REVISION)
