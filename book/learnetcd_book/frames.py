@@ -19,12 +19,13 @@ from learnetcd.stepping.simulator.language.library import scene_names
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.figures.svg import element
 from learnetcd.views.widgets.stage_bridge import StageBridge
-from learnetcd.views.widgets.stage_script import build_poster, build_switchable_script
+from learnetcd.views.widgets.stage_script import beat_to_json, build_poster, build_switchable_script
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book.storyboards import storyboard_to_json
 
 MAX_STOPS = 60
 """A longer run is truncated, to keep the book small."""
+RESULT = "The result of the commands below. Run them to see each step."
 
 
 def record_stage(stage: Stage, *, has_code: bool = False) -> dict[str, object]:
@@ -107,11 +108,17 @@ def incident_script(name: str, session: Session, notice: str) -> str:
     return _as_script(name, run)
 
 
-def transcript_script(name: str, transcript: Transcript) -> str:
-    """Return `runs/NAME.js` for a transcript: its first picture, shown while Python starts."""
+def transcript_script(name: str, transcript: Transcript, *, shows_result: bool = False) -> str:
+    """Return `runs/NAME.js` for a transcript: its first or last picture, until Python opens it."""
     bridge = StageBridge.for_transcript(transcript)
     script = bridge.script() | {"interactive": False}
-    run = record_stage(bridge.stage)
+    run = record_stage(bridge.stage) | {"shows_result": shows_result}
+    if shows_result:  # its first picture is empty, or about the previous transcript
+        stop = script["stops"][script["number"]]
+        while bridge.prompt.run_next_command():
+            pass
+        result = beat_to_json(bridge.beat) | {"caption": RESULT, "sentence": [RESULT], "why": ""}
+        script |= {"stops": [stop], "number": 0, "first": 0, "beats": [result]}
     return _as_script(name, run | {"stage": script, "transcript": asdict(transcript)})
 
 

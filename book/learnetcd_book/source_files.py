@@ -135,7 +135,8 @@ def build_chapter(number: int, has_python: bool) -> Texts:
     if has_python:
         for part, transcript in transcripts(chapter).items():
             name = transcript_name(chapter, part)
-            texts[frames.run_path(name)] = frames.transcript_script(name, transcript)
+            script = frames.transcript_script(name, transcript, shows_result=True)
+            texts[frames.run_path(name)] = script
         texts[f"notebooks/{layout.file_name(chapter)}"] = notebook.notebook_text(chapter)
     return texts
 

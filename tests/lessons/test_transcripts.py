@@ -9,7 +9,7 @@ import pytest
 from learnetcd.view_model.transcript_format import match_output, parse_steps
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.transcript import Transcript
-from learnetcd_book import in_page
+from learnetcd_book import frames, in_page
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import TerminalPart
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
@@ -210,3 +210,12 @@ def test_an_exercise_is_solved_by_typing_its_commands_at_the_prompt(number: int,
     assert mistake["kind"] == "error"
     typed = [line["text"] for line in echoed if line["kind"] == "command"]
     assert [re.sub(r"^(\$|\w+ \w+>) ", "", line) for line in typed] == commands
+
+
+def test_a_page_opens_a_transcript_at_its_own_result(monkeypatch):
+    monkeypatch.setattr(frames, "_as_script", lambda _name, run: run)
+    _, prefixes = TRANSCRIPTS["10-4"]
+    script = frames.transcript_script("10-4", prefixes, shows_result=True)["stage"]
+    (beat,) = script["beats"]
+    assert "team/bob" in json.dumps(beat["board"])
+    assert (script["prompt"]["position"], script["prompt"]["lines"]) == (0, [])

@@ -245,7 +245,8 @@ async function live(details) {
       const { step, stage } = first.get("shown");
       return { code, title, storyboard, transcript, opening, disks, step, picture: stage.picture };
     };
-    model = alive(first, request, told, isLazy);
+    // A transcript's result stays until the reader acts, even if Python is running already.
+    model = alive(first, request, told, isLazy || Boolean(python && run.shows_result));
   } else {
     const [code, step] = (shared ?? decodeURIComponent(location.hash.slice(1))).split("@");
     if (!code) return saying("This URL has no share code after the #.");

@@ -67,6 +67,7 @@ def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str
     expect(page.locator(".upcoming")).to_contain_text("$ etcdctl get color --rev=4")
     expect(page.locator(".transcript > pre")).to_be_hidden()
     expect(log).to_be_empty()  # although the transcript before it has run
+    expect(page.locator(".board")).to_contain_text("read at 4")  # what its commands lead to
 
     with page.expect_request("**/learnetcd.bundle"):
         field.press("Enter")
