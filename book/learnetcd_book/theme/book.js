@@ -130,6 +130,11 @@ function openQuotedFold() {
 
 addEventListener("load", openQuotedFold); // after the browser has scrolled to the section
 
+// Printed sentences wrap. Tables and drawings, which have columns, scroll instead.
+for (const block of document.querySelectorAll(":is(.cell_output, .highlight-transcript) pre")) {
+  if (!/\S {2}|^[+|│]/m.test(block.textContent)) block.style.whiteSpace = "pre-wrap";
+}
+
 // A listing or table that is wider than the page takes focus, so that the keyboard can scroll it.
 const resized = new ResizeObserver((entries) => {
   for (const { target } of entries) {
