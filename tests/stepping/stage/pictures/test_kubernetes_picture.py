@@ -24,7 +24,9 @@ from learnetcd_lessons.terminal.pages import played
 def decisive(scene: str) -> tuple[Beat, Beat]:
     """The decisive beat of a scene of chapter 20, and the beat after it."""
     session = played(chapter_by_number(20).scene(scene))
-    step, beats = session.history.storyboard.marked_steps[-1], Stage(session).beats()
+    stage = Stage(session)
+    stage.show("kubernetes")
+    step, beats = session.history.storyboard.marked_steps[-1], stage.beats()
     number = [beat.last for beat in beats].index(step)
     return beats[number], beats[min(number + 1, len(beats) - 1)]
 
@@ -155,6 +157,6 @@ def test_a_named_user_of_kubectl_has_one_name_on_cards_and_in_captions():
 def test_typing_kubectl_takes_over_the_card_of_an_unnamed_kubectl():
     session = played(chapter_by_number(20).scene("second-node"))
     session.seek(session.view().length)
-    assert actors(Stage(session).view().beat) == ["kubectl"]
+    assert actors(Stage(session).show("kubernetes").beat) == ["kubectl"]
     Prompt(session).enter("kubectl get pods")
-    assert actors(Stage(session).view().beat) == ["You"]
+    assert actors(Stage(session).show("kubernetes").beat) == ["You"]
