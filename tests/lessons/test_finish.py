@@ -1,5 +1,8 @@
 """The course has an ending, which leaves a folder that can be shown to someone."""
 
+import json
+import re
+
 import pytest
 
 from learnetcd.cli import main
@@ -65,6 +68,11 @@ def test_the_readme_and_the_page_show_the_learners_code(program, capsys):
         assert row in readme
     page = (program / "kubectl.html").read_text()
     assert "my_verdict" in page
+    for words in ("A recorded Kubernetes", "I wrote 1 of its 11", "learnetcd course", "Press Next"):
+        assert words in page
+    script = json.loads(re.search(r"^stage.show\((.*)\);$", page, re.M)[1])
+    codes = [beat["code"] for beat in script["beats"]]
+    assert {code["function"] for code in codes if code and code["member"] == "my code"} == {"txn"}
     assert "kubectl scale deployment web" in page
     assert str(program) not in page + readme
 

@@ -17,11 +17,18 @@ from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.kubectl.story import Narrator, describe, heading
+from learnetcd.view_model.model import Beat
 from learnetcd.views.widgets.stage_page import render_page
 from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
+from learnetcd_lessons.grading import my_etcd
 
 STEP_COMMAND = f"learnetcd tui --tiny {OWN_FOLDER} --scenario kubectl"
+PAGE_TITLE = "A recorded Kubernetes, replayed on my etcd"
+INTRODUCTION = (
+    "I wrote {own} of its {total} key methods, in the learnetcd course. Each step replays a "
+    "request that a real Kubernetes made, and highlights the lines that ran. Press Next."
+)
 WRONG = "Your store gives a wrong response, so the replay ends here:"
 OUTAGE_PARTS: dict[str, Topic] = {"leader": "wait", "quorum": "quorum lost", "restore": "restore"}
 """The topic with which each part begins."""
@@ -86,6 +93,26 @@ def render_kubectl_page(program: Path) -> str:
         if poll and run.step.outcome.events and not run.is_at_difference:
             why = "The store's watcher reports that change to kube-apiserver."
             beats.append(replace(beat, why=why, code=poll, label="", board_before=beat.board))
-    script = build_film_script(f"kubectl on {OWN_FOLDER}", beats)
-    start = len(beats) - 1 if run.difference else 0
+    script = build_film_script(PAGE_TITLE, _introduced(beats, program))
+    start = len(beats) if run.difference else 0
     return render_page(script | {"is_guided": True, "number": start}, light=False)
+
+
+def _introduced(beats: list[Beat], program: Path) -> list[Beat]:
+    """Begin with a step that says what the page is, and name the author of each step's method."""
+    statuses = my_etcd.statuses(program)
+    own = [
+        (f"{method.module}.py", method.qualified_name.rpartition(".")[2])
+        for id_, method in my_etcd.methods().items()
+        if statuses[id_] in my_etcd.OWN_STATUSES
+    ]
+    credited = []
+    for beat in beats:
+        code = beat.code
+        if code:
+            is_own = any(code.path.endswith(file) and code.function == name for file, name in own)
+            code = replace(code, member="my code" if is_own else "learnetcd's code")
+        credited.append(replace(beat, code=code))
+    caption = "Kubernetes keeps its objects in etcd. This etcd is mine, in Python."
+    why = INTRODUCTION.format(own=len(own), total=len(statuses))
+    return [replace(credited[0], caption=caption, why=why, label=""), *credited]
