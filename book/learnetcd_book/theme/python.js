@@ -178,9 +178,10 @@ function alive(first, request, told = () => {}, isLazy = false) {
     return { ...state, stage: { prompt: {}, ...state.stage, interactive: true, is_recorded: !python, notice } };
   };
   const sendEarly = (message) => {
-    const isRecorded = ["seek", "show"].includes(message.stage?.do);
+    // A transcript's recording has only one picture.
+    const isRecorded = message.stage?.do === "seek" || (message.stage?.do === "show" && !request().transcript);
     const isRecordedTab = message.stage?.do === "tab" && ["why", ""].includes(message.stage.words);
-    if (!isRecorded && !isRecordedTab) start();
+    if (python || !(isRecorded || isRecordedTab)) start();
     if (message.stage?.do === "complete") return tell();
     if (message.stage?.do === "tab" && !isQueuing) {
       tab = message.stage.words;
