@@ -128,10 +128,12 @@ class Guard:
     def counting(self) -> AbstractContextManager[None]:
         """Count the lines of a block, without recording them.
 
-        Our own code neither loops forever nor blocks. Sparing it matters, because after each change
-        of the trace function, Python instruments every function again.
+        Our own code neither loops forever nor blocks, so it needs no count. Tracing then stays on
+        or off, because after each switch, Python instruments every function again.
         """
-        return self.watching(self.trace if self._is_needed else None)
+        if self._is_needed:
+            return self.watching(self.trace)
+        return self.watching(_ignore if self._tracer else None)
 
     def _trace_with(self, tracer: TraceFunction | None, *, is_own_code: bool) -> None:
         self._tracer = tracer
@@ -192,6 +194,10 @@ class Guard:
         definition = re.compile(rf"^class {type(error.obj).__name__}\b", re.MULTILINE)
         texts = filter(definition.search, self._sources.texts.values())
         return any(re.search(rf"\bself\.{error.name}\b", text) for text in texts)
+
+
+def _ignore(*_: object) -> None:
+    """A trace function that follows no frame."""
 
 
 def _problem(error: BaseException) -> str:

@@ -17,6 +17,7 @@ from learnetcd.tiny_stepper.simulation.activity import TaskEvent, Verb
 from learnetcd.tiny_stepper.simulation.machine import Machine, current_machine
 from learnetcd.tiny_stepper.system.disk import current_disk
 from learnetcd.view_model.code import Call, call_of
+from learnetcd.view_model.code.tracer import TraceFunction
 
 
 class Tracing(trio.abc.Instrument):
@@ -34,22 +35,25 @@ class Tracing(trio.abc.Instrument):
         guard.watch(None)
 
     def before_task_step(self, task: Task) -> None:
-        """Begin to trace a member's task."""
+        """Begin to trace a member's task, or stop before another task."""
+        tracer: TraceFunction | None = None
         if machine := task.context.get(current_machine):
             if task.context[current_disk] is machine.disk:
                 machine.tasks[task] = None
             machine.log_handlers.attach()
             if machine.world.records_calls:
                 self._running = machine, task
-                self._guard.watch(self._record)
+                tracer = self._record
             elif not self._is_ours or self._guard.debugging.is_attached:
                 # Our own code needs no guard, because it neither blocks nor loops forever.
-                self._guard.watch(self._guard.trace)
+                tracer = self._guard.trace
+        self._guard.watch(tracer)
 
     def after_task_step(self, task: Task) -> None:
-        """Stop tracing."""
+        """Stop recording. Tracing goes on, because the next task is often a member's too."""
         if machine := task.context.get(current_machine):
-            self._guard.watch(None)
+            if self._guard.debugging.debugger:  # it must not stop in trio's scheduler
+                self._guard.watch(None)
             self._running = None
             machine.log_handlers.detach()
             machine.has_run = True
@@ -85,7 +89,8 @@ class Tracing(trio.abc.Instrument):
             if not frame.f_back or frame.f_back.f_code.co_filename not in self._paths:
                 return None
             frame.f_trace_lines = False
-        assert self._running is not None
+        if self._running is None:
+            return None
         machine, task = self._running
         if frame.f_trace and call_of(frame) not in machine.activity.calls:
             # A coroutine gets a new call in each step, or an earlier step would show its future.
