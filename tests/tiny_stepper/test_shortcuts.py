@@ -1,7 +1,9 @@
 """No shortcut changes what a view shows. Random runs are played with each one, and without."""
 
+import os
 import re
 from dataclasses import replace
+from itertools import pairwise
 from random import Random
 
 import pytest
@@ -9,7 +11,9 @@ import pytest
 from learnetcd import TinyCluster
 from learnetcd.tiny_stepper.beats import recorder
 from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.edits import watcher
 from learnetcd.tiny_stepper.frames import drawing
+from learnetcd.tiny_stepper.loading import guard
 from learnetcd.tiny_stepper.runs.lazy_run import LazyRun
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
 from learnetcd.tiny_stepper.simulation.state import State
@@ -55,7 +59,7 @@ def play(run, seed, actions=6):
 def without_shortcuts(run, seed, monkeypatch):
     """The same commands, with every line recorded, no rewind, and nothing remembered or shared."""
     with monkeypatch.context() as patch:
-        patch.setattr(recorder, "_has_only_heartbeats", lambda world: False)
+        patch.setattr(recorder, "_has_only_routine", lambda world: False)
         patch.setattr(State, "sharing", lambda self, earlier: self)
         patch.setattr(drawing, "_shared_tile", drawing._shared_tile.__wrapped__)
         patch.setattr(label, "_shared_label", label._shared_label.__wrapped__)
@@ -122,6 +126,42 @@ def test_an_edit_that_interrupts_the_heartbeats_is_shown_with_its_code(tmp_path,
     assert run.moments[-2].beat.kind == "idle"
     assert run.moment.edited_code.function == "tick"
     assert_same(run, without_shortcuts(run, 1, monkeypatch), facts, views)
+
+
+def test_an_election_after_a_crash_needs_no_replay():
+    run = open_run()
+    while not run.moment.has_caught_up:
+        run.next()
+    run.perform(Command("crash", run.moment.leader))
+    while not run.moment.leader:
+        run.next()
+    assert run._expects_routine
+
+
+def test_a_step_switches_tracing_on_only_once(monkeypatch):
+    run = open_run()
+    is_on = []
+    set_trace = guard.set_trace
+    monkeypatch.setattr(guard, "set_trace", lambda new: (is_on.append(bool(new)), set_trace(new)))
+    run.next()
+    assert run.moment.beat.kind == "timeout"
+    assert list(pairwise([False, *is_on])).count((False, True)) == 1
+
+
+def test_a_folder_is_read_only_when_a_time_has_changed(tmp_path, monkeypatch):
+    monkeypatch.setattr(watcher, "COARSE_TIME_S", 0)
+    folder = copy_with(tmp_path, "raft.py", {})
+    wal = (folder / "wal.py").rename(tmp_path / "wal.py")
+    watched = watcher.Watcher(folder)
+    watched.poll()
+    with monkeypatch.context() as patch:
+        patch.setattr(watcher, "find_modules", lambda *_, **__: pytest.fail("it reads the folder"))
+        assert not watched.poll()
+    wal.rename(folder / "wal.py")
+    later = folder.stat().st_mtime + 10
+    os.utime(folder, (later, later))  # the clock may not have ticked since the first poll
+    watched.poll()
+    assert not watched.is_current
 
 
 def test_only_the_released_code_is_drawn_later(tmp_path):
