@@ -56,6 +56,8 @@ function drawScreen(screen) {
   drawDetour(screen);
   outline = screen.outline ?? [];
   find("why").ariaPressed = String(Boolean(screen.why));
+  find("code").ariaPressed = String(Boolean(screen.code));
+  find("code").hidden = !["stage", "question"].includes(screen.kind);
   find("return").hidden = !screen.is_detour;
   find("what-if").hidden = Boolean(screen.is_film);
   find("hands").hidden = !screen.option_count;
@@ -129,7 +131,7 @@ function fit() {
 }
 
 addEventListener("resize", fit);
-for (const key of /** @type {const} */ (["back", "next", "blank", "address", "switch", "why", "return"])) {
+for (const key of /** @type {const} */ (["back", "next", "blank", "address", "switch", "why", "code", "return"])) {
   find(key).onclick = () => press(key);
 }
 find("go-to").onclick = showOutline;

@@ -6,6 +6,7 @@ always shows the facts, but it withholds these comments:
     the cross on an entry that will be overwritten      until the scene's last vote has closed
     the meters that count votes, or copies              until a vote on their first majority closes
     warnings: a red card, a violated invariant          until the next vote has closed
+    that an edit commits what is on no disk             until the next vote has closed
     all meters, and the caption                         while the class votes
     the caption                                         at an answer that the run did not decide
     labels, and a board's note on a failed request      while the class votes
@@ -28,6 +29,7 @@ from learnetcd.stepping.stage.pictures.kubernetes.cards import ETCD_ROW
 from learnetcd.view_model.facts.boards import describe_rows
 from learnetcd.view_model.facts.meters import is_ruled_out
 from learnetcd.view_model.focus.logs import with_log_grid
+from learnetcd.view_model.focus.nouns import colored, element_looks
 from learnetcd.view_model.model import Beat, Client, Frame, Member, Meter, StageView, map_frames
 from learnetcd.view_model.model.board import (
     AuthorNote,
@@ -40,6 +42,7 @@ from learnetcd.view_model.model.board import (
     Tile,
     Tone,
 )
+from learnetcd.view_model.model.sentence import Sentence
 from learnetcd_lectures.evidence import with_evidence
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
@@ -64,6 +67,8 @@ class Spoilers:
     """The lecturer has left the script, so only the title is withheld."""
     caption: bool = False
     """Whether to hide the caption after a vote too, where it would seem to explain the answer."""
+    unsynced_commits: bool = False
+    """Whether a committed entry is drawn as such, even if it is only in memory."""
 
     def remove_from_view(self, view: StageView) -> StageView:
         """The same view without the spoilers."""
@@ -81,8 +86,11 @@ class Spoilers:
             beat = replace(beat, caption="", subjects=())
         if self.earlier_violations and beat.board and beat.before.violation == beat.after.violation:
             beat = map_frames(beat, lambda frame: replace(frame, violation=""))
+        beat = map_frames(beat, self._remove_from_frame)
+        if self.unsynced_commits and not beat.board:  # a caption's words have their tiles' colors
+            beat = replace(beat, caption=colored(Sentence(beat.caption), element_looks(beat.after)))
         return replace(
-            map_frames(beat, self._remove_from_frame),
+            beat,
             board_before=self._remove_from_board(beat.board_before),
             board=self._remove_from_board(beat.board),
         )
@@ -96,6 +104,8 @@ class Spoilers:
         members = frame.members
         if self.conflicts:
             members = tuple(map(_member_without_conflicts, members))
+        if self.unsynced_commits:
+            members = tuple(_member_with_commits(member, frame) for member in members)
         if self.is_voting or self.conflicts or self.meters:
             members = tuple(replace(member, notes=()) for member in members)
         if self.is_voting:
@@ -154,6 +164,17 @@ def _reports_conflict(meter: Meter, frame: Frame) -> bool:
 def _member_without_conflicts(member: Member) -> Member:
     log = tuple(replace(tile, conflicts=False) for tile in member.log)
     return replace(member, log=log)
+
+
+def _member_with_commits(member: Member, frame: Frame) -> Member:
+    """One member's knowledge of a commit will do, because a follower learns of it late."""
+    known = (tile for one in frame.members for tile in one.log if tile.index <= one.commit_index)
+    hidden = {(tile.index, tile.term, "memory") for tile in known}
+    log = (
+        replace(tile, state="committed") if (tile.index, tile.term, tile.state) in hidden else tile
+        for tile in member.log
+    )
+    return replace(member, log=tuple(log))
 
 
 def _client_without_warning(client: Client) -> Client:

@@ -74,6 +74,9 @@ def test_the_code_is_large_and_gives_way_to_the_next_step(page: Page):
         assert (
             copy.bounding_box()["width"] > 0.95 * presenter.locator("#now").bounding_box()["width"]
         )
+        for is_shown in False, True:
+            presenter.get_by_role("button", name="Code").click()
+            expect(code).to_be_visible(visible=is_shown)
         presenter.close()
         page.keyboard.press("*")
         expect(code).to_contain_text("election.py")
@@ -85,6 +88,28 @@ def test_the_code_is_large_and_gives_way_to_the_next_step(page: Page):
         expect(page.locator(".sentence > p").first).to_have_text(parts[vote + 1].caption)
         page.keyboard.press("c")
         expect(code).to_contain_text("count_vote")
+
+
+def test_an_edit_of_the_store_keeps_its_stores_beside_a_question(page: Page, tmp_path: Path):
+    (tmp_path / "mine.txt").write_text(
+        "title: Mine\ncard: Always\nreplace: `if mismatches:` with `if False:` in store.py\n"
+        "scenario: store\nshow: 2 RequestCompleted\nask: What breaks?\n- nothing\n"
+        "- a response: the end\nshow: the end"
+    )
+    page.set_viewport_size({"width": 1024, "height": 768})
+    page.emulate_media(reduced_motion="reduce")
+    with running_lecture(str(tmp_path / "mine.txt")) as app:
+        page.goto(app.window.address)
+        expect(page.locator("#slide .qr-code")).to_be_visible()
+        for _ in range(4):
+            page.keyboard.press("PageDown")
+        banner = page.locator(".banner.violation")
+        expect(banner).to_contain_text("“put x=9")
+        expect(page.locator("#options")).to_be_visible()
+        heading = page.get_by_text("Stores", exact=True)
+        expect(heading).to_be_visible()
+        assert banner.evaluate(FONT_SIZE) >= 20
+        assert heading.bounding_box()["y"] >= banner.bounding_box()["height"]
 
 
 def test_a_vote_on_an_election_shows_the_votes_instead_of_the_timers(page: Page):

@@ -200,6 +200,44 @@ def test_code_and_why_are_about_the_film_which_nothing_can_change():
     assert (lecture.is_on_script, lecture.controller.stage.chosen_picture) == (True, "")
 
 
+def test_the_card_of_an_edit_does_not_play_the_unedited_cluster():
+    presenter = Presenter(at(CARD))
+    presenter.act("play")
+    presenter.execute(PageCommand("crash", "member 1"))
+    assert presenter.presentation.is_on_script
+    assert presenter.presentation.room.screen["notice"] == FILM_NOTICE
+
+
+def test_a_key_at_a_closed_question_does_not_call_its_vote_open():
+    presenter = Presenter(at(QUESTION))
+    presenter.enter_counts("1 2 3")
+    for action in "next", "back", "code":
+        presenter.act(action)
+    assert "final" in presenter.presentation.room.screen["notice"]
+
+
+def test_a_commit_that_is_on_no_disk_looks_like_any_other_until_the_vote_closes():
+    text = (
+        "title: Mine\ncard: No fsync\ndelete: `os.fsync(file.fileno())` in wal.py\n"
+        "scenario: power-failure\nshow: RequestCompleted\nask: And now?\n- it stays\n"
+        "- it is lost: violates leader completeness\nshow: the end"
+    )
+    lecture = rehearse(parse("mine", text))
+    _, before, _, crash, _ = lecture.parts
+
+    def states(position):
+        frame = lecture.spoilers(position).remove_from_beat(before.beats[-1]).after
+        return {tile.state for member in frame.members for tile in member.log}
+
+    assert [states(position) for position in (1, 2, 3)] == [{"committed"}] * 2 + [{"memory"}]
+    assert [member.was_term for member in crash.beats[-1].after.members] == [1, 1, 1]
+
+
+def test_a_short_method_is_shown_whole_even_if_its_first_line_is_edited():
+    line = "`succeeded = all(` with `succeeded = any(` in v3/store.py"
+    assert "return Response(" in Edit.read(1, "replace", line).draw().description
+
+
 def test_the_terminal_shows_the_film_and_its_keys_change_nothing():
     lecture = at(VOTE)
     screen = terminal_after(lecture, "2", "K", "?")

@@ -227,7 +227,7 @@ def merge(moments: Sequence[Moment], lead: Moment) -> Beat:
     shown = [moment.beat for moment in alike]
     if main.kind in ("timeout", "vote", "stored"):  # what the fsync releases belongs to the caption
         shown += (beat for beat in beats if beat.kind == "fsync" and beat.focus[0] in focus)
-    after = _with_changes_since(first.before, last.after)
+    after = with_changes_since(first.before, last.after)
     if main.kind in ("timeout", "elected", "commit") or main.topic == "read-index":
         after = replace(after, meters=_latest_meters(main, beats))  # what the caption is about
     elif main.kind == "response":  # a late confirmation must not take the response off its card
@@ -261,7 +261,7 @@ def merge(moments: Sequence[Moment], lead: Moment) -> Beat:
     )
 
 
-def _with_changes_since(before: Frame, after: Frame) -> Frame:
+def with_changes_since(before: Frame, after: Frame) -> Frame:
     """A step marks a former role, term or entry, which the round's later steps would forget."""
     members = tuple(map(with_past, after.members, before.members, strict=False))
     members += after.members[len(members) :]  # those that have been added

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from learnetcd.tiny_stepper.beats.moment import Moment
-from learnetcd.tiny_stepper.runs.rounds import round_of
+from learnetcd.tiny_stepper.runs.rounds import round_of, with_changes_since
 from learnetcd.view_model.focus.boards import with_context
 from learnetcd.view_model.focus.nouns import (
     colored,
@@ -31,6 +31,7 @@ def join_moments(moments: Sequence[Moment]) -> Beat:
         first=rounds[0].first,
         before=rounds[0].before,
         ready=rounds[0].ready,
+        after=with_changes_since(rounds[0].before, rounds[-1].after),
         waypoints=tuple(waypoints),
         flights=_flights(rounds),
         occurrences=tuple(item for beat in rounds for item in beat.occurrences),

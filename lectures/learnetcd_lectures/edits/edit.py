@@ -22,8 +22,8 @@ FORMS = {
 LINE = re.compile(
     r"`(?P<old>[^`]+)`(?: with `(?P<new>[^`]+)`)? in `?(?P<file>[^`\s:]+)(?::(?P<place>[\w.]+))?`?"
 )
-CONTEXT_LINES = 6
-"""How much of a long function is shown on each side of the edit."""
+MAX_LINES = 15
+"""Of a longer function, only so many lines around the edit are shown."""
 GAP = "..."
 MAX_COLUMNS = 110
 """In a longer line, the new code goes below the old, or the type would be too small."""
@@ -154,7 +154,8 @@ class Edit:
         lines = text.split("\n")
         code = [at for at in sorted(shown) if lines[at - 1].strip()[:1] not in ("", "#")]
         position = sum(at < number for at in code)
-        near = code[max(0, position - CONTEXT_LINES) : position + CONTEXT_LINES + 1]
+        start = max(0, min(position - MAX_LINES // 2, len(code) - MAX_LINES))
+        near = code[start : start + MAX_LINES]
         excerpt: list[str] = []
         for at in sorted({*code, number}):
             line, _, _ = lines[at - 1].partition("  # ")

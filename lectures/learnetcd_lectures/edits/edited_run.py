@@ -70,7 +70,7 @@ class EditedRun:
         self.edit = edit
         self._scenario, trial = _record(replace(edit, number=0))
         self._moments = trial.run.moments
-        self._failure = trial.verdict.reason
+        self._failure = re.sub(r"`([^`]+)`", r"“\1”", trial.verdict.reason)
         self._is_v3 = trial.run.sources.is_v3
         self.last = len(self._moments) - 1
         self.shown = -1

@@ -6,6 +6,7 @@
 //                                                 | meters  |
 
 import { anglesOf, clamp, touches } from "./geometry.js";
+import { NAMES } from "./log_columns.js";
 
 export const CLIENT = 0;
 
@@ -72,7 +73,10 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth, store
     ? { left: MARGIN, top: cluster.height, width: width - 2 * MARGIN }
     : { left: cluster.width + 4, top: hasLogs ? MARGIN : 0, width: side - MARGIN - 4 };
   const leastLogs = steadyWidth ? LOGS_BESIDE_QUESTION : LOGS_BESIDE_STORES;
-  const storesWidth = wantsStores && panel.width - wantedWidth >= leastLogs ? wantedWidth : 0;
+  // With this layer, the stores are the evidence, so it is the entries that give way.
+  const widthIfCrowded = layers.includes("stores") ? panel.width - NAMES : 0;
+  const fittedWidth = panel.width - wantedWidth >= leastLogs ? wantedWidth : widthIfCrowded;
+  const storesWidth = wantsStores ? fittedWidth : 0;
 
   const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;
   const radius = ids.length > 5 && cluster.width < 420 ? 28 : isCrowded ? 37 : 45;

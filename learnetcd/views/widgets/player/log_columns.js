@@ -26,6 +26,7 @@ const TWO_LINE_ROW = 44;
 /** The columns for the whole of a beat. @type {(beat: Beat, area: Layout["logs"]) => Column[]} */
 export function columnsOf(beat, { left, width, row }) {
   const room = Math.floor(width - NAMES);
+  if (room < TERM_COLUMN) return []; // the stores have taken their place
   const named = namedIndexes(beat);
   const widths = measure(beat.after, named, row);
   let columns = evenColumns(beat.after, room, row) ?? fitColumns(beat.after, named, widths, room);

@@ -3,7 +3,7 @@
 // Entries for which there is no room share one gray tile, a fold.
 
 import { mix } from "./geometry.js";
-import { foldText, headingOf, lastCompacted } from "./log_columns.js";
+import { foldText, headingOf, lastCompacted, NAMES } from "./log_columns.js";
 import { termColor } from "./log_grid.js";
 import { roleOf } from "./members.js";
 import { CHANGE_MS, find, frameOf, LAND_MS, nameOf, progress } from "./schedule.js";
@@ -43,7 +43,7 @@ export function logs(moment, allColumns) {
     ]);
   });
   return [
-    text(left + 15, top - 11, "Logs", "strong"),
+    text(left + 15, top - 11, columns.length ? "Logs" : "", "strong"),
     ...columns.map((column) => text(column.x, top - 11, headingOf(column), "dim")),
     ...rows,
   ];
@@ -60,6 +60,7 @@ export function logsPanel(moment, id, indexes) {
   const box = { x: left - 6, y: top - 24, width: width + 11, height: rows + footer + 27 };
   const border = shape("rect", { class: "logs-panel", rx: 9, ...box });
   const frame = frameOf(moment);
+  if (Math.round(layout.logs.width) === NAMES) return [border]; // there are no entries to explain
   if (!footer) {
     // A small picture has room for the legend only in the place of the meters.
     const hasMeters = frame.meters.length + moment.beat.after.meters.length > 0;
