@@ -26,8 +26,8 @@ from learnetcd_lessons.grading import my_etcd
 STEP_COMMAND = f"learnetcd tui --tiny {OWN_FOLDER} --scenario kubectl"
 PAGE_TITLE = "A recorded Kubernetes, replayed on my etcd"
 INTRODUCTION = (
-    "I wrote {own} of its {total} key methods, in the learnetcd course. Each step replays a "
-    "request that a real Kubernetes made, and highlights the lines that ran. Press Next."
+    "I wrote {own} of its {total} key methods in the learnetcd course. "
+    "Press Next to replay a real cluster's requests, and to see the lines that they run."
 )
 WRONG = "Your store gives a wrong response, so the replay ends here:"
 OUTAGE_PARTS: dict[str, Topic] = {"leader": "wait", "quorum": "quorum lost", "restore": "restore"}
@@ -113,6 +113,6 @@ def _introduced(beats: list[Beat], program: Path) -> list[Beat]:
             is_own = any(code.path.endswith(file) and code.function == name for file, name in own)
             code = replace(code, member="my code" if is_own else "learnetcd's code")
         credited.append(replace(beat, code=code))
-    caption = "Kubernetes keeps its objects in etcd. This etcd is mine, in Python."
+    caption = "Kubernetes keeps its objects in etcd. This small etcd is mine."
     why = INTRODUCTION.format(own=len(own), total=len(statuses))
     return [replace(credited[0], caption=caption, why=why, label=""), *credited]
