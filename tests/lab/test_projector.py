@@ -75,7 +75,7 @@ def test_the_code_is_large_and_gives_way_to_the_next_step(page: Page):
             copy.bounding_box()["width"] > 0.95 * presenter.locator("#now").bounding_box()["width"]
         )
         for is_shown in False, True:
-            presenter.get_by_role("button", name="Code").click()
+            presenter.get_by_role("button", name="Code", exact=True).click()
             expect(code).to_be_visible(visible=is_shown)
         presenter.close()
         page.keyboard.press("*")
