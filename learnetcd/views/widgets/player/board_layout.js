@@ -318,7 +318,8 @@ function notesOf({ grid, routes }, { id, notes, card, group }, number, start, en
   const isBelow =
     end > start && natural > after && (notes.length > 1 || natural > 1.7 * after || after < 110);
   const left = (isBelow ? start : end) + 8;
-  const spans = wrapAll(notes, grid.right - left - 2 * padding.x);
+  const maxLines = isFramed && grid.isNarrow ? 3 : 2; // a transaction's condition needs its keys whole
+  const spans = wrapAll(notes, grid.right - left - 2 * padding.x, maxLines);
   const text = block(`notes ${id}`, `notes ${isFramed ? "boxed" : group && "grouped"}`, spans, padding);
   const wanted = isBelow && !card ? Math.min(end, grid.right) - text.width / 2 : left;
   const x = freeSpot(text.width, left, grid.right, wanted, crossing(routes, number)) ?? left + text.width / 2;
