@@ -111,7 +111,7 @@ def incident_script(name: str, session: Session, notice: str) -> str:
 def transcript_script(name: str, transcript: Transcript, *, shows_result: bool = False) -> str:
     """Return `runs/NAME.js` for a transcript: its first or last picture, until Python opens it."""
     bridge = StageBridge.for_transcript(transcript)
-    script = bridge.script() | {"interactive": False}
+    script: dict[str, Any] = bridge.script() | {"interactive": False}
     run = record_stage(bridge.stage) | {"shows_result": shows_result}
     if shows_result:  # its first picture is empty, or about the previous transcript
         stop = script["stops"][script["number"]]
