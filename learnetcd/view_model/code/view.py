@@ -269,6 +269,8 @@ def _last_condition_and_inputs(
     branches: list[ast.AST] = [node for node in conditions if isinstance(node, ast.If)]
     explained = [node for node in branches if notes[node].is_comparison or notes[node].depends_on]
     last = explained[-1] if explained else conditions[-1]
+    if isinstance(conditions[-1], ast.Return) and notes[conditions[-1]].is_comparison:
+        last = conditions[-1]  # the `if`s before it have only let it be reached
     chain = [last]
     for node in reversed(ran[: ran.index(last)]):
         targets = [target.id for target in _targets(node) if isinstance(target, ast.Name)]

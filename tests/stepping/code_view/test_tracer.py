@@ -55,6 +55,11 @@ def test_an_earlier_vote_decides_against_a_second_candidate():
     assert line(view, "can_vote =").value == "'S2' in ('', 'S3') is False"
 
 
+def test_a_returned_comparison_decides_rather_than_a_guard_before_it():
+    view = view_of_text("def main(a):\n    if a < 0:\n        return False\n    return a == 2\n", 3)
+    assert [line.value for line in view.lines if line.is_decisive] == ["3 == 2 is False"]
+
+
 def test_a_condition_shows_what_its_calls_returned():
     raft = member()
     raft.start_election()

@@ -24,7 +24,7 @@ from learnetcd_tui.painters.state import KeyHint, StageState
 
 POLL_S = 0.3
 ROOMY_HEIGHT = 40
-"""From this height on, the whole picture fits above a method or an explanation."""
+"""From this height on, a command's output fits above the picture and the code."""
 
 CODE = KeyHint("e", "e", "code")
 NEXT_CALL = CODE._replace(text="next call")
@@ -109,7 +109,7 @@ class KubectlApplication(RunApplication):
             can_play=False,
             subtitle="" if is_cramped and self.pane.tab == "code" else story.subtitle,
             is_in_flight=False,  # or the last caption would stand below the next command
-            prefers_pane=is_cramped,
+            prefers_pane=True,
             keys=self._keys(state),
         )
 

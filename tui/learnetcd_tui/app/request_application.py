@@ -87,9 +87,10 @@ class RequestApplication(TinyApplication):
         aside = fate or (self._note if is_opening else "")
         if aside and self.pane.tab != "code":
             state = replace(state, aside=aside, hint="")
+        hints = tuple(key for key in state.keys if key != keys.QUIT)  # it only returns, like Esc
         if not self._can_leave:
-            return state
-        others = [key for key in state.keys if key.name not in (RETURN.name, "e", keys.QUIT.name)]
+            return replace(state, keys=hints)
+        others = [key for key in hints if key.name not in (RETURN.name, "e")]
         return replace(state, keys=(*others[:2], RETURN, *others[2:]))
 
     def press(self, name: str) -> None:

@@ -25,8 +25,6 @@ from learnetcd_tui.painters import keys
 from learnetcd_tui.painters.state import KeyHint, StageState
 
 MEMBERS = ("S1", "S2", "S3")
-ROOMY_HEIGHT = 40
-"""From this height on, the whole picture fits above the code."""
 
 SWITCH = Key("o,O", "o", "switch", "go", "switch between the recipe and its naive version")
 START_AGAIN = Key("0", "0", "start_again", "go", "start again, without your own faults")
@@ -106,7 +104,7 @@ class UseApplication(RunApplication):
             subtitle=f"etcd's members: {step.members}",
             clock=f"{step.now_ms / 1000:.1f} s",
             is_in_flight=False,
-            prefers_pane=self.size.height < ROOMY_HEIGHT,
+            prefers_pane=True,
             keys=(*hints, keys.QUIT),
         )
 

@@ -86,6 +86,7 @@ class BoardLayout:
     rows: dict[str, RowLayout]
     height: int
     labels: Collection[str]
+    tiles: Collection[Tile]
 
     def fit(self, text: str, width: int) -> str:
         """A text of this board in at most `width` columns."""
@@ -110,10 +111,29 @@ class BoardLayout:
             cells = range(self.middle(tile_box.first), cells.stop)
         if tile_box.ends_midway:
             cells = range(cells.start, self.middle(tile_box.last + 1))
+        if not (tile_box.starts_midway or tile_box.ends_midway):
+            cells = self._widen(tile_box, cells)
         y = self.rows[tile_box.row].y
         if self.density.has_boxed_tiles:
             return Box(cells.start, y - 1, len(cells), 3)
         return Box(cells.start, y, len(cells), 1)
+
+    def _widen(self, tile: Tile, cells: range) -> range:
+        """A long text reaches into an empty neighboring column, short of an arrow in its middle."""
+        lacking = width_of(tile.text) + len("[]") - len(cells)
+        if lacking <= 0 or self.rows[tile.row].notes.height:
+            return cells
+        empty = set(range(len(self.edges) - 1))
+        for other in self.tiles:
+            if other.row == tile.row:
+                empty.difference_update(range(other.first, other.last + 1 + other.ends_midway))
+        before, after = tile.first - 1, tile.last + 1
+        left = cells.start - self.middle(before) - 1 if before in empty else 0
+        right = self.middle(after) - cells.stop if after in empty else 0
+        if tile.first == 0:
+            left = MIN_GUTTER - 1
+        left = min(left, max(lacking // 2, lacking - right))
+        return range(cells.start - left, cells.stop + min(right, lacking - left))
 
 
 @lru_cache(maxsize=8)
@@ -122,7 +142,16 @@ def lay_out(board: Board, width: int, height: int) -> BoardLayout:
     head_width, edges = _lay_out_columns(board, width)
     labels = board.labels
     for density in _densities(board, height):
-        empty = BoardLayout(density, head_width, edges, axis_y=0, rows={}, height=0, labels=labels)
+        empty = BoardLayout(
+            density,
+            head_width,
+            edges,
+            axis_y=0,
+            rows={},
+            height=0,
+            labels=labels,
+            tiles=board.tiles,
+        )
         layout = _stack_rows(board, empty, width)
         if layout.height <= height:
             break

@@ -59,7 +59,7 @@ class StageState:
     """Whether the tab Why is open. A table of logs then shows its verdicts."""
     shows_code: bool = False
     prefers_pane: bool = False
-    """Whether the pane takes the picture's rows if it cannot go beside it."""
+    """Whether a pane below the picture takes half of its rows, and on a short screen all."""
     has_answer: bool = False
     """Whether Why answers a question, such as who can win, instead of explaining a row."""
 

@@ -126,7 +126,8 @@ class History:
         beat = self._view.beat
         states = (beat.before, *(hop.after for hop in beat.hops))
         members = {member.id for state in states for member in state.members}
-        return lane_order(members, [frame.groups])
+        # Lanes move only so that no arrow crosses a wall, and a board has no such arrows.
+        return lane_order(members, [] if beat.board else [frame.groups])
 
     def _diagram_from(self, oldest: int) -> SequenceDiagram:
         self._fetch(oldest)
