@@ -185,3 +185,22 @@ def test_deleting_a_line_opens_the_run_that_needed_it(tmp_path):
         pass
     assert search.found.failure
     assert "all that it holds" in search.found.purpose
+
+
+def test_the_log_marks_a_write_that_the_store_has_refused():
+    run = open_run(size=1, layers=True)
+    for line in "mk /a 1", "mk /a 2", "mk --in-order /jobs wash", "rmdir /", "get /b":
+        typed(line, run)
+        while not run.moment.is_quiet:
+            run.next()
+    frame = run.moment.beat.after
+    texts = [tile.text for tile in frame.members[0].log]
+    assert [text for text in texts if "failed" in text] == ["failed a=2", "failed -/"]
+    assert "jobs/…2=wash" in frame.stores.rows[0].cells
+    assert frame.clients[-1].status == "not found"
+
+
+def test_the_prompt_takes_a_put_as_the_captions_write_it():
+    result = parse_input("put x=1")
+    assert result.commands == parse_input("put x 1").commands
+    assert "put x 1" in result.notes[0]

@@ -20,6 +20,7 @@ from learnetcd_tui.app.kubectl_application import (
     KubectlApplication,
 )
 from learnetcd_tui.app.request_application import OPENING, open_request
+from learnetcd_tui.painters.board import draw_board
 from tests.tiny_stepper.kubectl.bugs import BUGS, copy_with
 from tests.tui.terminal_user import use
 
@@ -194,3 +195,31 @@ def test_down_in_raft_a_write_without_a_quorum_waits_for_a_leader():
 
     run, build = open_request(str(FOLDER), str(OUTAGE), scene.step.number)
     use(build(run, animates=False), scenario, size=(80, 24))
+
+
+def test_a_tall_screen_keeps_the_picture_above_the_code():
+    async def scenario(user):
+        await user.type("e")
+        assert user.screen.index("2 Pods") < user.screen.index("def txn(")
+
+    use(application(), scenario, size=(120, 36))
+
+
+@pytest.mark.parametrize("width", [78, 98, 118])
+def test_no_tile_is_cut(width):
+    for beat in KubectlRun(read_recording(), load(FOLDER)).beats():
+        picture = "\n".join(line.text for line in draw_board(beat.board, width, 18))
+        assert [tile.text for tile in beat.board.tiles if tile.text not in picture] == []
+
+
+def test_down_in_raft_a_label_keeps_whole_words_and_q_is_not_called_quit():
+    scenes = open_story(read_recording(OUTAGE), load(FOLDER)).scenes
+    scene = next(scene for scene in scenes if "does not find ConfigMap a" in scene.news.text)
+
+    async def scenario(user):
+        assert "Config…" not in user.screen
+        await user.type("e")
+        assert "q quit" not in user.screen
+
+    run, build = open_request(str(FOLDER), str(OUTAGE), scene.step.number)
+    use(build(run, animates=False), scenario, size=(120, 36))

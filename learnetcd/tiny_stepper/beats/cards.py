@@ -11,12 +11,14 @@ import trio
 from learnetcd.tiny.raft import Entry
 from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.loading.sources import Sources
+from learnetcd.tiny_stepper.simulation.client import Request
 from learnetcd.tiny_stepper.simulation.rosters import REMOVED
 from learnetcd.tiny_stepper.simulation.safety import Safety
 from learnetcd.tiny_stepper.simulation.state import State
 from learnetcd.tiny_stepper.simulation.world import World
 from learnetcd.view_model import model
 from learnetcd.view_model.code.tracer import parse_source
+from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model import Progress
 
 HEARTBEAT_FUNCTIONS = (
@@ -31,6 +33,8 @@ def draw_members(animation: Animation, world: World) -> list[model.Member]:
     conflicts = (a.log.first_conflict(b.log) for a, b in combinations(states, 2))
     diverges_at = min(filter(None, conflicts), default=0)
     members = [_member(animation, state, world, diverges_at) for state in states]
+    if failed := {one.command for one in world.requests if _is_refused_write(one)}:
+        members = list(map(partial(_with_failures, failed), members, states, strict=True))
     if not animation.beats:
         return members
     earlier = animation.beats[-1].after.members
@@ -40,6 +44,22 @@ def draw_members(animation: Animation, world: World) -> list[model.Member]:
             map(partial(_with_lost_entries, world.safety), members, earlier, strict=False)
         )
     return list(map(with_past, members, earlier, strict=False))
+
+
+def _is_refused_write(request: Request) -> bool:
+    return bool(request.command and request.response.error_code) and request.verb != "get"
+
+
+def _with_failures(commands: set[str], member: model.Member, state: State) -> model.Member:
+    """A write that the store refuses is committed too, and would seem to contradict the store."""
+    indexes = {entry.index for entry in state.log.entries if entry.command in commands}
+    log = (
+        replace(tile, text=Label("failed ", Label(tile.text).without_options))
+        if tile.index in indexes
+        else tile
+        for tile in member.log
+    )
+    return replace(member, log=tuple(log))
 
 
 def _member(animation: Animation, state: State, world: World, diverges_at: int) -> model.Member:

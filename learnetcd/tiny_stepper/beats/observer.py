@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 from math import ceil
@@ -17,6 +18,9 @@ from learnetcd.view_model.labels import Label, key_label, pair_label
 from learnetcd.view_model.model import Frame, needs
 from learnetcd.view_model.model.needs import Need
 from learnetcd.view_model.model.stores import Contents, Stores, compare_stores
+
+IN_ORDER_ZEROS = re.compile(r"(?<=/)0{10,}(?=\d)")
+"""They would crowd out the directory and the value of an in-order key."""
 
 
 def with_observations(frame: Frame, before: Frame, world: World) -> Frame:
@@ -76,6 +80,9 @@ def _contents(state: State, now_ms: int) -> Contents:
     parents = {dirname(path) for path in (*state.store, *directories)} - state.deadlines_ms.keys()
     labels = {path: key_label(f"{path}/") for path in directories - parents}
     pairs = dict.fromkeys(labels, "/") | state.store
+    for path, value in state.store.items():
+        if (brief := IN_ORDER_ZEROS.sub("…", path)) != path:
+            labels[path] = pair_label(brief, value)
     for path in state.deadlines_ms.keys() & pairs.keys():
         left_s = max(0, ceil((state.deadlines_ms[path] - now_ms) / 1000))
         labels[path] = Label(labels.get(path) or pair_label(path, pairs[path]), f" ({left_s} s)")

@@ -67,6 +67,7 @@ OPTIONS = ("keys-only", "count-only", "keys")
 OUTPUT_FLAGS = ("write-out", "hex", "print-value-only", "decode", "prev-kv", "debug", "explain")
 MAX_QUOTED_LENGTH = 100
 NO_ACCOUNTS = "The tiny edition has no users, roles or authentication. `learnetcd cluster` does."
+PUT_SYNTAX = "Real etcdctl needs a space between the key and the value: put x 1"
 RENEWS_ONCE = "Here, keep-alive renews only once."
 
 
@@ -140,6 +141,8 @@ def _parse_as(text: str, *, is_v2: bool) -> Input:
 def parse_one(text: str, *, prefers_v2: bool = False) -> Parsed:
     """Parse one command, for a caller that cannot show notes."""
     result = parse_input(text, prefers_v2=prefers_v2)
+    if PUT_SYNTAX in result.notes:
+        raise UserError(PUT_SYNTAX)
     if len(result.commands) > 1 or set(result.notes) - {RENEWS_ONCE}:
         raise UserError("Expected one command, with no output and no flag such as --endpoints.")
     return result.commands[0]
@@ -241,6 +244,9 @@ def _parse_call(name: str, rest: list[str], command: Unwrapped, shell: Shell) ->
         )
     if name in ("get", "del", "watch") and not arguments:
         raise UserError(f"Expected a key, as in `{name} x` or `{name} pods/ --prefix`.")
+    if name == "put" and len(arguments) == 1 and "ignore-value" not in flags:
+        arguments = arguments[0].split("=", 1)  # Differs: as the captions write it
+        shell.notes.append(PUT_SYNTAX)
     _check_count(name, arguments)
     if "snapshot" in flags:
         raise only_full_edition("--snapshot")

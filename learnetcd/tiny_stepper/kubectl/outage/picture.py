@@ -72,7 +72,7 @@ def draw_outage(outage: Outage, snapshot: str, cache: Objects, told: Container[T
 def _members(outage: Outage) -> Iterator[Tile]:
     for column, name in enumerate(NAMES):
         if name == outage.members.leader:
-            yield Tile(name, "etcd", column, column, "leader", "good", "filled")
+            yield Tile(name, "etcd", column, column, "★ leader")
         elif name in outage.members.up:
             yield Tile(name, "etcd", column, column, "up")
         else:
