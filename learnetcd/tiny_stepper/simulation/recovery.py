@@ -28,6 +28,7 @@ class Recovery:
         self._peers = peers
         self._known = sources.recovered
         self._tracer = None if sources.is_ours else guard.trace  # ours never loops or blocks
+        self._is_ours = sources.is_ours
         self._shared = modules
         self._guard = guard
         self._files: list[FileState] = []
@@ -56,7 +57,8 @@ class Recovery:
         guard = self._guard
         total_lines = guard.total_lines
         guard.renew()
-        modules = self._modules.fork()
+        # Ours keep no state in their modules, so those need to be executed only once.
+        modules = self._modules if self._is_ours else self._modules.fork()
         try:
             with hidden_process(), guard.watching(self._tracer):
                 # A program's own classes may record their instances, so they must see no others.
