@@ -11,9 +11,11 @@ Paragraphs are copied unchanged, and code cells include their output
 from __future__ import annotations
 
 import html
+import json
 import re
 from collections.abc import Sequence
 from dataclasses import replace
+from math import ceil
 from string import ascii_uppercase
 from typing import Any
 
@@ -55,6 +57,9 @@ EXAMPLE = re.compile(r"`examples/\w+\.py`")
 """The name of an example, which becomes a link to the manual."""
 NOT_FOR_THE_SITE = re.compile(r"In a notebook,.*?\.(?: |$)", re.M)
 """A sentence, which an opening page must keep on one line."""
+MIN_LETTER_PX = 9
+PLOT_FONT_SIZE = 10
+"""A plot's letters are shapes, which have no such attribute."""
 HANDOVER = """\
 **A browser cannot run this.** To continue with the code that you have written here,
 [install learnetcd](manual/installing.md), export your work, and run:
@@ -123,21 +128,32 @@ def _link_to_notebook(page_cells: list[dict[str, Any]], file_name: str) -> None:
 def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
     """Convert a part of a lesson to a notebook cell."""
     if isinstance(part, lesson.Cell):
-        output = render_graphs_as_images(outputs(chapter)[part])
-        page_cell = notebook.code_cell(part.code, *notebook.cell_outputs(output))
+        page_cell = notebook.code_cell(part.code, *output_bundles(outputs(chapter)[part]))
         if part.is_collapsed:
             page_cell["metadata"]["tags"] = ["remove-input"]
-        if isinstance(output.value, Figure):
-            page_cell["metadata"]["mystnb"] = {"image": {"alt": output.value.text}}
         return page_cell
     return notebook.markdown_cell(part_text(chapter, part))
 
 
-def render_graphs_as_images(output: Output) -> Output:
-    """Return the output with graphs as pictures; the repository's notebooks store them as text."""
-    if isinstance(output.value, Figure) and output.value.svg:
-        return replace(output, value=replace(output.value, dot=""))
-    return output
+def output_bundles(output: Output) -> list[notebook.Bundle]:
+    """Return what a cell prints, followed by its player (`theme/book.js`) or its picture."""
+    figure = output.value
+    if not (isinstance(figure, Figure) and figure.svg):
+        return list(notebook.cell_outputs(output))
+    if output.script:
+        script = frames.pack_run(json.loads(output.script))
+        markup = f'<div class="cell-film" data-script="{script}">{figure.html}</div>'
+    else:
+        style = f"--legible-width: {legible_width(figure.svg)}px"
+        markup = f'<div class="run" style="{style}">{figure.html}</div>'
+    return [*notebook.cell_outputs(Output(output.printed)), {"text/html": markup}]
+
+
+def legible_width(svg: str) -> int:
+    """The width below which a picture's letters would be too small, so a phone scrolls it."""
+    width = float(re.findall(r'viewBox="\S+ \S+ (\S+)', svg)[0])
+    sizes = map(float, re.findall(r'font-size="([\d.]+)', svg))
+    return ceil(width * MIN_LETTER_PX / min(sizes, default=PLOT_FONT_SIZE))
 
 
 def part_text(chapter: Chapter, part: lesson.Part) -> str:

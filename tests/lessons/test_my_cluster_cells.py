@@ -1,12 +1,16 @@
 """The cells that run the student's etcd show what the text says, and their goals are reachable."""
 
+import json
+
 import pytest
 
+from learnetcd import TinyCluster
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
+from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.content.unnumbered import PAGES, folders_with_cells
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.jupyter.cells import Lesson
-from learnetcd_lessons.terminal.cell_runner import run
+from learnetcd_lessons.terminal.cell_runner import run, run_cell
 from learnetcd_lessons.terminal.output import code_cells, outputs
 from learnetcd_lessons.terminal.recorded_blocks import RECORDED
 
@@ -100,7 +104,7 @@ def test_a_follower_catches_up_through_the_students_compaction(run_cells, lesson
     ("number", "printed"),
     [
         (9, "serializable: rome\nThe request get primary has no response yet.\nlinearizable: oslo"),
-        (10, "elm SUCCESS at revision 3\nash FAILURE at revision 3\nrevision 2 still has oak"),
+        (10, "elm SUCCESS at revision 3\nash FAILURE at revision 3"),
         (11, "early: rome oslo lima\nlate:  oslo lima"),
         (12, "at revision 4: ann 2\nat revision 3: `get visitors (revision 3)` at S1 was rejected"),
         (15, "revision 4: web/host is deleted\nrevision 4: web/port is deleted"),
@@ -112,3 +116,32 @@ def test_each_of_the_stores_chapters_steps_it_through_v3(number, printed):
     [output] = [shown[cell] for cell in shown if "my_cluster(v3=True)" in cell.code]
     assert output.printed.startswith(RECORDED)
     assert printed in output.printed
+
+
+@pytest.mark.parametrize(
+    ("number", "labels"),
+    [
+        (9, {"oslo, from revision 3": 1}),
+        (10, {"OK, revision 3": 1, "condition failed": 1}),
+        (11, {"up to revision 4": 2}),
+        (12, {"compacted": 1, "revision has been compacted": 1}),
+        (15, {"deleted": 2}),
+    ],
+    ids=["read", "txn", "poll", "compact", "revoke"],
+)
+def test_a_v3_cell_draws_what_its_text_says(number, labels):
+    shown = outputs(chapter_by_number(number))
+    [output] = [shown[cell] for cell in shown if "my_cluster(v3=True)" in cell.code]
+    assert {label: output.value.svg.count(f">{label}<") for label in labels} == labels
+    assert json.loads(output.script)["poster"]["beat"]["board"]
+
+
+def test_a_film_has_both_watchers_of_a_key_and_names_no_key_of_the_tui():
+    cluster = TinyCluster(v3=True)
+    cluster.wait_for_leader()
+    cluster.watch("a")
+    cluster.watch("a")
+    cluster.run(ms=50)
+    output = run_cell(Cell("mine"), {"mine": cluster})
+    assert output.value.svg.count(">up to revision 1<") == 2
+    assert "Press $" not in output.script

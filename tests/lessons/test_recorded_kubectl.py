@@ -41,7 +41,9 @@ def test_a_wrong_store_ends_the_replay_at_its_first_wrong_response(program):
         assert "The bug is in Store.txn" in text
         assert "marks Pod" not in text
         assert text.endswith(STEP_COMMAND)
-    assert "The bug is in Store.txn" in replay_outage(program, "quorum")
+    text, film = replay_outage(program, "quorum")
+    assert "The bug is in Store.txn" in text
+    assert film is None
 
 
 def test_the_page_of_a_wrong_store_opens_at_its_wrong_response(program, monkeypatch):

@@ -112,6 +112,16 @@ for (const place of document.querySelectorAll(".walk")) {
   unpack(place.dataset.script).then((script) => openWalk(place, script, HAS_PYTHON ? walkHost : undefined));
 }
 
+// A cell's player replaces its still, and shows the same step.
+for (const place of document.querySelectorAll(".cell-film")) {
+  unpack(place.dataset.script).then((script) => {
+    const stage = new Stage();
+    place.replaceChildren(stage.element);
+    stage.show(script);
+    stage.showPoster(script.poster);
+  });
+}
+
 // A search result names the sentence that it has quoted (`search.js`). If that is in a fold, the page opens there.
 function openQuotedFold() {
   const plain = (text) => text.toLowerCase().replace(/[^a-z0-9]/g, "");

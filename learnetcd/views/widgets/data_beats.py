@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from learnetcd.tiny_stepper.runs.rounds import MAX_STEPS, Round
 from learnetcd.tiny_stepper.runs.run import TinyRun
-from learnetcd.tiny_stepper.v3.data import with_data
+from learnetcd.tiny_stepper.v3.data import INVITATION, with_data
 from learnetcd.tiny_stepper.v3.request_rounds import ends_request, request_so_far
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.model import Beat, StageView, Stop
@@ -73,7 +73,10 @@ class DataBeats(Beats):
 
     def _beat(self, number: int) -> Beat:
         moments = self._run.moments[: self._ends[number] + 1]
-        return with_data(self._round(number).beat, moments, self._member)
+        beat = with_data(self._round(number).beat, moments, self._member)
+        if beat.aside == INVITATION:  # only the TUI has that prompt
+            return replace(beat, aside="")
+        return beat
 
     def _stop(self, number: int) -> Stop:
         """A beat has the label of its last step that has one."""

@@ -45,7 +45,8 @@ if (isInCell) stage.element.classList.add("in-cell");
 document.body.append(stage.element);
 stage.show({script});
 if (!isInCell) stage.element.focus({{ focusVisible: false }}); // a notebook keeps its keyboard
-if (!stage.script.is_guided) stage.autoplay();
+if (stage.script.poster) stage.showPoster(stage.script.poster);
+else if (!stage.script.is_guided) stage.autoplay();
 </script>
 </body>
 </html>

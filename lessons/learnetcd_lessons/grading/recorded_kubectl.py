@@ -18,6 +18,7 @@ from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
 from learnetcd.tiny_stepper.kubectl.story import Narrator, describe, heading
 from learnetcd.view_model.model import Beat
+from learnetcd.views.widgets.cell_film import CellFilm, film_of
 from learnetcd.views.widgets.stage_page import render_page
 from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
@@ -32,6 +33,12 @@ INTRODUCTION = (
 WRONG = "Your store gives a wrong response, so the replay ends here:"
 OUTAGE_PARTS: dict[str, Topic] = {"leader": "wait", "quorum": "quorum lost", "restore": "restore"}
 """The topic with which each part begins."""
+KEY_TOPICS: dict[str, Topic] = {
+    "leader": "late write",
+    "quorum": "failure",
+    "restore": "stale list",
+}
+"""That of the step at which each part's picture opens."""
 
 
 def replay_commands(program: Path, words: Sequence[str]) -> str:
@@ -56,25 +63,26 @@ def replay_commands(program: Path, words: Sequence[str]) -> str:
     return "\n".join(lines).strip()
 
 
-def replay_outage(program: Path, part: str) -> str:
-    """Tell one part of the recorded outage, unless the store responds wrongly to it."""
+def replay_outage(program: Path, part: str) -> tuple[str, CellFilm | None]:
+    """Tell and draw one part of the recorded outage, unless the store responds wrongly to it."""
     if part not in OUTAGE_PARTS:
         raise unknown_name_error("part of the outage", part, OUTAGE_PARTS)
     run = open_story(read_recording(OUTAGE), load(program))
     if not isinstance(run, OutageRun):
-        return f"{WRONG}\n\n{run.difference}\n\nTo step through it: {STEP_COMMAND}-outage"
+        return f"{WRONG}\n\n{run.difference}\n\nTo step through it: {STEP_COMMAND}-outage", None
     topics = [scene.news.topic for scene in run.scenes]
     starts = [topics.index(topic) for topic in OUTAGE_PARTS.values()]
     position = list(OUTAGE_PARTS).index(part)
-    scenes = run.scenes[starts[position] : [*starts, None][position + 1]]
+    steps = slice(starts[position], [*starts, None][position + 1])
     lines = []
-    for _, group in groupby(scenes, lambda scene: id(scene.step.command)):
+    for _, group in groupby(run.scenes[steps], lambda scene: id(scene.step.command)):
         own = list(group)
         lines.append(transcript(own[-1]))
         lines += (f"    {scene.news.text}" for scene in own)
         if own[-1].news.topic != "request":
             lines += (f"    {line}" for line in wrap(own[-1].news.reason, 90))
-    return "\n".join(lines)
+    opening = topics[steps].index(KEY_TOPICS[part])
+    return "\n".join(lines), film_of(run.view().title, run.beats()[steps], opening)
 
 
 def render_kubectl_page(program: Path) -> str:

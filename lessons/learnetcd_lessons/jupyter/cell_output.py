@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.views.figures.canvas.figure import Figure
+from learnetcd.views.widgets.cell_film import CellFilm
+from learnetcd.views.widgets.stage_page import render_page
 from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.markup import VERBATIM, feedback_html, hints_html
@@ -26,6 +28,8 @@ class CellOutput:
     figure: Figure | None = None
     page: str = field(default="", kw_only=True)
     """A web page to embed below the text."""
+    film: CellFilm | None = field(default=None, kw_only=True)
+    """It takes that page's place, and the site and the book show it too."""
     hints: tuple[str, ...] = field(default=(), kw_only=True)
     """They are offered below the text, folded."""
 
@@ -38,8 +42,9 @@ class CellOutput:
         markup = f"<p {VERBATIM}>{feedback_html(self.text)}</p>{hints_html(self.hints)}"
         if self.figure:
             markup += self.figure.svg
-        if self.page:
-            frame = f'<iframe style="{FRAME_STYLE}" srcdoc="{html.escape(self.page)}"></iframe>'
+        page = render_page(self.film.script, light=False) if self.film else self.page
+        if page:
+            frame = f'<iframe style="{FRAME_STYLE}" srcdoc="{html.escape(page)}"></iframe>'
             markup = f'<div style="{WINDOW_STYLE}">{markup}{frame}</div>'
         return {"text/html": markup, "text/plain": repr(self)}
 

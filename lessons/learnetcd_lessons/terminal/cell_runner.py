@@ -6,6 +6,7 @@ The cells run in order, and share a namespace. A plot, a graph or a cluster beco
 from __future__ import annotations
 
 import ast
+import json
 import re
 import warnings
 from collections.abc import Iterable
@@ -13,15 +14,19 @@ from contextlib import redirect_stdout
 from dataclasses import dataclass
 from importlib import import_module
 from io import StringIO
-from typing import Any
+from typing import TYPE_CHECKING, cast
 
 from learnetcd import Cluster
+from learnetcd.stepping.stage import Stage
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
+from learnetcd.views.widgets.cell_film import CellFilm, film_so_far
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.fault_test.report import Report
 from learnetcd_lessons.jupyter.dot_program import provide_dot
 from learnetcd_lessons.jupyter.plot_output import Plot, without_prolog
+
+if TYPE_CHECKING:
+    from learnetcd.tiny_stepper.api.cluster import TinyCluster
 
 SHOW_PICTURE = re.compile(r'^cluster\.show\(("\w+")\)\Z', re.M)
 """A last line that opens one of the stage's pictures, of which we draw a still."""
@@ -34,6 +39,8 @@ class Output:
     printed: str
     value: object = None
     """The value of the last line."""
+    script: str = ""
+    """If that is the still of a player, what the player shows, as JSON."""
 
     @property
     def text(self) -> str:
@@ -72,15 +79,21 @@ def run_cell(cell: Cell, namespace: dict[str, object]) -> Output:
     if isinstance(output.value, Report):
         return Output(output.printed, output.value.draw())
     if isinstance(output.value, Cluster):
-        return Output(output.printed, output.value.draw("stage"))
+        stage = Stage(output.value._runner.session_to_show())
+        return _with_film(output.printed, film_so_far(stage), stage.view().beat.caption)
     if type(output.value).__name__ == "TinyCluster":  # importing it would need trio
-        return Output(output.printed, draw_tiny_cluster(output.value))
+        from learnetcd.views.widgets.run_bridge import RunBridge  # so would this
+
+        film = RunBridge(cast("TinyCluster", output.value)._run).film()
+        return _with_film(output.printed, film, repr(output.value))
+    if own_film := getattr(output.value, "film", None):  # its text tells the whole run
+        return _with_film(output.text, own_film, description="")
     return output
 
 
-def draw_tiny_cluster(cluster: Any) -> Figure:  # noqa: ANN401 (see the caller)
-    """Draw the current step, as the stage does in a reopened notebook."""
-    return Figure(str(captioned_frame(cluster._run.view().beat, WIDE)), repr(cluster))
+def _with_film(printed: str, film: CellFilm, description: str) -> Output:
+    script = json.dumps(film.script, ensure_ascii=False, separators=(",", ":"))
+    return Output(printed, Figure(film.svg, description), script)
 
 
 def run(code: str, namespace: dict[str, object]) -> Output:

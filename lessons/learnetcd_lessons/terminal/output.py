@@ -9,6 +9,7 @@ missing, or was written for other code, the cells run in this process instead.
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import json
 import re
@@ -94,7 +95,11 @@ def stored_outputs(chapter: Chapter) -> dict[Cell, Output]:
         figure = None
         if "picture" in stored:
             figure = Figure(chapter.text(f"{FOLDER}/{stored['picture']}"), stored["description"])
-        by_cell[cell] = Output("\n".join(stored["printed"]), figure)
+        script = ""
+        if "script" in stored:
+            packed = (chapter.directory / FOLDER / stored["script"]).read_bytes()
+            script = gzip.decompress(packed).decode()
+        by_cell[cell] = Output("\n".join(stored["printed"]), figure, script)
     return by_cell
 
 
@@ -106,7 +111,7 @@ def store_outputs(chapter: Chapter, by_cell: dict[Cell, Output]) -> None:
     assert by_cell.keys() == set(cells), "storing outputs needs the extra `lab`"
     folder = Path(str(chapter.directory), FOLDER)
     folder.mkdir(exist_ok=True)
-    for picture in folder.glob("*.svg"):
+    for picture in folder.glob("[0-9]*"):
         picture.unlink()
     stored = [
         store_output(by_cell[cell], folder / f"{number}.svg")
@@ -121,11 +126,16 @@ def store_output(output: Output, picture: Path) -> dict[str, object]:
     if not (isinstance(output.value, Figure) and output.value.svg):
         return {"printed": output.text.splitlines()}
     picture.write_text(output.value.svg, encoding="utf-8")
-    return {
+    entry: dict[str, object] = {
         "printed": output.printed.splitlines(),
         "picture": picture.name,
         "description": output.value.text,
     }
+    if output.script:
+        script = picture.with_suffix(".json.gz")
+        script.write_bytes(gzip.compress(output.script.encode(), mtime=0))
+        entry["script"] = script.name
+    return entry
 
 
 def digest(cells: list[Cell]) -> str:

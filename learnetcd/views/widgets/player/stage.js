@@ -25,7 +25,7 @@ import { Prompt } from "./prompt.js";
 import { Race } from "./race.js";
 import { Scrubber } from "./scrubber.js";
 import { Selector } from "./selector.js";
-import { button, div, html } from "./shapes.js";
+import { button, div, html, withCode } from "./shapes.js";
 import { TabButtons } from "./tab_buttons.js";
 import { WhatIf } from "./what_if.js";
 
@@ -213,7 +213,7 @@ export class Stage {
     this.#arrangement.markPane(script, beat);
     if (!isSameRun || old.picture !== script.picture) this.#arrangement.reset();
     if (script.pane !== undefined) this.#setTab(script.pane?.name ?? "");
-    else if (isFilm(script) && !isSameRun) this.#setTab("code");
+    else if (isFilm(script) && !isSameRun) this.#setTab(script.poster ? "" : "code");
     else if (script.choices) this.#setTab("");
     if (script.picker !== undefined) this.#picker.show(script.picker);
     if (!isSameRun) this.#goals.show(script.goals ?? []);
@@ -424,6 +424,7 @@ export class Stage {
 
   #step() {
     const starts = Boolean(this.#poster);
+    if (starts && this.script && isFilm(this.script)) this.#setTab("code");
     if (starts) this.seek(0);
     this.#press(() => starts || this.next());
   }
@@ -525,7 +526,8 @@ export class Stage {
   #showWords(beat) {
     this.#earlier = undefined;
     const reason = this.script?.is_guided ? beat.why : (beat.aside ?? "");
-    if (this.#reason.textContent !== reason) this.#reason.textContent = reason;
+    if (this.#reason.textContent !== reason.replaceAll("`", ""))
+      this.#reason.replaceChildren(...withCode(reason));
     this.#caption.show({ ...beat, sentence: (this.#isRunning && beat.playing_sentence) || beat.sentence });
     for (const words of [this.#caption.element, this.#reason]) words.classList.remove("past", "outdated");
     this.#pointAt(null);

@@ -1,0 +1,38 @@
+"""The picture below a chapter's cell: a recorded player, and its opening step as a still."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from learnetcd.view_model.model import Beat
+from learnetcd.view_model.run import Beats
+from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
+from learnetcd.views.widgets.stage_script import build_film_script, heading
+
+MAX_BEATS = 40
+"""Earlier ones are left out, to keep a page small."""
+
+
+class CellFilm(NamedTuple):
+    """One picture, for a browser and for print."""
+
+    script: dict[str, Any]
+    svg: str
+
+
+def film_of(title: str, beats: Sequence[Beat], opening: int = -1, **settings: object) -> CellFilm:
+    """Record beats. The player shows the one at `opening` until the reader starts it."""
+    number = opening % len(beats)
+    script = build_film_script(title, list(beats)) | settings
+    script["poster"] = {"number": number, "beat": script["beats"][number]}
+    return CellFilm(script, str(captioned_frame(beats[number], WIDE)))
+
+
+def film_so_far(run: Beats, **settings: object) -> CellFilm:
+    """Record a run up to its current step, which is where a notebook's player opens."""
+    view = run.view()
+    first = max(0, view.number - MAX_BEATS)
+    beats = [*run.beats(first, view.number)[:-1], view.beat]
+    beats = [replace(beat, code=None) for beat in beats]  # it would be ours, not the reader's
+    layers = sorted({*view.layers, "logs"})
+    return film_of(heading(view.title), beats, layers=layers, counts_from=first, **settings)
