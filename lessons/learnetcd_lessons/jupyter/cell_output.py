@@ -18,6 +18,7 @@ from learnetcd_lessons.terminal import messages
 WINDOW_STYLE = "display: flex; flex-direction: column; min-height: min(760px, 100vh - 130px)"
 """The text and the page share what Jupyter's bars leave of the window, so Next stays in view."""
 FRAME_STYLE = "flex: 1 0 430px; width: 100%; border: 0; margin: 0"
+FILM_STYLE = "height: clamp(430px, 100vh - 150px, 720px); width: 100%; border: 0"
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +30,7 @@ class CellOutput:
     page: str = field(default="", kw_only=True)
     """A web page to embed below the text."""
     film: CellFilm | None = field(default=None, kw_only=True)
-    """It takes that page's place, and the site and the book show it too."""
+    """A player of what the text tells. The site and the book show it too."""
     hints: tuple[str, ...] = field(default=(), kw_only=True)
     """They are offered below the text, folded."""
 
@@ -39,12 +40,16 @@ class CellOutput:
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         """Return the text and the picture as HTML, for a notebook."""
+        if self.film:
+            page = html.escape(render_page(self.film.script, light=False))
+            frame = f'<iframe style="{FILM_STYLE}" srcdoc="{page}"></iframe>'
+            text = f"<pre {VERBATIM}>{html.escape(self.text)}</pre>"
+            return {"text/html": text + frame, "text/plain": repr(self)}
         markup = f"<p {VERBATIM}>{feedback_html(self.text)}</p>{hints_html(self.hints)}"
         if self.figure:
             markup += self.figure.svg
-        page = render_page(self.film.script, light=False) if self.film else self.page
-        if page:
-            frame = f'<iframe style="{FRAME_STYLE}" srcdoc="{html.escape(page)}"></iframe>'
+        if self.page:
+            frame = f'<iframe style="{FRAME_STYLE}" srcdoc="{html.escape(self.page)}"></iframe>'
             markup = f'<div style="{WINDOW_STYLE}">{markup}{frame}</div>'
         return {"text/html": markup, "text/plain": repr(self)}
 
