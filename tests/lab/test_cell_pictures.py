@@ -5,6 +5,7 @@ import re
 
 from playwright.sync_api import Page, expect
 
+from learnetcd import Cluster
 from learnetcd.views.widgets import styles
 from learnetcd_book import source_files
 from learnetcd_book.chapter_page import output_bundles
@@ -93,3 +94,17 @@ def test_a_transcripts_tall_board_is_legible_on_a_short_phone(page: Page):
     page.wait_for_function(
         f"({SMALLEST_LETTER})(document.querySelector('.transcript')) >= {MIN_LETTER_PX}"
     )
+
+
+def test_the_buttons_fit_the_column_that_jupyterlab_leaves_on_a_phone(page: Page):
+    def rows_of_buttons():
+        buttons = page.locator(".controls > button:visible").all()
+        return {button.bounding_box()["y"] for button in buttons}
+
+    show_on_phone(page, pictures_of(chapter_by_number(20))[:1])
+    page.set_viewport_size({"width": 285, "height": 844})
+    assert len(rows_of_buttons()) == 1
+    StagePage(page, Cluster(3)._runner.session)
+    page.set_viewport_size({"width": 270, "height": 844})
+    expect(page.locator(".le-stage.narrow")).to_be_visible()
+    assert len(rows_of_buttons()) == 1

@@ -20,19 +20,20 @@ class CellFilm(NamedTuple):
     svg: str
 
 
-def film_of(title: str, beats: Sequence[Beat], opening: int = -1, **settings: object) -> CellFilm:
+def film_of(title: str, beats: Sequence[Beat], opening: int = -1) -> CellFilm:
     """Record beats. The player shows the one at `opening` until the reader starts it."""
     number = opening % len(beats)
-    script = build_film_script(title, list(beats)) | settings
+    script = build_film_script(title, list(beats))
     script["poster"] = {"number": number, "beat": script["beats"][number]}
     return CellFilm(script, str(captioned_frame(beats[number], WIDE)))
 
 
-def film_so_far(run: Beats, **settings: object) -> CellFilm:
+def film_so_far(run: Beats) -> CellFilm:
     """Record a run up to its current step, which is where a notebook's player opens."""
     view = run.view()
     first = max(0, view.number - MAX_BEATS)
     beats = [*run.beats(first, view.number)[:-1], view.beat]
     beats = [replace(beat, code=None) for beat in beats]  # it would be ours, not the reader's
-    layers = sorted({*view.layers, "logs"})
-    return film_of(heading(view.title), beats, layers=layers, counts_from=first, **settings)
+    film = film_of(heading(view.title), beats)
+    film.script.update(layers=sorted({*view.layers, "logs"}), counts_from=first)
+    return film
