@@ -240,7 +240,8 @@ class Journal:
     def note(self, name: str, kind: ChangeKind, subject: object = "") -> None:
         """Add a change, on which whatever else the member does with this input depends."""
         causes = self._causes[name]
-        causes.append(self._add(kind, self._ids[name], str(subject), range(0), causes))
+        text = subject if isinstance(subject, str) else str(subject)  # a label keeps its parts
+        causes.append(self._add(kind, self._ids[name], text, range(0), causes))
 
     def confirm(self, name: str, kind: ChangeKind, repliers: Collection[str]) -> None:
         """A leader has heard from a majority that it still leads."""
