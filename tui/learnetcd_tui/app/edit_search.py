@@ -217,9 +217,12 @@ class EditSearch:
 
     def after_edit(self) -> None:
         """Start at once, or "The scenario passes" would read as the verdict."""
-        if self._mode in (Mode.CAUSE, Mode.VERDICT):
-            self._mode = Mode.STEPPING
+        search = self.latest
         self.update()
+        # The user's run may only have caught up with the save that the verdict is about.
+        keeps_verdict = self.shows_verdict and self.latest is search
+        if self._mode in (Mode.CAUSE, Mode.VERDICT) and not keeps_verdict:
+            self._mode = Mode.STEPPING
 
     def update(self) -> None:
         """Start the search again if the code that is running has changed."""
