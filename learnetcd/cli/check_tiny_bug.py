@@ -23,13 +23,13 @@ def check(name: str, folder: Path) -> int:
     bug = ETCD_BUGS[name]
     (scenario,) = find_scenarios(bug.scenario)
     with editions.planted_copy(bug, folder) as copy:
-        verdict = try_scenario(scenario, copy)
         print(f"The edit, in a copy of {bug.file}:\n")
         old, new = (_code(place / bug.file) for place in (folder, copy))
         _, _, _, *lines = unified_diff(old, new, n=1)  # without its header
         for line in lines:
             print(f"  {line[0]} {line[1:]}")
-        print()
+        print(flush=True)
+        verdict = try_scenario(scenario, copy)
         print(f"{verdict.outcome:8} {scenario.name:15} {scenario.summary}\n")
         print(fill(verdict.reason, 79), fill(" ".join(bug.history), 79), sep="\n\n", flush=True)
         if verdict.has_run and sys.stdin.isatty() and sys.stdout.isatty():

@@ -6,6 +6,7 @@ from learnetcd.checks.tiny.editions import FOLDER, planted_copy
 from learnetcd.cli import main
 from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
 from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.v3.data import with_data
 from learnetcd.tiny_stepper.v3.stories.etcd_bugs import ETCD_BUGS
 from tests.tiny_stepper.copies import copy_with
 
@@ -34,6 +35,14 @@ def test_another_edit_of_the_line_names_the_issue_too(tmp_path):
     edits = {"event.kv.mod_revision >= revision": "event.kv.mod_revision > revision"}
     copy = copy_with(tmp_path, "v3/store.py", edits)
     assert "18089" in ScenarioWatcher(copy, find_scenarios("compacted-delete")).purpose
+
+
+def test_the_cause_of_an_early_progress_notification_says_who_has_asked():
+    bug = ETCD_BUGS["etcd-15220"]
+    with planted_copy(bug, FOLDER) as copy:
+        watcher = ScenarioWatcher(copy, find_scenarios(bug.scenario))
+    moments = watcher.run.moments[: watcher.difference + 1]
+    assert "Bob asks for a progress" in with_data(moments[-1].beat, moments).caption
 
 
 def test_without_a_terminal_the_command_prints_the_edit_its_failure_and_its_history(capsys):
