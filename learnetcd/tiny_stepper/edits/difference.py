@@ -43,7 +43,7 @@ def describe_other(version: str, other: Moment, run: Sequence[Moment], number: i
             return f"With {version}, {min(waiting)} first waits for its fsync."  # before it sends
         if following and following[0].beat.caption == other.beat.caption:  # it is only delayed
             return f"With {version}, this step does not happen at this point."
-        return f"With {version}: {other.beat.caption}"
+        return f"With {version}, this step would be: {other.beat.caption}"
     if not (part := changed_part(other, moment)):
         return ""
     return f"With {version}, {_contrast(part, other, moment) or f'{part} is different'}."
