@@ -85,7 +85,8 @@ def changed_deadlines(driver: Driver) -> Script:
 def _expect(driver: Driver, line: str, expected: str) -> Script:
     output = driver.response((yield from _type(driver, line))).output
     is_start = expected.endswith("…") and output.startswith(expected.removesuffix("…"))
-    require(is_start or output == expected, f"`{line}` printed {output!r}, not {expected!r}.")
+    found, wanted = (text.replace("\n", ", ") for text in (output, expected))
+    require(is_start or output == expected, f"`{line}` printed “{found}”, not “{wanted}”.")
 
 
 def _type(driver: Driver, line: str) -> Generator[Command, None, Request]:

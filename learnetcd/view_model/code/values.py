@@ -249,6 +249,10 @@ def _format(value: Any, depth: int) -> str:  # noqa: ANN401
     max_length = 12 * (depth + 1)  # nested strings get less room
     if kind in (str, bytes) and len(value) > max_length:
         return repr(value[:max_length]) + "…"
+    if kind is float and round(value, 3) != value:
+        return f"≈{round(value, 3)}"
+    if kind is int and value >= 2**48:  # a random ID, which etcd and the pictures write in hex
+        return f"0x{value:016x}"
     if kind in SCALARS:
         return repr(value)
     if isinstance(value, Enum):

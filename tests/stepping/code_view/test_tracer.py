@@ -8,6 +8,7 @@ import trio
 
 from learnetcd.tiny import raft as tiny
 from learnetcd.view_model.code import most_relevant, record, view_of
+from learnetcd.view_model.code.values import short
 
 
 def member(*entries):
@@ -155,3 +156,7 @@ def test_a_long_loop_has_no_values_but_what_follows_it_does():
     short, long = ({node.lineno for node, note in call.ran.items() if note} for call in calls)
     assert {4, 5} <= short
     assert long & {4, 5} == {5}
+
+
+def test_a_long_fraction_is_rounded_and_an_id_is_hexadecimal():
+    assert short([3.300000033, 0.5, 4887593161689827506]) == "[≈3.3, 0.5, 0x43d43815c12688b2]"
