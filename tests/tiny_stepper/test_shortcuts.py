@@ -164,6 +164,21 @@ def test_a_folder_is_read_only_when_a_time_has_changed(tmp_path, monkeypatch):
     assert not watched.is_current
 
 
+def test_the_first_file_of_an_empty_subfolder_is_noticed(tmp_path, monkeypatch):
+    monkeypatch.setattr(watcher, "COARSE_TIME_S", 0)
+    folder = copy_with(tmp_path, "raft.py", {})
+    layers = folder / "layers"
+    elsewhere = layers.rename(tmp_path / "elsewhere")
+    layers.mkdir()
+    watched = watcher.Watcher(folder)
+    watched.poll()
+    (elsewhere / "keys.py").rename(layers / "keys.py")
+    later = layers.stat().st_mtime + 10
+    os.utime(layers, (later, later))
+    watched.poll()
+    assert not watched.is_current
+
+
 def test_only_the_released_code_is_drawn_later(tmp_path):
     edited = open_run(copy_with(tmp_path, "raft.py", RESTLESS)).sources
     assert LazyRun(edited, 1).moment.beat.caption
