@@ -47,7 +47,8 @@ def draw_members(animation: Animation, world: World) -> list[model.Member]:
 
 
 def _is_refused_write(request: Request) -> bool:
-    return bool(request.command and request.response.error_code) and request.verb != "get"
+    response = request.response
+    return bool(request.command and response.error_code) and response.state == "failed"
 
 
 def _with_failures(commands: set[str], member: model.Member, state: State) -> model.Member:

@@ -16,7 +16,8 @@ from learnetcd.tiny_stepper.kubectl.outage.story import Topic
 from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording
 from learnetcd.tiny_stepper.kubectl.replay import play
 from learnetcd.tiny_stepper.kubectl.run import KubectlRun
-from learnetcd.tiny_stepper.kubectl.story import Narrator, describe, heading
+from learnetcd.tiny_stepper.kubectl.story import Narrator, heading
+from learnetcd.tiny_stepper.kubectl.vocabulary import Vocabulary
 from learnetcd.view_model.model import Beat
 from learnetcd.views.widgets.cell_film import CellFilm, film_of
 from learnetcd.views.widgets.stage_page import render_page
@@ -88,11 +89,13 @@ def replay_outage(program: Path, part: str) -> tuple[str, CellFilm | None]:
 def render_kubectl_page(program: Path) -> str:
     """Build a web page that steps through the recording, with the lines that each request ran."""
     run = KubectlRun(read_recording(), load(program))
+    vocabulary = Vocabulary()
     beats = []
     for number, beat in enumerate(run.beats()):
         command = f"{run.seek(number).title}  {run.subtitle}".rstrip()
         calls = run.calls()
-        why = f"{command} — {describe(run.step).detail}"
+        detail, _, _ = vocabulary.explain(run.step).partition("\n")
+        why = f"{command} — {detail}"
         if run.is_at_difference and (difference := run.difference):
             expected, found = difference.symptom
             why = f"Expected: {expected}. Yours: {found}. {difference.reason} {difference.blame}"
