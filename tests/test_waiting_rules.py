@@ -50,6 +50,8 @@ MAY_MEASURE_TIME = {
     "etcd/server/v3/test_promises.py",
     # This holds two requests back at paused members, which cannot be asked either.
     "real_kubernetes/record_kubectl.py",
+    # This pauses members too, and gives the controllers time to show that they do nothing.
+    "real_kubernetes/record_outage.py",
     # These imitate slow work or a slow server.
     "lessons/test_sandbox.py",
     "etcd/server/forwarding.py",

@@ -9,6 +9,7 @@ from pathlib import Path
 from random import Random
 from textwrap import fill
 from time import process_time
+from typing import Any
 
 from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
 from learnetcd.cli.check_tiny_v3 import check_store, quoted
@@ -62,14 +63,15 @@ def check_sorting(folder: Path) -> int:
 
 def _check_sorted_read(replay: Replay, random: Random) -> str:
     """A client leaves out a field that has etcd's default."""
-    fields = {name: random.choice(["", *values]) for name, values in SORT_FIELDS.items()}
-    fields = {name: value for name, value in fields.items() if value}
+    chosen = {name: random.choice(["", *values]) for name, values in SORT_FIELDS.items()}
+    fields: dict[str, Any] = {name: value for name, value in chosen.items() if value}
     # Given a target without an order, etcd 3.4 mistakenly applies most of the limit first.
     read = api.Range(api.Keys(), limit=random.randrange(3) if "sort_order" in fields else 0)
     request = replay.code.api.Range(read.keys, limit=read.limit, **fields)
     plain, found = replay.play([record_of(api.Range(read.keys)), record_of(request)])
     assert plain.outcome.response
-    page = order.arrange(order.Query(**vars(read) | fields), plain.outcome.response.results[0])
+    query = order.Query(read.keys, limit=read.limit, **fields)
+    page = order.arrange(query, plain.outcome.response.results[0])
     results = [api.Result(page.kvs, page.count)]
     expected = Outcome(replace(plain.outcome.response, results=results))
     if found.outcome == expected:
