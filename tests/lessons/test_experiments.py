@@ -260,7 +260,7 @@ def test_a_watch_starts_at_its_revision(results):
 
 def test_an_isolated_member_reports_a_change_late_but_skips_none(results):
     run = results(11)
-    assert run.printed(-1).endswith("S2 reports ['blue']\nS3 reports []")
+    assert run.printed(5).endswith("S2 reports ['blue']\nS3 reports []")
     assert run.tried("healed_watch").text.endswith("S3 reports ['blue', 'green']")
 
 

@@ -157,7 +157,7 @@ def test_a_failing_check_says_if_my_etcd_keeps_an_earlier_answer(home, capsys):
     folder.write(folder.path_of(home, parse_id("txn")), "def txn(self, request):\n    1 / 0\n")
     out = check()
     assert "my_etcd keeps your earlier answer" in out
-    assert "1 / 0" in out
+    assert "line 2, in txn: ZeroDivisionError" in out
 
 
 def test_a_done_answer_that_fails_a_newer_test_keeps_its_tick(home, capsys):

@@ -1,6 +1,6 @@
 """A recording as a run for the views: one beat for each request that is not folded.
 
-    run = KubectlRun(read_recording(), load(Path("my_etcd")))
+    run = KubectlRun(read_recording(), code)
     run.next().beat.caption
 
 If the code has a bug, the run ends at the first wrong response.

@@ -1,7 +1,7 @@
 """An outage as a run for the views: kubectl's output, and one beat for each of its causes.
 
-run = open_story(read_recording(OUTAGE), load(Path("my_etcd")))
-print(run.transcript, run.next().beat.caption)
+run = open_story(recording, released())
+print(run.subtitle, run.next().beat.caption)
 """
 
 from collections.abc import Iterator
