@@ -131,7 +131,16 @@ function fit() {
 }
 
 addEventListener("resize", fit);
-for (const key of /** @type {const} */ (["back", "next", "blank", "address", "switch", "why", "code", "return"])) {
+for (const key of /** @type {const} */ ([
+  "back",
+  "next",
+  "blank",
+  "address",
+  "switch",
+  "why",
+  "code",
+  "return",
+])) {
   find(key).onclick = () => press(key);
 }
 find("go-to").onclick = showOutline;
