@@ -112,7 +112,7 @@ def write_notebooks(folder: Path, notebooks: dict[str, str]) -> None:
         notebook["cells"] = [convert(cell) for cell in notebook["cells"]]
         if is_tutorial:
             notebook["cells"][0]["source"] += f"\n\n{NEEDS_INSTALLATION}"
-        write(folder / file, json.dumps(notebook))
+        write(folder / file, json.dumps(notebook, separators=(",", ":")))
 
 
 def browser_cell(cell: dict[str, Any]) -> dict[str, Any]:

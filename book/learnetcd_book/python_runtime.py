@@ -42,8 +42,8 @@ BUNDLE = "learnetcd.bundle"
 """The same files for the pages, in a format that a browser unpacks much faster."""
 WORKER_SCRIPTS = ("worker.js", "snapshot.js")
 PACKAGES = ("learnetcd", "learnetcd_tui", "learnetcd_lessons", "learnetcd_book")
-OMITTED_FOLDERS = ("__pycache__", "outputs")
-"""The pages and the notebooks already contain the outputs of the chapters' cells."""
+OMITTED_FOLDERS = ("__pycache__", "outputs", "previews", "theme")
+"""The site already has the outputs of the chapters' cells, and the files of its own theme."""
 
 PRECOMPILE = f"""
 import {{ loadPyodide }} from "./pyodide.mjs";
@@ -134,7 +134,7 @@ def pack_source(path: Path) -> None:
             compiled = [name for name in old.namelist() if name.endswith(".pyc")]
             contents |= {name: old.read(name) for name in compiled}
     new = path.with_suffix(".new")
-    with zipfile.ZipFile(new, "w", zipfile.ZIP_DEFLATED) as archive:
+    with zipfile.ZipFile(new, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as archive:
         for name, content in contents.items():
             archive.writestr(name, content)
         for package in PACKAGES:

@@ -30,6 +30,8 @@ class Page(HTMLParser):
             self.links.append(found["href"])
             if self.is_in_text:
                 self.links_in_text.append(found["href"])
+        elif found.get("src", "").startswith("data:"):
+            pass  # the page holds the picture itself
         elif "src" in found or (tag == "link" and found.get("rel") == "stylesheet"):
             self.loads.append(found.get("src") or found["href"])
 
