@@ -172,8 +172,12 @@ def _notification(request: Request, watch: api.Watch) -> Words:
         caption = compose("{who} cancels {0} watch: {1}.", whose, reason, who=who)
         return Words(caption, label="watch canceled", topic="compaction")
     if not notice.events:
-        template = "{who} reports progress to {0} watcher: no change is missing up to revision {1}."
-        return Words(compose(template, whose, notice.revision, who=who), topic="notify")
+        template = (
+            "{who} reports progress to {whose} watcher: "
+            "no change is missing up to revision {revision}."
+        )
+        caption = compose(template, who=who, whose=whose, revision=notice.revision)
+        return Words(caption, topic="notify")
     changes = f"{len(notice.events)} changes"
     if 0 < len(notice.events) <= MAX_NAMED_EVENTS:
         labels = [short(change_label(version_of(event.kv))) for event in notice.events]
