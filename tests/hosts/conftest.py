@@ -1,3 +1,3 @@
-"""Other notebook hosts and browsers. Each file has a make target that installs what it needs."""
+"""Other browsers. `tests/platforms/check` runs these tests, and installs what they need."""
 
 from tests.lab.conftest import browser, page  # noqa: F401  # fixtures

@@ -3,10 +3,8 @@
 Most outputs are text, which has no script. So the script (`player/output_scroller.js`) belongs to a
 widget that is never displayed, and that therefore leaves nothing in a saved notebook.
 
-Left out: other hosts, such as VS Code and Colab, whose pages an output cannot reach.
+Left out: other hosts, such as VS Code, whose pages an output cannot reach.
 """
-
-from __future__ import annotations
 
 import os
 from functools import cache
