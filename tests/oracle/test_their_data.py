@@ -77,7 +77,8 @@ def test_etcd_snapshot_is_recovered_and_matches_the_store_at_its_index(killed_et
     snapshot = recovered.stored.snapshot
     assert 0 < snapshot.index <= recovered.stored.hard_state.commit_index
     assert snapshot.configuration.voters == (recovered.metadata.node_id,)
-    assert recovered.broken == ()
+    # etcd writes a snapshot in place, so the kill can tear one that the WAL does not name yet.
+    assert all(name.index > snapshot.index for name in recovered.broken)
     store = snapshot.state
     name = SnapshotName(snapshot.term, snapshot.index)
     theirs = snapshots.read(RealFiles(), Directory(str(data)), name)
